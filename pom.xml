@@ -23,7 +23,7 @@
     <module>engine/runtime</module>
     <module>support/json</module>
     <module>core/protocol</module>
-    <module>ways-out/registry</module>
+    <module>integrations/registry</module>
     <module>engine/client</module>
     <module>core/log</module>
     <module>core/shard</module>
@@ -36,13 +36,13 @@
     <module>spring/boot</module>
     <module>spring/test</module>
     <module>spring/cloud-stream</module>
-    <module>ways-out/alert</module>
-    <module>ways-in/tls</module>
-    <module>ways-in/remoting</module>
-    <module>ways-in/grpc</module>
-    <module>ways-in/mqtt</module>
-    <module>ways-in/http</module>
-    <module>ways-in/console</module>
+    <module>integrations/alert</module>
+    <module>protocols/tls</module>
+    <module>protocols/remoting</module>
+    <module>protocols/grpc</module>
+    <module>protocols/mqtt</module>
+    <module>protocols/http</module>
+    <module>protocols/console</module>
     <module>server</module>
     <!-- Takes longest, so it begins first of those that nothing else waits for. -->
     <module>tests/compatibility</module>

@@ -1,9 +1,9 @@
 package io.ternmq.server;
 
 import io.ternmq.broker.account.SecretKeys;
-import io.ternmq.broker.catalog.Catalog;
-import io.ternmq.broker.command.ErrorCode;
-import io.ternmq.broker.command.RejectedException;
+import io.ternmq.shard.catalog.Catalog;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
 import io.ternmq.cluster.NodeAddress;
 import java.io.IOException;
 import java.util.ArrayList;

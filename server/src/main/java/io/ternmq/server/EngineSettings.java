@@ -1,16 +1,16 @@
 package io.ternmq.server;
 
 import io.netty.util.internal.PlatformDependent;
-import io.ternmq.broker.ShardSettings;
-import io.ternmq.broker.access.CreationRules;
-import io.ternmq.broker.catalog.Rate;
-import io.ternmq.broker.memory.MemoryBudget;
+import io.ternmq.shard.ShardSettings;
+import io.ternmq.broker.core.CreationRules;
+import io.ternmq.shard.catalog.Rate;
+import io.ternmq.shard.memory.MemoryBudget;
 import io.ternmq.broker.send.ProduceOptions;
-import io.ternmq.broker.transaction.TransactionSettings;
+import io.ternmq.shard.transaction.TransactionSettings;
 import io.ternmq.grpc.GrpcSettings;
 import io.ternmq.http.HttpSettings;
 import io.ternmq.http.api.ServerResource;
-import io.ternmq.http.guard.TrustedProxies;
+import io.ternmq.http.auth.TrustedProxies;
 import io.ternmq.http.shards.ClusterShards;
 import io.ternmq.log.LogSettings;
 import io.ternmq.mqtt.MqttSettings;

@@ -1,8 +1,8 @@
 package io.ternmq.server;
 
-import io.ternmq.broker.access.Cluster;
-import io.ternmq.broker.command.ErrorCode;
-import io.ternmq.broker.command.RejectedException;
+import io.ternmq.broker.core.Cluster;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
 import io.ternmq.cluster.NodeAddress;
 import io.ternmq.cluster.ClusterControl;
 import io.ternmq.cluster.ClusterSettings;

@@ -1,7 +1,7 @@
 package io.ternmq.server;
 
-import io.ternmq.broker.ShardListener;
-import io.ternmq.broker.ShardLog;
+import io.ternmq.shard.ShardListener;
+import io.ternmq.shard.ShardLog;
 import io.ternmq.cluster.ClusterRescue;
 import io.ternmq.log.storage.DiskDirectory;
 import java.io.IOException;

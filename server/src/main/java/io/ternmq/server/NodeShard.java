@@ -1,14 +1,14 @@
 package io.ternmq.server;
 
-import io.ternmq.broker.Shard;
-import io.ternmq.broker.ShardLog;
-import io.ternmq.broker.access.Follower;
-import io.ternmq.broker.access.PeerShard;
-import io.ternmq.broker.access.Replicas;
-import io.ternmq.broker.catalog.Catalog;
-import io.ternmq.broker.manage.MetadataShardView;
-import io.ternmq.broker.memory.MemoryBudget;
-import io.ternmq.broker.repeat.RecentSends;
+import io.ternmq.shard.Shard;
+import io.ternmq.shard.ShardLog;
+import io.ternmq.broker.core.Follower;
+import io.ternmq.broker.core.PeerShard;
+import io.ternmq.broker.core.Replicas;
+import io.ternmq.shard.catalog.Catalog;
+import io.ternmq.broker.admin.MetadataShardView;
+import io.ternmq.shard.memory.MemoryBudget;
+import io.ternmq.shard.dedup.RecentSends;
 import io.ternmq.broker.request.CommittedReplies;
 import io.ternmq.cluster.NodeAddress;
 import io.ternmq.cluster.ClusterLayout;

@@ -1,8 +1,8 @@
 package io.ternmq.server;
 
-import io.ternmq.broker.access.PeerShardReader;
-import io.ternmq.broker.tail.FoundRecord;
-import io.ternmq.broker.tail.LogTail;
+import io.ternmq.broker.core.PeerShardReader;
+import io.ternmq.shard.tail.FoundRecord;
+import io.ternmq.shard.tail.LogTail;
 import io.ternmq.cluster.ClusterNode;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.protocol.message.MessageRecord;

@@ -1,8 +1,8 @@
 package io.ternmq.server;
 
 import io.ternmq.broker.account.AccessMode;
-import io.ternmq.broker.memory.MemoryBudget;
-import io.ternmq.http.guard.TrustedProxies;
+import io.ternmq.shard.memory.MemoryBudget;
+import io.ternmq.http.auth.TrustedProxies;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,10 +1,10 @@
 package io.ternmq.server;
 
-import io.ternmq.broker.Shard;
-import io.ternmq.broker.access.Broker;
-import io.ternmq.broker.manage.MetadataReplicator;
-import io.ternmq.broker.manage.FailedLogins;
-import io.ternmq.broker.manage.MetadataShardView;
+import io.ternmq.shard.Shard;
+import io.ternmq.broker.core.Broker;
+import io.ternmq.broker.admin.MetadataReplicator;
+import io.ternmq.broker.admin.FailedLogins;
+import io.ternmq.broker.admin.MetadataShardView;
 import io.ternmq.broker.member.MemberMemory;
 import io.ternmq.broker.member.Membership;
 import io.ternmq.broker.request.CommittedReplies;
@@ -79,7 +79,7 @@ public final class TernServer implements AutoCloseable {
      * @throws IOException if the data directory is unusable or locked by another process
      * @throws SettingException if a setting names something missing or unusable
      * @throws io.ternmq.log.LogOpenException if the log cannot be opened without data loss
-     * @throws io.ternmq.broker.access.CannotListenException if a port is in use
+     * @throws io.ternmq.broker.core.CannotListenException if a port is in use
      */
     public static TernServer start(ServerConfig serverConfig) throws IOException {
         return start(serverConfig, SystemEpochClock.INSTANCE, SystemNanoClock.INSTANCE);

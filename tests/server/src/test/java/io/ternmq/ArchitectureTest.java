@@ -190,49 +190,49 @@ class ArchitectureTest {
 
     /** The door: what of the broker a way in may see. */
     private static final Set<String> DOOR = Set.of(
-            "io.ternmq.broker.access",
+            "io.ternmq.broker.core",
             "io.ternmq.broker.account",
             "io.ternmq.broker.assignment",
-            "io.ternmq.broker.catalog",
-            "io.ternmq.broker.manage",
+            "io.ternmq.shard.catalog",
+            "io.ternmq.broker.admin",
             "io.ternmq.broker.member",
-            "io.ternmq.broker.memory",
+            "io.ternmq.shard.memory",
             "io.ternmq.broker.receive",
             "io.ternmq.broker.request",
             "io.ternmq.broker.schedule",
             "io.ternmq.broker.send",
-            "io.ternmq.broker.tail",
+            "io.ternmq.shard.tail",
             "io.ternmq.broker.tls",
             "io.ternmq.broker.traffic");
 
     /** What is handed through the door and comes from behind it: values, and what takes or copies records. */
     private static final Set<String> WORDS = Set.of(
-            "io.ternmq.broker.ShardStats",
-            "io.ternmq.broker.claim.Connection",
-            "io.ternmq.broker.command.AppendRule",
-            "io.ternmq.broker.command.Command",
-            "io.ternmq.broker.command.EncodedMessage",
-            "io.ternmq.broker.command.ErrorCode",
-            "io.ternmq.broker.command.RejectedException",
-            "io.ternmq.broker.copy.MessageCopier",
-            "io.ternmq.broker.delay.DelayLevels",
-            "io.ternmq.broker.lease.ChangedLease",
-            "io.ternmq.broker.lease.DeliveryPlan",
-            "io.ternmq.broker.lease.LaneMember",
-            "io.ternmq.broker.lease.LeaseStatus",
-            "io.ternmq.broker.lease.LeaseHandle",
-            "io.ternmq.broker.lease.QueueRef",
-            "io.ternmq.broker.lease.Renewal",
-            "io.ternmq.broker.lease.LeasedMessages",
-            "io.ternmq.broker.lease.LeasedMessageSink",
-            "io.ternmq.broker.record.CommittedOffset",
-            "io.ternmq.broker.record.HalfMessage",
-            "io.ternmq.broker.retry.SendBackCopier",
-            "io.ternmq.broker.timer.NextTimers",
-            "io.ternmq.broker.timer.RecallHandle",
-            "io.ternmq.broker.timer.TimerKey",
-            "io.ternmq.broker.timer.TimerRule",
-            "io.ternmq.broker.transaction.TransactionEnd",
+            "io.ternmq.shard.ShardStats",
+            "io.ternmq.shard.claim.Connection",
+            "io.ternmq.shard.command.AppendRule",
+            "io.ternmq.shard.command.Command",
+            "io.ternmq.shard.command.EncodedMessage",
+            "io.ternmq.shard.command.ErrorCode",
+            "io.ternmq.shard.command.RejectedException",
+            "io.ternmq.shard.copy.MessageCopier",
+            "io.ternmq.shard.delay.DelayLevels",
+            "io.ternmq.shard.lease.ChangedLease",
+            "io.ternmq.shard.lease.DeliveryPlan",
+            "io.ternmq.shard.lease.LaneMember",
+            "io.ternmq.shard.lease.LeaseStatus",
+            "io.ternmq.shard.lease.LeaseHandle",
+            "io.ternmq.shard.lease.QueueRef",
+            "io.ternmq.shard.lease.Renewal",
+            "io.ternmq.shard.lease.LeasedMessages",
+            "io.ternmq.shard.lease.LeasedMessageSink",
+            "io.ternmq.shard.record.CommittedOffset",
+            "io.ternmq.shard.record.HalfMessage",
+            "io.ternmq.shard.retry.SendBackCopier",
+            "io.ternmq.shard.timer.NextTimers",
+            "io.ternmq.shard.timer.RecallHandle",
+            "io.ternmq.shard.timer.TimerKey",
+            "io.ternmq.shard.timer.TimerRule",
+            "io.ternmq.shard.transaction.TransactionEnd",
             "io.ternmq.log.RecordSink",
             "io.ternmq.log.storage.OwnerOnly");
 
@@ -247,7 +247,7 @@ class ArchitectureTest {
     private static DescribedPredicate<JavaClass> behindTheDoor() {
         return describe("behind the door", type -> {
             String name = type.getName();
-            boolean isOfBroker = name.startsWith("io.ternmq.broker.") || name.startsWith("io.ternmq.log.");
+            boolean isOfBroker = name.startsWith("io.ternmq.shard.") || name.startsWith("io.ternmq.log.");
             return isOfBroker && !DOOR.contains(type.getPackageName()) && !WORDS.contains(name.replaceAll("\\$.*", ""));
         });
     }

@@ -1,10 +1,15 @@
 package io.ternmq.broker;
+import io.ternmq.shard.ShardFixture;
+import io.ternmq.shard.ShardSettings;
+import io.ternmq.shard.ShardListener;
+import io.ternmq.shard.Shard;
+
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ternmq.broker.ShardSettings.Flush;
-import io.ternmq.broker.access.Broker;
+import io.ternmq.shard.ShardSettings.Flush;
+import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.account.AccessMode;
 import io.ternmq.broker.account.AccountChange;
 import io.ternmq.broker.account.Authentication;
@@ -13,16 +18,16 @@ import io.ternmq.broker.account.PasswordHashing;
 import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.account.Role;
 import io.ternmq.broker.account.SecretKeys;
-import io.ternmq.broker.catalog.SettingKey;
-import io.ternmq.broker.catalog.TopicConfig;
-import io.ternmq.broker.command.Command;
-import io.ternmq.broker.command.ErrorCode;
-import io.ternmq.broker.command.RejectedException;
-import io.ternmq.broker.manage.Accounts;
-import io.ternmq.broker.manage.AdminService;
-import io.ternmq.broker.manage.AdminExecutor;
-import io.ternmq.broker.manage.ShardAccess;
-import io.ternmq.broker.manage.Topics;
+import io.ternmq.shard.catalog.SettingKey;
+import io.ternmq.shard.catalog.TopicConfig;
+import io.ternmq.shard.command.Command;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.broker.admin.Accounts;
+import io.ternmq.broker.admin.AdminService;
+import io.ternmq.broker.admin.AdminExecutor;
+import io.ternmq.broker.admin.ShardAccess;
+import io.ternmq.broker.admin.Topics;
 import io.ternmq.broker.member.Membership;
 import io.ternmq.broker.request.Callback;
 import io.ternmq.broker.request.Client;

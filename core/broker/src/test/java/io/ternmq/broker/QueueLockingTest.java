@@ -1,8 +1,10 @@
 package io.ternmq.broker;
+import io.ternmq.shard.ShardFixture;
+
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ternmq.broker.access.Broker;
+import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.member.Membership;
 import io.ternmq.broker.member.QueueLocks;
 import io.ternmq.broker.member.QueueLocks.Locked;

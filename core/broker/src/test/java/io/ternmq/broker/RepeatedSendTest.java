@@ -1,8 +1,10 @@
 package io.ternmq.broker;
+import io.ternmq.shard.ShardFixture;
+
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ternmq.broker.claim.Connection;
+import io.ternmq.shard.claim.Connection;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.FaultyDisk;
 import java.util.List;

@@ -1,10 +1,12 @@
 package io.ternmq.broker;
+import io.ternmq.shard.ShardFixture;
+
 
 import io.ternmq.broker.account.Principal;
-import io.ternmq.broker.catalog.Rate;
-import io.ternmq.broker.claim.Connection;
-import io.ternmq.broker.command.Command;
-import io.ternmq.broker.command.RejectedException;
+import io.ternmq.shard.catalog.Rate;
+import io.ternmq.shard.claim.Connection;
+import io.ternmq.shard.command.Command;
+import io.ternmq.shard.command.RejectedException;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.CommittedReplies;
 import io.ternmq.broker.request.Completion;

@@ -1,12 +1,14 @@
 package io.ternmq.broker;
+import io.ternmq.shard.ShardFixture;
+
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.broker.Sender.Heard;
-import io.ternmq.broker.catalog.GroupConfig;
-import io.ternmq.broker.command.KeyHashes;
-import io.ternmq.broker.command.ErrorCode;
-import io.ternmq.broker.command.StateCommands;
+import io.ternmq.shard.catalog.GroupConfig;
+import io.ternmq.shard.command.KeyHashes;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.StateCommands;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.protocol.message.KeyHash;

@@ -1,16 +1,21 @@
 package io.ternmq.broker;
+import io.ternmq.shard.ShardFixture;
+import io.ternmq.shard.ShardSettings;
+import io.ternmq.shard.ShardListener;
+import io.ternmq.shard.Shard;
+
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.ternmq.broker.ShardSettings.Flush;
-import io.ternmq.broker.access.ReaderPool;
-import io.ternmq.broker.command.AppendCommand;
-import io.ternmq.broker.command.Command;
-import io.ternmq.broker.command.Decision;
-import io.ternmq.broker.command.EncodedMessage;
-import io.ternmq.broker.command.ErrorCode;
-import io.ternmq.broker.delay.DelayLevels;
+import io.ternmq.shard.ShardSettings.Flush;
+import io.ternmq.broker.core.ReaderPool;
+import io.ternmq.shard.command.AppendCommand;
+import io.ternmq.shard.command.Command;
+import io.ternmq.shard.command.Decision;
+import io.ternmq.shard.command.EncodedMessage;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.delay.DelayLevels;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.LogSettings.CheckpointInterval;
 import io.ternmq.log.ReadLimits;
@@ -207,7 +212,7 @@ class ShardThreadTest {
 
     /** The template topic's first queue: it is there from the first start, and nobody else writes to it. */
     private static int systemQueue(Shard shard) {
-        var topic = shard.catalog().topic(io.ternmq.broker.catalog.Names.TEMPLATE_TOPIC);
+        var topic = shard.catalog().topic(io.ternmq.shard.catalog.Names.TEMPLATE_TOPIC);
         assertThat(topic).isNotNull();
         return topic.queueNo(DelayLevels.queueId(1));
     }

@@ -1,14 +1,14 @@
 package io.ternmq.cluster;
 
-import io.ternmq.broker.catalog.Catalog;
-import io.ternmq.broker.catalog.Deletions;
-import io.ternmq.broker.catalog.GroupConfig;
-import io.ternmq.broker.catalog.SettingKey;
-import io.ternmq.broker.catalog.Topic;
-import io.ternmq.broker.record.GroupPut;
-import io.ternmq.broker.record.RecordInput;
-import io.ternmq.broker.record.RecordOutput;
-import io.ternmq.broker.record.TopicPut;
+import io.ternmq.shard.catalog.Catalog;
+import io.ternmq.shard.catalog.Deletions;
+import io.ternmq.shard.catalog.GroupConfig;
+import io.ternmq.shard.catalog.SettingKey;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.record.GroupPut;
+import io.ternmq.shard.record.RecordInput;
+import io.ternmq.shard.record.RecordOutput;
+import io.ternmq.shard.record.TopicPut;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashSet;

@@ -1,6 +1,6 @@
 package io.ternmq.cluster;
 
-import io.ternmq.broker.catalog.Catalog;
+import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.cluster.Observers.Observer;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -1,9 +1,9 @@
 package io.ternmq.cluster;
 
-import io.ternmq.broker.ShardLog;
-import io.ternmq.broker.catalog.Catalog;
-import io.ternmq.broker.tail.FoundRecord;
-import io.ternmq.broker.tail.LogTail;
+import io.ternmq.shard.ShardLog;
+import io.ternmq.shard.catalog.Catalog;
+import io.ternmq.shard.tail.FoundRecord;
+import io.ternmq.shard.tail.LogTail;
 import io.ternmq.cluster.LogStateMachine.Events;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.LogEnd;

@@ -1,6 +1,6 @@
 package io.ternmq.cluster;
 
-import io.ternmq.broker.ShardLog;
+import io.ternmq.shard.ShardLog;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.DivergentEntryException;
 import io.ternmq.log.LogOpenException;

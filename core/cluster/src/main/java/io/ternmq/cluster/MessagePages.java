@@ -1,9 +1,9 @@
 package io.ternmq.cluster;
 
-import io.ternmq.broker.catalog.Names;
-import io.ternmq.broker.tail.FoundRecord;
-import io.ternmq.broker.tail.LogTail;
-import io.ternmq.broker.tail.TopicSelection;
+import io.ternmq.shard.catalog.Names;
+import io.ternmq.shard.tail.FoundRecord;
+import io.ternmq.shard.tail.LogTail;
+import io.ternmq.shard.tail.TopicSelection;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.MessageRecordLayout;

@@ -1,8 +1,8 @@
 package io.ternmq.cluster;
 
-import io.ternmq.broker.tail.FoundRecord;
-import io.ternmq.broker.tail.LogTail;
-import io.ternmq.broker.tail.TopicSelection;
+import io.ternmq.shard.tail.FoundRecord;
+import io.ternmq.shard.tail.LogTail;
+import io.ternmq.shard.tail.TopicSelection;
 import io.ternmq.protocol.message.MessageRecord;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,6 +1,6 @@
 package io.ternmq.cluster;
 
-import io.ternmq.broker.catalog.Catalog;
+import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.cluster.Observers.Observer;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,7 +1,7 @@
 package io.ternmq.cluster;
 
-import io.ternmq.broker.ShardLog;
-import io.ternmq.broker.catalog.Catalog;
+import io.ternmq.shard.ShardLog;
+import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.cluster.EventQueue.Applied;
 import io.ternmq.cluster.EventQueue.Event;
 import io.ternmq.cluster.EventQueue.Lost;

@@ -1,9 +1,9 @@
 package io.ternmq.cluster;
 
-import io.ternmq.broker.catalog.Catalog;
-import io.ternmq.broker.command.FormerPosition;
-import io.ternmq.broker.tail.FoundRecord;
-import io.ternmq.broker.tail.LogTail;
+import io.ternmq.shard.catalog.Catalog;
+import io.ternmq.shard.command.FormerPosition;
+import io.ternmq.shard.tail.FoundRecord;
+import io.ternmq.shard.tail.LogTail;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.protocol.message.MessageRecord;

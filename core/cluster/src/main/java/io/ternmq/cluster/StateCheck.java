@@ -1,6 +1,6 @@
 package io.ternmq.cluster;
 
-import io.ternmq.broker.ShardLog;
+import io.ternmq.shard.ShardLog;
 import java.nio.ByteBuffer;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;

@@ -2,11 +2,11 @@ package io.ternmq.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ternmq.broker.catalog.Catalog;
-import io.ternmq.broker.catalog.GroupConfig;
-import io.ternmq.broker.catalog.SettingKey;
-import io.ternmq.broker.catalog.Topic;
-import io.ternmq.broker.catalog.TopicConfig;
+import io.ternmq.shard.catalog.Catalog;
+import io.ternmq.shard.catalog.GroupConfig;
+import io.ternmq.shard.catalog.SettingKey;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.catalog.TopicConfig;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.Collectors;

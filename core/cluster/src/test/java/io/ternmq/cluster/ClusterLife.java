@@ -2,16 +2,16 @@ package io.ternmq.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ternmq.broker.Shard;
-import io.ternmq.broker.ShardLog;
-import io.ternmq.broker.SteppedShard;
-import io.ternmq.broker.SteppedShard.Fate;
-import io.ternmq.broker.SteppedShard.Send;
-import io.ternmq.broker.catalog.TopicConfig;
-import io.ternmq.broker.command.Outcome;
-import io.ternmq.broker.command.ErrorCode;
-import io.ternmq.broker.command.StateCommands;
-import io.ternmq.broker.record.CommittedOffset;
+import io.ternmq.shard.Shard;
+import io.ternmq.shard.ShardLog;
+import io.ternmq.shard.SteppedShard;
+import io.ternmq.shard.SteppedShard.Fate;
+import io.ternmq.shard.SteppedShard.Send;
+import io.ternmq.shard.catalog.TopicConfig;
+import io.ternmq.shard.command.Outcome;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.StateCommands;
+import io.ternmq.shard.record.CommittedOffset;
 import io.ternmq.log.LogEnd;
 import io.ternmq.log.TurnedClock;
 import java.io.IOException;

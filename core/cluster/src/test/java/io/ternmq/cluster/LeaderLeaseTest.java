@@ -2,13 +2,13 @@ package io.ternmq.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ternmq.broker.Shard;
-import io.ternmq.broker.SteppedShard;
-import io.ternmq.broker.catalog.TopicConfig;
-import io.ternmq.broker.command.Outcome;
-import io.ternmq.broker.command.ErrorCode;
-import io.ternmq.broker.command.StateCommands;
-import io.ternmq.broker.record.CommittedOffset;
+import io.ternmq.shard.Shard;
+import io.ternmq.shard.SteppedShard;
+import io.ternmq.shard.catalog.TopicConfig;
+import io.ternmq.shard.command.Outcome;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.StateCommands;
+import io.ternmq.shard.record.CommittedOffset;
 import io.ternmq.log.TurnedClock;
 import java.util.ArrayList;
 import java.util.List;

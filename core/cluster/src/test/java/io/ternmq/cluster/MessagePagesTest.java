@@ -2,17 +2,17 @@ package io.ternmq.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ternmq.broker.Shard;
-import io.ternmq.broker.ShardListener;
-import io.ternmq.broker.ShardLog;
-import io.ternmq.broker.ShardSettings;
-import io.ternmq.broker.ShardSettings.Flush;
-import io.ternmq.broker.SteppedShard;
-import io.ternmq.broker.catalog.Topic;
-import io.ternmq.broker.catalog.TopicConfig;
-import io.ternmq.broker.command.Outcome;
-import io.ternmq.broker.command.ErrorCode;
-import io.ternmq.broker.command.StateCommands;
+import io.ternmq.shard.Shard;
+import io.ternmq.shard.ShardListener;
+import io.ternmq.shard.ShardLog;
+import io.ternmq.shard.ShardSettings;
+import io.ternmq.shard.ShardSettings.Flush;
+import io.ternmq.shard.SteppedShard;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.catalog.TopicConfig;
+import io.ternmq.shard.command.Outcome;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.StateCommands;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.TurnedClock;
 import io.ternmq.log.storage.FaultyDisk;

@@ -1,11 +1,11 @@
 package io.ternmq.cluster;
 
-import io.ternmq.broker.Shard;
-import io.ternmq.broker.ShardListener;
-import io.ternmq.broker.ShardLog;
-import io.ternmq.broker.ShardSettings;
-import io.ternmq.broker.ShardSettings.Flush;
-import io.ternmq.broker.SteppedShard;
+import io.ternmq.shard.Shard;
+import io.ternmq.shard.ShardListener;
+import io.ternmq.shard.ShardLog;
+import io.ternmq.shard.ShardSettings;
+import io.ternmq.shard.ShardSettings.Flush;
+import io.ternmq.shard.SteppedShard;
 import io.ternmq.cluster.LeaderProxy.ServingNode;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.LogSettings;

@@ -1,7 +1,7 @@
 package io.ternmq.embedded;
 
 import io.ternmq.InvalidRequestException;
-import io.ternmq.broker.command.RejectedException;
+import io.ternmq.shard.command.RejectedException;
 import io.ternmq.protocol.message.MalformedMessageException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;

@@ -1,9 +1,9 @@
 package io.ternmq.embedded;
 
 import io.ternmq.OutcomeUnknownException;
-import io.ternmq.broker.command.Outcome;
-import io.ternmq.broker.command.ErrorCode;
-import io.ternmq.broker.command.RejectedException;
+import io.ternmq.shard.command.Outcome;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
 import io.ternmq.broker.request.Callback;
 import java.util.concurrent.CompletableFuture;
 

@@ -2,7 +2,7 @@ package io.ternmq.embedded;
 
 import io.ternmq.ClosedException;
 import io.ternmq.broker.account.Principal;
-import io.ternmq.broker.command.Command;
+import io.ternmq.shard.command.Command;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.CommittedReplies;
 import io.ternmq.broker.request.Completion;

@@ -1,7 +1,7 @@
 package io.ternmq.embedded;
 
-import io.ternmq.broker.ShardListener;
-import io.ternmq.broker.catalog.Names;
+import io.ternmq.shard.ShardListener;
+import io.ternmq.shard.catalog.Names;
 import io.ternmq.broker.request.CommittedReplies;
 import io.ternmq.runtime.CallbackThread;
 import io.ternmq.spi.Address;

@@ -2,7 +2,7 @@ package io.ternmq.embedded;
 
 import io.ternmq.TernMQ;
 import io.ternmq.UnavailableException;
-import io.ternmq.broker.Shard;
+import io.ternmq.shard.Shard;
 import io.ternmq.broker.request.CommittedReplies;
 import io.ternmq.embedded.memory.MemoryDirectory;
 import io.ternmq.log.LogOpenException;

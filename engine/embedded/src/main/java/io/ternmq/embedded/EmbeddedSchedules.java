@@ -1,8 +1,8 @@
 package io.ternmq.embedded;
 
-import io.ternmq.broker.access.Broker;
-import io.ternmq.broker.catalog.SettingKey;
-import io.ternmq.broker.command.RejectedException;
+import io.ternmq.broker.core.Broker;
+import io.ternmq.shard.catalog.SettingKey;
+import io.ternmq.shard.command.RejectedException;
 import io.ternmq.broker.schedule.ScheduleRequests;
 import io.ternmq.broker.schedule.ScheduleService;
 import io.ternmq.broker.send.ProduceOptions;

@@ -1,7 +1,7 @@
 package io.ternmq.embedded;
 
 import io.ternmq.OutcomeUnknownException;
-import io.ternmq.broker.command.RejectedException;
+import io.ternmq.shard.command.RejectedException;
 import io.ternmq.broker.send.ProduceCallback;
 import io.ternmq.broker.send.StoredMessages;
 import java.util.concurrent.CompletableFuture;

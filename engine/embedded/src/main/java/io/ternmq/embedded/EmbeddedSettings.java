@@ -1,7 +1,7 @@
 package io.ternmq.embedded;
 
-import io.ternmq.broker.ShardSettings;
-import io.ternmq.broker.ShardSettings.Flush;
+import io.ternmq.shard.ShardSettings;
+import io.ternmq.shard.ShardSettings.Flush;
 import io.ternmq.engine.Quantities;
 import io.ternmq.log.LogSettings;
 import java.time.Duration;

@@ -2,9 +2,9 @@ package io.ternmq.embedded;
 
 import io.ternmq.BusyException;
 import io.ternmq.ClosedException;
-import io.ternmq.broker.Shard;
-import io.ternmq.broker.command.Command;
-import io.ternmq.broker.command.Outcome;
+import io.ternmq.shard.Shard;
+import io.ternmq.shard.command.Command;
+import io.ternmq.shard.command.Outcome;
 import io.ternmq.runtime.CallbackThread;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

@@ -2,12 +2,12 @@ package io.ternmq.embedded;
 
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Partition;
-import io.ternmq.broker.catalog.GroupConfig;
-import io.ternmq.broker.catalog.Names;
-import io.ternmq.broker.catalog.Permission;
-import io.ternmq.broker.catalog.Topic;
-import io.ternmq.broker.catalog.TopicConfig;
-import io.ternmq.broker.command.StateCommands;
+import io.ternmq.shard.catalog.GroupConfig;
+import io.ternmq.shard.catalog.Names;
+import io.ternmq.shard.catalog.Permission;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.catalog.TopicConfig;
+import io.ternmq.shard.command.StateCommands;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;

@@ -3,10 +3,10 @@ package io.ternmq.embedded;
 import io.ternmq.Partition;
 import io.ternmq.SendReceipt;
 import io.ternmq.TransactionChecker.Decision;
-import io.ternmq.broker.command.EncodedMessage;
-import io.ternmq.broker.transaction.HalfMessageCopier;
-import io.ternmq.broker.transaction.TransactionEnd;
-import io.ternmq.broker.transaction.TransactionEnd.Verdict;
+import io.ternmq.shard.command.EncodedMessage;
+import io.ternmq.shard.transaction.HalfMessageCopier;
+import io.ternmq.shard.transaction.TransactionEnd;
+import io.ternmq.shard.transaction.TransactionEnd.Verdict;
 import io.ternmq.embedded.message.EmbeddedMessageDecoder;
 import io.ternmq.engine.HalfMessageHandle;
 import io.ternmq.engine.OutgoingMessage;
@@ -99,7 +99,7 @@ final class EmbeddedTransactions implements AutoCloseable {
     }
 
     /** Called on the shard thread; hands the transaction check to a reader thread. */
-    private void requestCheck(io.ternmq.broker.record.HalfMessage half) {
+    private void requestCheck(io.ternmq.shard.record.HalfMessage half) {
         CompletableFuture<StoredMessage> question = new CompletableFuture<>();
         CompletableFuture<Void> unused = question.thenAccept(message -> scheduleCheck(half, message))
                 .exceptionally(failure -> {
@@ -109,7 +109,7 @@ final class EmbeddedTransactions implements AutoCloseable {
         readers.read(question, scratch -> read(half, scratch));
     }
 
-    private StoredMessage read(io.ternmq.broker.record.HalfMessage half, ReadScratch scratch) {
+    private StoredMessage read(io.ternmq.shard.record.HalfMessage half, ReadScratch scratch) {
         HalfMessageCopier.CheckRequest checkRequest =
                 new HalfMessageCopier(access.shard().reader(), scratch).checkRequest(half);
         if (checkRequest == null) {
@@ -118,7 +118,7 @@ final class EmbeddedTransactions implements AutoCloseable {
         return stored.of(checkRequest.message(), 1);
     }
 
-    private void scheduleCheck(io.ternmq.broker.record.HalfMessage half, StoredMessage message) {
+    private void scheduleCheck(io.ternmq.shard.record.HalfMessage half, StoredMessage message) {
         try {
             checks.execute(() -> check(half, message));
         } catch (RejectedExecutionException closed) {
@@ -126,7 +126,7 @@ final class EmbeddedTransactions implements AutoCloseable {
         }
     }
 
-    private void check(io.ternmq.broker.record.HalfMessage half, StoredMessage message) {
+    private void check(io.ternmq.shard.record.HalfMessage half, StoredMessage message) {
         String group = options.transactions().orElseThrow().producerGroup();
         if (!group.equals(half.producerGroup())) {
             return; // belongs to another application that used this directory earlier

@@ -1,7 +1,7 @@
 package io.ternmq.embedded;
 
 import io.ternmq.UnavailableException;
-import io.ternmq.broker.command.RejectedException;
+import io.ternmq.shard.command.RejectedException;
 import io.ternmq.broker.receive.ResponseCollector;
 import java.util.ArrayList;
 import java.util.List;

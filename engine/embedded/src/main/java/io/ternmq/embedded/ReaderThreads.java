@@ -1,8 +1,8 @@
 package io.ternmq.embedded;
 
 import io.ternmq.ClosedException;
-import io.ternmq.broker.access.ReadTask;
-import io.ternmq.broker.access.Readers;
+import io.ternmq.broker.core.ReadTask;
+import io.ternmq.broker.core.Readers;
 import io.ternmq.log.ReadScratch;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;

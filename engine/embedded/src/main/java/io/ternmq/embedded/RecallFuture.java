@@ -2,7 +2,7 @@ package io.ternmq.embedded;
 
 import io.ternmq.OutcomeUnknownException;
 import io.ternmq.RecallResult;
-import io.ternmq.broker.command.RejectedException;
+import io.ternmq.shard.command.RejectedException;
 import io.ternmq.broker.request.Callback;
 import java.util.concurrent.CompletableFuture;
 

@@ -1,7 +1,7 @@
 package io.ternmq.embedded;
 
 import io.ternmq.InvalidRequestException;
-import io.ternmq.broker.timer.TimerKey;
+import io.ternmq.shard.timer.TimerKey;
 
 /** Encodes the handle for recalling a delayed message: its due time, a space, and its id. */
 final class RecallHandles {

@@ -2,11 +2,11 @@ package io.ternmq.embedded;
 
 import io.ternmq.Partition;
 import io.ternmq.SendReceipt;
-import io.ternmq.broker.Shard;
+import io.ternmq.shard.Shard;
 import io.ternmq.broker.send.ProduceOptions;
 import io.ternmq.broker.send.ProduceService;
 import io.ternmq.broker.send.StoredMessages;
-import io.ternmq.broker.timer.TimerKey;
+import io.ternmq.shard.timer.TimerKey;
 import io.ternmq.engine.OutgoingMessage;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ternmq.Filter;
 import io.ternmq.Message;
 import io.ternmq.Partition;
-import io.ternmq.broker.Shard;
+import io.ternmq.shard.Shard;
 import io.ternmq.broker.request.CommittedReplies;
 import io.ternmq.embedded.memory.MemoryDirectory;
 import io.ternmq.engine.OutgoingMessage;

@@ -1,6 +1,6 @@
 package io.ternmq.server.cli;
 
-import io.ternmq.broker.record.ControlRecord;
+import io.ternmq.shard.record.ControlRecord;
 import io.ternmq.client.json.JsonText;
 import io.ternmq.log.LogDump;
 import io.ternmq.protocol.message.MessageRecord;

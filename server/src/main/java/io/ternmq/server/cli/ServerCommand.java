@@ -1,6 +1,6 @@
 package io.ternmq.server.cli;
 
-import io.ternmq.broker.access.CannotListenException;
+import io.ternmq.broker.core.CannotListenException;
 import io.ternmq.log.LogOpenException;
 import io.ternmq.server.AdvertisedHostResolver;
 import io.ternmq.server.ServerSetting;

@@ -2,7 +2,7 @@ package io.ternmq.server.client;
 
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Partition;
-import io.ternmq.broker.manage.RedriveMarks;
+import io.ternmq.broker.admin.RedriveMarks;
 import io.ternmq.client.route.TopicRoute;
 import io.ternmq.client.wire.Call;
 import io.ternmq.client.wire.WireErrors;

@@ -1,7 +1,7 @@
 package io.ternmq.server.client;
 
 import io.ternmq.Partition;
-import io.ternmq.broker.manage.RedriveMarks;
+import io.ternmq.broker.admin.RedriveMarks;
 
 /** A group's dead letters on one broker, and which of them were redriven. Not thread-safe. */
 public final class DeadLetterQueue {

@@ -1,7 +1,7 @@
 package io.ternmq.server.database;
 
 import io.ternmq.Message;
-import io.ternmq.broker.delay.DelayLevels;
+import io.ternmq.shard.delay.DelayLevels;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.server.client.CliMessage;

@@ -4,12 +4,12 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
-import io.ternmq.broker.Shard;
-import io.ternmq.broker.ShardListener;
-import io.ternmq.broker.access.Broker;
-import io.ternmq.broker.catalog.SettingKey;
-import io.ternmq.broker.command.StateCommands;
-import io.ternmq.broker.manage.ShardAccess;
+import io.ternmq.shard.Shard;
+import io.ternmq.shard.ShardListener;
+import io.ternmq.broker.core.Broker;
+import io.ternmq.shard.catalog.SettingKey;
+import io.ternmq.shard.command.StateCommands;
+import io.ternmq.broker.admin.ShardAccess;
 import io.ternmq.broker.member.Membership;
 import io.ternmq.broker.request.CommittedReplies;
 import io.ternmq.log.storage.DiskDirectory;

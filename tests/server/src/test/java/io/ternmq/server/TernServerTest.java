@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import io.ternmq.broker.access.CannotListenException;
+import io.ternmq.broker.core.CannotListenException;
 import io.ternmq.log.storage.DirectoryLockedException;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;

@@ -7,7 +7,7 @@ import io.ternmq.Credentials;
 import io.ternmq.Message;
 import io.ternmq.TernMQ;
 import io.ternmq.Tls;
-import io.ternmq.http.guard.ServerToken;
+import io.ternmq.http.auth.ServerToken;
 import io.ternmq.server.client.CredentialsFile;
 import io.ternmq.tls.PemFiles;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.ternmq.broker.account;
 
-import io.ternmq.broker.catalog.SettingKey;
+import io.ternmq.shard.catalog.SettingKey;
 import io.ternmq.protocol.message.MessageProperties;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

@@ -1,12 +1,12 @@
 package io.ternmq.broker.account;
 
-import io.ternmq.broker.catalog.SettingKey;
-import io.ternmq.broker.command.Decision;
-import io.ternmq.broker.command.ErrorCode;
-import io.ternmq.broker.command.RejectedException;
-import io.ternmq.broker.memory.MemoryUse;
-import io.ternmq.broker.record.SettingDeleted;
-import io.ternmq.broker.state.Settings;
+import io.ternmq.shard.catalog.SettingKey;
+import io.ternmq.shard.command.Decision;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.memory.MemoryUse;
+import io.ternmq.shard.record.SettingDeleted;
+import io.ternmq.shard.state.Settings;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;

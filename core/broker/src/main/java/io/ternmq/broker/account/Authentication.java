@@ -1,10 +1,10 @@
 package io.ternmq.broker.account;
 
-import io.ternmq.broker.catalog.Catalog;
-import io.ternmq.broker.catalog.SettingKey;
-import io.ternmq.broker.command.ErrorCode;
-import io.ternmq.broker.command.RejectedException;
-import io.ternmq.broker.record.SettingPut;
+import io.ternmq.shard.catalog.Catalog;
+import io.ternmq.shard.catalog.SettingKey;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.record.SettingPut;
 import io.ternmq.protocol.message.HostAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;

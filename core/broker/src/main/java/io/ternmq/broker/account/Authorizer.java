@@ -1,6 +1,6 @@
 package io.ternmq.broker.account;
 
-import io.ternmq.broker.command.RejectedException;
+import io.ternmq.shard.command.RejectedException;
 
 /**
  * Authorizes outgoing messages at delivery time.

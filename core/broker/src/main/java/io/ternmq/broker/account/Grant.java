@@ -1,6 +1,6 @@
 package io.ternmq.broker.account;
 
-import io.ternmq.broker.catalog.Names;
+import io.ternmq.shard.catalog.Names;
 import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Set;

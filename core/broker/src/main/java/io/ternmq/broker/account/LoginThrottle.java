@@ -1,7 +1,7 @@
 package io.ternmq.broker.account;
 
-import io.ternmq.broker.command.ErrorCode;
-import io.ternmq.broker.command.RejectedException;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
 import io.ternmq.protocol.message.HostAddress;
 import java.util.ArrayList;
 import java.util.HashMap;

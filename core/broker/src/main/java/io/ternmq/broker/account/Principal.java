@@ -1,9 +1,9 @@
 package io.ternmq.broker.account;
 
-import io.ternmq.broker.catalog.Names;
-import io.ternmq.broker.catalog.SettingKey;
-import io.ternmq.broker.command.ErrorCode;
-import io.ternmq.broker.command.RejectedException;
+import io.ternmq.shard.catalog.Names;
+import io.ternmq.shard.catalog.SettingKey;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

@@ -1,6 +1,6 @@
 package io.ternmq.broker.account;
 
-import io.ternmq.broker.catalog.Catalog;
+import io.ternmq.shard.catalog.Catalog;
 import org.jspecify.annotations.Nullable;
 
 /** Stores the key that encrypts user secrets, separately from the log that holds those secrets. Thread-safe. */
@@ -17,7 +17,7 @@ public interface SecretKeys {
      * Checks that every node of the cluster has the key, before the first secret depends on it. May block on other
      * nodes.
      *
-     * @throws io.ternmq.broker.command.RejectedException if a node lacks the key; the message says what to copy
+     * @throws io.ternmq.shard.command.RejectedException if a node lacks the key; the message says what to copy
      */
     default void requireOnAllNodes() {}
 

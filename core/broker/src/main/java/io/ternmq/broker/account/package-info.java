@@ -11,7 +11,7 @@
  * clients.
  *
  * <p>Users are stored as settings in the log, so every node of a cluster has them. Change them through
- * {@link io.ternmq.broker.manage.AdminService#accounts()}.
+ * {@link io.ternmq.broker.admin.AdminService#accounts()}.
  */
 @NullMarked
 package io.ternmq.broker.account;

@@ -1,13 +1,13 @@
 package io.ternmq.broker.assignment;
 
-import io.ternmq.broker.access.Broker;
-import io.ternmq.broker.access.ConsumerRules;
-import io.ternmq.broker.catalog.Names;
-import io.ternmq.broker.catalog.Topic;
-import io.ternmq.broker.command.Outcome;
-import io.ternmq.broker.command.ErrorCode;
-import io.ternmq.broker.command.RejectedException;
-import io.ternmq.broker.command.StateCommands;
+import io.ternmq.broker.core.Broker;
+import io.ternmq.broker.core.ConsumerRules;
+import io.ternmq.shard.catalog.Names;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.command.Outcome;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.command.StateCommands;
 import io.ternmq.broker.member.ConsumerGroupView;
 import io.ternmq.broker.member.ConsumerKind;
 import io.ternmq.broker.member.Member;

@@ -1,8 +1,8 @@
 package io.ternmq.broker.assignment;
 
-import io.ternmq.broker.access.Broker;
-import io.ternmq.broker.access.PeerShard;
-import io.ternmq.broker.catalog.Topic;
+import io.ternmq.broker.core.Broker;
+import io.ternmq.broker.core.PeerShard;
+import io.ternmq.shard.catalog.Topic;
 import io.ternmq.broker.receive.LeaseRequest;
 import java.util.ArrayList;
 import java.util.List;

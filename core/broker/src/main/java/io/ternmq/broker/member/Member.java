@@ -1,7 +1,7 @@
 package io.ternmq.broker.member;
 
 import io.ternmq.broker.account.Principal;
-import io.ternmq.broker.claim.Connection;
+import io.ternmq.shard.claim.Connection;
 
 /**
  * A client in a group.

@@ -1,6 +1,6 @@
 package io.ternmq.broker.member;
 
-import io.ternmq.broker.claim.Connection;
+import io.ternmq.shard.claim.Connection;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.IdentityHashMap;

@@ -1,8 +1,8 @@
 package io.ternmq.broker.member;
 
-import io.ternmq.broker.claim.Connection;
-import io.ternmq.broker.memory.MemoryAccount;
-import io.ternmq.broker.memory.MemoryUse;
+import io.ternmq.shard.claim.Connection;
+import io.ternmq.shard.memory.MemoryAccount;
+import io.ternmq.shard.memory.MemoryUse;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

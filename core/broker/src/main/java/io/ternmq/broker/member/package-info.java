@@ -3,7 +3,7 @@
  * persisted, since clients repeat it in every heartbeat. It belongs to the process, not to a shard.
  *
  * <p>Start at {@link io.ternmq.broker.member.Membership}. Protocol adapters report heartbeats and lost connections to
- * it, and it notifies members of group changes through their {@link io.ternmq.broker.claim.Connection}.
+ * it, and it notifies members of group changes through their {@link io.ternmq.shard.claim.Connection}.
  */
 @NullMarked
 package io.ternmq.broker.member;

@@ -1,9 +1,9 @@
 package io.ternmq.broker.receive;
 
-import io.ternmq.broker.command.ErrorCode;
-import io.ternmq.broker.command.RejectedException;
-import io.ternmq.broker.lease.AwaitLeasable;
-import io.ternmq.broker.lease.Leases;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.lease.AwaitLeasable;
+import io.ternmq.shard.lease.Leases;
 import io.ternmq.broker.request.Callback;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.Completion;

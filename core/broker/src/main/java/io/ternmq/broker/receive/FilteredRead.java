@@ -1,6 +1,6 @@
 package io.ternmq.broker.receive;
 
-import io.ternmq.broker.claim.AcknowledgedOffsets;
+import io.ternmq.shard.claim.AcknowledgedOffsets;
 import io.ternmq.log.LogReader;
 import io.ternmq.log.ReadLimits;
 import io.ternmq.log.ReadResult;

@@ -1,9 +1,9 @@
 package io.ternmq.broker.receive;
 
-import io.ternmq.broker.lease.LaneMember;
-import io.ternmq.broker.lease.LeasePoll;
-import io.ternmq.broker.lease.Renewal;
-import io.ternmq.broker.lease.AcquireLeases;
+import io.ternmq.shard.lease.LaneMember;
+import io.ternmq.shard.lease.LeasePoll;
+import io.ternmq.shard.lease.Renewal;
+import io.ternmq.shard.lease.AcquireLeases;
 import io.ternmq.broker.member.TopicSubscription;
 import io.ternmq.broker.traffic.ConsumeLimiter;
 import io.ternmq.protocol.message.HostAddress;

@@ -1,8 +1,8 @@
 package io.ternmq.broker.receive;
 
-import io.ternmq.broker.command.AwaitMessages;
-import io.ternmq.broker.command.ErrorCode;
-import io.ternmq.broker.command.RejectedException;
+import io.ternmq.shard.command.AwaitMessages;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
 import io.ternmq.broker.member.TopicSubscription;
 import io.ternmq.broker.request.Completion;
 import org.jspecify.annotations.Nullable;

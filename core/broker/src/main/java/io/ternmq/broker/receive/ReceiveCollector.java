@@ -1,6 +1,6 @@
 package io.ternmq.broker.receive;
 
-import io.ternmq.broker.lease.LeasedMessageSink;
+import io.ternmq.shard.lease.LeasedMessageSink;
 
 /** Collects the messages of a receive by lease. */
 public interface ReceiveCollector extends ResponseCollector<LeasedMessageSink, ReceiveOutcome> {

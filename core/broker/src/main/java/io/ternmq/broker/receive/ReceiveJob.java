@@ -1,15 +1,15 @@
 package io.ternmq.broker.receive;
 
-import io.ternmq.broker.Shard;
-import io.ternmq.broker.access.Broker;
+import io.ternmq.shard.Shard;
+import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.account.Principal;
-import io.ternmq.broker.command.RejectedException;
-import io.ternmq.broker.lease.DeliveryPlan;
-import io.ternmq.broker.lease.UnsentLeases;
-import io.ternmq.broker.lease.LeasedMessages;
-import io.ternmq.broker.lease.LeasedMessageReader;
-import io.ternmq.broker.lease.LeasedMessageSink;
-import io.ternmq.broker.memory.MemoryUse;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.lease.DeliveryPlan;
+import io.ternmq.shard.lease.UnsentLeases;
+import io.ternmq.shard.lease.LeasedMessages;
+import io.ternmq.shard.lease.LeasedMessageReader;
+import io.ternmq.shard.lease.LeasedMessageSink;
+import io.ternmq.shard.memory.MemoryUse;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.Completion;
 import io.ternmq.broker.traffic.ConsumeLimiter;

@@ -1,9 +1,9 @@
 package io.ternmq.broker.receive;
 
-import io.ternmq.broker.command.ErrorCode;
-import io.ternmq.broker.command.RejectedException;
-import io.ternmq.broker.lease.Leases;
-import io.ternmq.broker.lease.AcquireLeases;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.lease.Leases;
+import io.ternmq.shard.lease.AcquireLeases;
 import io.ternmq.broker.request.Completion;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.ternmq.broker.receive;
 
-import io.ternmq.broker.lease.DeliveryPlan;
-import io.ternmq.broker.lease.LeasePoll;
+import io.ternmq.shard.lease.DeliveryPlan;
+import io.ternmq.shard.lease.LeasePoll;
 import java.util.List;
 
 /**

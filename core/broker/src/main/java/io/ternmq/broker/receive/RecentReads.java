@@ -1,6 +1,6 @@
 package io.ternmq.broker.receive;
 
-import io.ternmq.broker.access.PageCache;
+import io.ternmq.broker.core.PageCache;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.log.index.IndexEntries;
 import io.ternmq.log.index.QueueIndex;

@@ -1,12 +1,12 @@
 package io.ternmq.broker.receive;
 
-import io.ternmq.broker.command.Command;
-import io.ternmq.broker.command.Outcome;
-import io.ternmq.broker.command.RejectedException;
-import io.ternmq.broker.lease.ChangedLease;
-import io.ternmq.broker.lease.LeaseStatus;
-import io.ternmq.broker.lease.LeaseHandle;
-import io.ternmq.broker.lease.Leases;
+import io.ternmq.shard.command.Command;
+import io.ternmq.shard.command.Outcome;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.lease.ChangedLease;
+import io.ternmq.shard.lease.LeaseStatus;
+import io.ternmq.shard.lease.LeaseHandle;
+import io.ternmq.shard.lease.Leases;
 import io.ternmq.broker.request.Callback;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.LoopCallback;

@@ -1,6 +1,6 @@
 package io.ternmq.broker.request;
 
-import io.ternmq.broker.command.RejectedException;
+import io.ternmq.shard.command.RejectedException;
 import java.util.function.Consumer;
 
 /**

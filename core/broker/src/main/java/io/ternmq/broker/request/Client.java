@@ -1,8 +1,8 @@
 package io.ternmq.broker.request;
 
 import io.ternmq.broker.account.Principal;
-import io.ternmq.broker.claim.Connection;
-import io.ternmq.broker.command.Command;
+import io.ternmq.shard.claim.Connection;
+import io.ternmq.shard.command.Command;
 import io.ternmq.broker.traffic.ClientThrottles;
 import io.ternmq.protocol.message.HostAddress;
 import org.jspecify.annotations.Nullable;

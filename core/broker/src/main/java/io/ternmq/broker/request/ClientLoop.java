@@ -1,6 +1,6 @@
 package io.ternmq.broker.request;
 
-import io.ternmq.broker.command.Command;
+import io.ternmq.shard.command.Command;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 

@@ -1,8 +1,8 @@
 package io.ternmq.broker.request;
 
-import io.ternmq.broker.command.Outcome;
-import io.ternmq.broker.command.ErrorCode;
-import io.ternmq.broker.command.RejectedException;
+import io.ternmq.shard.command.Outcome;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,7 +1,7 @@
 package io.ternmq.broker.request;
 
-import io.ternmq.broker.memory.MemoryAccount;
-import io.ternmq.broker.memory.MemoryUse;
+import io.ternmq.shard.memory.MemoryAccount;
+import io.ternmq.shard.memory.MemoryUse;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package io.ternmq.broker.schedule;
 
-import io.ternmq.broker.catalog.Names;
-import io.ternmq.broker.command.ErrorCode;
-import io.ternmq.broker.command.RejectedException;
+import io.ternmq.shard.catalog.Names;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.PropertyNames;
 import java.util.List;

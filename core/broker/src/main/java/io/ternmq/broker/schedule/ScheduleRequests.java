@@ -1,8 +1,8 @@
 package io.ternmq.broker.schedule;
 
-import io.ternmq.broker.access.GenericRequests;
-import io.ternmq.broker.command.ErrorCode;
-import io.ternmq.broker.command.RejectedException;
+import io.ternmq.broker.core.GenericRequests;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;

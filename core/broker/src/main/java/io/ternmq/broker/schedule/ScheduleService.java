@@ -1,11 +1,11 @@
 package io.ternmq.broker.schedule;
 
-import io.ternmq.broker.access.Broker;
-import io.ternmq.broker.command.ErrorCode;
-import io.ternmq.broker.command.RejectedException;
-import io.ternmq.broker.manage.InternalProducer;
-import io.ternmq.broker.manage.SentMessage;
-import io.ternmq.broker.manage.ShardAccess;
+import io.ternmq.broker.core.Broker;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.broker.admin.InternalProducer;
+import io.ternmq.broker.admin.SentMessage;
+import io.ternmq.broker.admin.ShardAccess;
 import io.ternmq.broker.schedule.Timing.Cron;
 import io.ternmq.broker.schedule.Timing.Interval;
 import io.ternmq.broker.send.ProduceOptions;

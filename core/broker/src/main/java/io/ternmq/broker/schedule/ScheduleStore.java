@@ -1,12 +1,12 @@
 package io.ternmq.broker.schedule;
 
-import io.ternmq.broker.catalog.SettingKey;
-import io.ternmq.broker.command.Decision;
-import io.ternmq.broker.command.StateCommand;
-import io.ternmq.broker.manage.ShardAccess;
-import io.ternmq.broker.memory.MemoryUse;
-import io.ternmq.broker.record.SettingDeleted;
-import io.ternmq.broker.record.SettingPut;
+import io.ternmq.shard.catalog.SettingKey;
+import io.ternmq.shard.command.Decision;
+import io.ternmq.shard.command.StateCommand;
+import io.ternmq.broker.admin.ShardAccess;
+import io.ternmq.shard.memory.MemoryUse;
+import io.ternmq.shard.record.SettingDeleted;
+import io.ternmq.shard.record.SettingPut;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.ternmq.broker.schedule;
 
-import io.ternmq.broker.command.ErrorCode;
-import io.ternmq.broker.command.RejectedException;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
 import io.ternmq.broker.schedule.Timing.Cron;
 import io.ternmq.broker.schedule.Timing.Interval;
 import io.ternmq.protocol.message.PropertyNames;

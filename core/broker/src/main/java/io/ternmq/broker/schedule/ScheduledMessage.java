@@ -1,7 +1,7 @@
 package io.ternmq.broker.schedule;
 
-import io.ternmq.broker.catalog.Names;
-import io.ternmq.broker.command.AppendRule;
+import io.ternmq.shard.catalog.Names;
+import io.ternmq.shard.command.AppendRule;
 import io.ternmq.broker.send.ProduceRequest;
 import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.protocol.message.MessageProperties;

@@ -1,12 +1,12 @@
 package io.ternmq.broker.schedule;
 
-import io.ternmq.broker.catalog.SettingKey;
-import io.ternmq.broker.command.AppendRule;
-import io.ternmq.broker.command.Command;
-import io.ternmq.broker.command.Decision;
-import io.ternmq.broker.command.EncodedMessage;
-import io.ternmq.broker.command.ErrorCode;
-import io.ternmq.broker.record.SettingPut;
+import io.ternmq.shard.catalog.SettingKey;
+import io.ternmq.shard.command.AppendRule;
+import io.ternmq.shard.command.Command;
+import io.ternmq.shard.command.Decision;
+import io.ternmq.shard.command.EncodedMessage;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.record.SettingPut;
 
 /**
  * Stores a schedule's progress atomically with the tick's message, as a compare-and-set, so that a repeated send is

@@ -1,9 +1,9 @@
 package io.ternmq.broker.send;
 
-import io.ternmq.broker.command.EncodedMessage;
-import io.ternmq.broker.command.RejectedException;
+import io.ternmq.shard.command.EncodedMessage;
+import io.ternmq.shard.command.RejectedException;
 import io.ternmq.broker.request.Callback;
-import io.ternmq.broker.timer.TimerKey;
+import io.ternmq.shard.timer.TimerKey;
 import org.jspecify.annotations.Nullable;
 
 /**

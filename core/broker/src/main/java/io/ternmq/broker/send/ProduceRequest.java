@@ -1,6 +1,6 @@
 package io.ternmq.broker.send;
 
-import io.ternmq.broker.command.AppendRule;
+import io.ternmq.shard.command.AppendRule;
 import io.ternmq.protocol.message.MessageFields;
 import org.jspecify.annotations.Nullable;
 

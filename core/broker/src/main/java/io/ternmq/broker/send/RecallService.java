@@ -1,16 +1,16 @@
 package io.ternmq.broker.send;
 
-import io.ternmq.broker.Shard;
-import io.ternmq.broker.access.Broker;
-import io.ternmq.broker.command.ErrorCode;
-import io.ternmq.broker.command.RejectedException;
+import io.ternmq.shard.Shard;
+import io.ternmq.broker.core.Broker;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
 import io.ternmq.broker.request.Callback;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.LoopCallback;
-import io.ternmq.broker.timer.DeliveredTimers;
-import io.ternmq.broker.timer.RecallHandle;
-import io.ternmq.broker.timer.RecallTimer;
-import io.ternmq.broker.timer.TimerKey;
+import io.ternmq.shard.timer.DeliveredTimers;
+import io.ternmq.shard.timer.RecallHandle;
+import io.ternmq.shard.timer.RecallTimer;
+import io.ternmq.shard.timer.TimerKey;
 
 /** Recalls timed messages and reports a definite outcome for each. Thread-safe. */
 public final class RecallService {

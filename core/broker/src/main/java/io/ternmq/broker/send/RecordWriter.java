@@ -1,11 +1,11 @@
 package io.ternmq.broker.send;
 
-import io.ternmq.broker.command.AppendRule;
-import io.ternmq.broker.command.EncodedMessage;
-import io.ternmq.broker.command.ErrorCode;
-import io.ternmq.broker.command.RejectedException;
-import io.ternmq.broker.delay.DelayRule;
-import io.ternmq.broker.record.MessageId;
+import io.ternmq.shard.command.AppendRule;
+import io.ternmq.shard.command.EncodedMessage;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.delay.DelayRule;
+import io.ternmq.shard.record.MessageId;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.message.MalformedMessageException;
 import io.ternmq.protocol.message.MessageFields;

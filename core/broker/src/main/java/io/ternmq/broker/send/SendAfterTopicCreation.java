@@ -1,7 +1,7 @@
 package io.ternmq.broker.send;
 
-import io.ternmq.broker.catalog.Topic;
-import io.ternmq.broker.command.RejectedException;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.command.RejectedException;
 import io.ternmq.broker.request.Callback;
 import io.ternmq.broker.request.Client;
 

@@ -1,21 +1,21 @@
 package io.ternmq.broker.send;
 
-import io.ternmq.broker.Shard;
-import io.ternmq.broker.access.Broker;
+import io.ternmq.shard.Shard;
+import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.account.Principal;
-import io.ternmq.broker.catalog.GroupConfig;
-import io.ternmq.broker.catalog.Topic;
-import io.ternmq.broker.command.AppendCommand;
-import io.ternmq.broker.command.Command;
-import io.ternmq.broker.command.Outcome;
-import io.ternmq.broker.command.ErrorCode;
-import io.ternmq.broker.command.RejectedException;
-import io.ternmq.broker.command.StateCommands;
+import io.ternmq.shard.catalog.GroupConfig;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.command.AppendCommand;
+import io.ternmq.shard.command.Command;
+import io.ternmq.shard.command.Outcome;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.command.StateCommands;
 import io.ternmq.broker.request.Callback;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.Completion;
 import io.ternmq.broker.request.LoopCallback;
-import io.ternmq.broker.retry.SendBackCopier;
+import io.ternmq.shard.retry.SendBackCopier;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.protocol.message.MessageRecord;
 

@@ -1,17 +1,17 @@
 package io.ternmq.broker.send;
 
-import io.ternmq.broker.catalog.MessageType;
-import io.ternmq.broker.catalog.Topic;
-import io.ternmq.broker.command.AppendCommand;
-import io.ternmq.broker.command.AppendRule;
-import io.ternmq.broker.command.EncodedMessage;
-import io.ternmq.broker.command.ErrorCode;
-import io.ternmq.broker.command.RejectedException;
-import io.ternmq.broker.command.DuplicateDetectingRule;
-import io.ternmq.broker.record.DeduplicationEntry;
+import io.ternmq.shard.catalog.MessageType;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.command.AppendCommand;
+import io.ternmq.shard.command.AppendRule;
+import io.ternmq.shard.command.EncodedMessage;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.command.DuplicateDetectingRule;
+import io.ternmq.shard.record.DeduplicationEntry;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.Completion;
-import io.ternmq.broker.timer.TimerKey;
+import io.ternmq.shard.timer.TimerKey;
 import org.jspecify.annotations.Nullable;
 
 /** Appends messages to one queue and completes the sender's callback. */

@@ -1,7 +1,7 @@
 package io.ternmq.broker.send;
 
-import io.ternmq.broker.catalog.MessageType;
-import io.ternmq.broker.command.KeyHashes;
+import io.ternmq.shard.catalog.MessageType;
+import io.ternmq.shard.command.KeyHashes;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.PropertyScanner;
 import io.ternmq.protocol.message.TagHash;

@@ -1,9 +1,9 @@
 package io.ternmq.broker.send;
 
-import io.ternmq.broker.command.Command;
-import io.ternmq.broker.command.Decision;
-import io.ternmq.broker.command.Outcome;
-import io.ternmq.broker.command.ErrorCode;
+import io.ternmq.shard.command.Command;
+import io.ternmq.shard.command.Decision;
+import io.ternmq.shard.command.Outcome;
+import io.ternmq.shard.command.ErrorCode;
 
 /** Stores an atomic batch without an accompanying message. */
 final class StoreAtomicBatch extends Command {

@@ -1,7 +1,7 @@
 package io.ternmq.broker.send;
 
-import io.ternmq.broker.command.EncodedMessage;
-import io.ternmq.broker.timer.TimerKey;
+import io.ternmq.shard.command.EncodedMessage;
+import io.ternmq.shard.timer.TimerKey;
 import org.jspecify.annotations.Nullable;
 
 /** The locations of the messages of one send. Valid only during the callback. */

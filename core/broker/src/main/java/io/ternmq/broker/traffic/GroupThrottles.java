@@ -1,8 +1,8 @@
 package io.ternmq.broker.traffic;
 
-import io.ternmq.broker.catalog.GroupConfig;
-import io.ternmq.broker.catalog.GroupRates;
-import io.ternmq.broker.catalog.Rate;
+import io.ternmq.shard.catalog.GroupConfig;
+import io.ternmq.shard.catalog.GroupRates;
+import io.ternmq.shard.catalog.Rate;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.agrona.concurrent.EpochClock;

@@ -1,6 +1,6 @@
 package io.ternmq.broker.traffic;
 
-import io.ternmq.broker.catalog.Rate;
+import io.ternmq.shard.catalog.Rate;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,7 +1,7 @@
 package io.ternmq.broker.traffic;
 
-import io.ternmq.broker.catalog.MessageType;
-import io.ternmq.broker.catalog.SettingKey;
+import io.ternmq.shard.catalog.MessageType;
+import io.ternmq.shard.catalog.SettingKey;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;

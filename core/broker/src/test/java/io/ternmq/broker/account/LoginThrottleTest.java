@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ternmq.broker.command.RejectedException;
+import io.ternmq.shard.command.RejectedException;
 import io.ternmq.log.TurnedClock;
 import io.ternmq.protocol.message.HostAddress;
 import org.junit.jupiter.api.Test;

@@ -3,7 +3,7 @@ package io.ternmq.broker.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.broker.account.Principal;
-import io.ternmq.broker.claim.Connection;
+import io.ternmq.shard.claim.Connection;
 import io.ternmq.log.TurnedClock;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.ternmq.broker.schedule;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ternmq.broker.command.RejectedException;
+import io.ternmq.shard.command.RejectedException;
 import io.ternmq.broker.schedule.Timing.Cron;
 import java.time.Instant;
 import java.time.ZoneId;

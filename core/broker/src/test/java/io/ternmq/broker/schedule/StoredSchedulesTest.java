@@ -2,12 +2,12 @@ package io.ternmq.broker.schedule;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ternmq.broker.Shard;
-import io.ternmq.broker.ShardListener;
-import io.ternmq.broker.ShardSettings;
-import io.ternmq.broker.ShardSettings.Flush;
-import io.ternmq.broker.access.Broker;
-import io.ternmq.broker.manage.ShardAccess;
+import io.ternmq.shard.Shard;
+import io.ternmq.shard.ShardListener;
+import io.ternmq.shard.ShardSettings;
+import io.ternmq.shard.ShardSettings.Flush;
+import io.ternmq.broker.core.Broker;
+import io.ternmq.broker.admin.ShardAccess;
 import io.ternmq.broker.member.Membership;
 import io.ternmq.broker.request.CommittedReplies;
 import io.ternmq.broker.send.ProduceOptions;

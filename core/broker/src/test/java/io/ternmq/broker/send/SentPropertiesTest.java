@@ -2,7 +2,7 @@ package io.ternmq.broker.send;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ternmq.broker.command.KeyHashes;
+import io.ternmq.shard.command.KeyHashes;
 import io.ternmq.protocol.message.KeyHash;
 import io.ternmq.protocol.message.MessageProperties;
 import java.util.LinkedHashMap;

@@ -3,10 +3,10 @@ package io.ternmq.broker.traffic;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ternmq.broker.catalog.GroupConfig;
-import io.ternmq.broker.catalog.GroupRates;
-import io.ternmq.broker.catalog.Rate;
-import io.ternmq.broker.catalog.RetryPolicy;
+import io.ternmq.shard.catalog.GroupConfig;
+import io.ternmq.shard.catalog.GroupRates;
+import io.ternmq.shard.catalog.Rate;
+import io.ternmq.shard.catalog.RetryPolicy;
 import java.util.Map;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;

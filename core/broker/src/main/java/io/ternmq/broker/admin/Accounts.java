@@ -1,0 +1,208 @@
+package io.ternmq.broker.admin;
+
+import io.ternmq.broker.account.Account;
+import io.ternmq.broker.account.AccountChange;
+import io.ternmq.broker.account.AccountRecords;
+import io.ternmq.broker.account.Grant;
+import io.ternmq.broker.account.Secrets;
+import io.ternmq.broker.account.AccessToken;
+import io.ternmq.shard.catalog.SettingKey;
+import io.ternmq.shard.command.Decision;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.command.StateCommand;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Admin operations on users, grants and tokens. A change is durable and in effect when its method returns. Admin
+ * threads only.
+ */
+public final class Accounts {
+    private static final Logger LOG = LoggerFactory.getLogger(Accounts.class);
+
+    private final ShardAccess shard;
+    private final AccountRecords records;
+    private final AdminService adminService;
+
+    /**
+     * @param shard enforces the caller's permissions
+     * @param adminService writes the audit log
+     */
+    Accounts(ShardAccess shard, AdminService adminService) {
+        this.shard = shard;
+        this.adminService = adminService;
+        this.records = shard.broker().authentication().records();
+    }
+
+    /** Returns all users, sorted by name. */
+    public List<AccountView> list() {
+        shard.principal().requireAdmin();
+        List<AccountView> found = new ArrayList<>();
+        shard.catalog().settings().forEach((key, text) -> {
+            if (key.namespace().equals(SettingKey.ACCOUNTS)) {
+                found.add(view(Account.parse(key.key(), text)));
+            }
+        });
+        found.sort(Comparator.comparing(AccountView::name));
+        return found;
+    }
+
+    /** Returns the user, or throws if there is none. Users may always view their own account. */
+    public AccountView get(String name) {
+        if (!shard.principal().name().equals(name)) {
+            shard.principal().requireAdmin();
+        }
+        String text = shard.broker().catalog().setting(Account.key(name));
+        if (text == null) {
+            throw new RejectedException(ErrorCode.UNKNOWN_NAME, "user: " + name + " (expected: one that exists)");
+        }
+        return view(Account.parse(name, text));
+    }
+
+    /**
+     * Creates or updates a user. The first user must be an administrator, and one administrator must always remain.
+     *
+     * @param mode whether the user may or must already exist
+     */
+    public AccountView put(String name, AccountChange change, Topics.Mode mode) {
+        shard.principal().requireAdmin();
+        AccountRecords.Prepared prepared = records.prepare(name, change); // slow: hashes the password
+        return audited(
+                "user put",
+                change.toString(),
+                change(decision ->
+                        records.put(decision, prepared, mode != Topics.Mode.CHANGE, mode != Topics.Mode.CREATE)));
+    }
+
+    /** Adds a grant, replacing any grant of the same kind and pattern. */
+    public AccountView grant(String name, Grant grant) {
+        shard.principal().requireAdmin();
+        return audited("user grant", grant.toString(), change(decision -> records.grant(decision, name, grant)));
+    }
+
+    /** Removes the grant with exactly this kind and pattern, or throws if there is none. */
+    public AccountView revoke(String name, Grant.Kind kind, String pattern) {
+        shard.principal().requireAdmin();
+        return audited(
+                "user revoke",
+                kind.label() + ":" + pattern,
+                change(decision -> records.revoke(decision, name, kind, pattern)));
+    }
+
+    /**
+     * Deletes a user and the user's tokens, and returns the deleted user. Throws if the user does not exist or is the
+     * last administrator.
+     */
+    public AccountView delete(String name) {
+        shard.principal().requireAdmin();
+        return audited("user delete", "", change(decision -> records.delete(decision, name)));
+    }
+
+    /** Returns the tokens of a user, or of all users if null, oldest first. */
+    public List<TokenView> tokens(@Nullable String user) {
+        shard.principal().requireAdmin();
+        return tokens().stream()
+                .filter(accessToken -> user == null || accessToken.user().equals(user))
+                .map(Accounts::viewOf)
+                .toList();
+    }
+
+    /**
+     * A newly created token.
+     *
+     * @param token the secret value, which is revealed only this once
+     * @param view its metadata
+     */
+    public record NewToken(String token, TokenView view) {
+        /** Omits the secret. */
+        @Override
+        public String toString() {
+            return view.toString();
+        }
+    }
+
+    /**
+     * Creates a token for a user.
+     *
+     * @param expiresAt null for never
+     */
+    public NewToken createToken(String user, String label, @Nullable Instant expiresAt) {
+        shard.principal().requireAdmin();
+        String secret = AccessToken.PREFIX + Secrets.random();
+        AccessToken accessToken = records.token(secret, user, label, expiresAt == null ? Long.MAX_VALUE : expiresAt.toEpochMilli());
+        AccessToken created = change(decision -> records.putToken(decision, accessToken));
+        audit("token create", user, created.id());
+        return new NewToken(secret, viewOf(created));
+    }
+
+    /** Deletes a token, or throws if it does not exist. */
+    public void deleteToken(String id) {
+        shard.principal().requireAdmin();
+        AccessToken found = tokens().stream()
+                .filter(accessToken -> accessToken.id().equals(id))
+                .findFirst()
+                .orElseThrow(() -> new RejectedException(
+                        ErrorCode.UNKNOWN_NAME, "token: " + id + " (expected: the id of one that exists)"));
+        AccessToken unused = change(decision -> records.deleteToken(decision, found));
+        audit("token delete", found.user(), id);
+    }
+
+    private List<AccessToken> tokens() {
+        List<AccessToken> found = new ArrayList<>();
+        shard.catalog().settings().forEach((key, text) -> {
+            if (key.namespace().equals(SettingKey.ACCOUNT_TOKENS)) {
+                found.add(AccessToken.parse(key.key(), text));
+            }
+        });
+        found.sort(Comparator.comparing(AccessToken::createdMs));
+        return found;
+    }
+
+    private AccountView audited(String action, String detail, Account account) {
+        audit(action, account.name(), detail);
+        return view(account);
+    }
+
+    /** Writes the audit entry. The change is already committed, so a failure is only logged. */
+    private void audit(String action, String subject, String detail) {
+        String principal = shard.principal().name().isEmpty() ? "owner" : shard.principal().name();
+        try {
+            adminService.appendAudit(
+                    action, subject, principal + "@" + AuditText.address(adminService.client().address()), Map.of("what", detail));
+        } catch (RejectedException rejected) {
+            LOG.warn("Failed to write the audit entry to {}: {} {} by {}: {}", Audit.TOPIC, action, subject, principal, rejected.detail());
+        }
+    }
+
+    private <T> T change(Function<Decision, T> rule) {
+        return shard.execute(outcome -> new StateCommand<>(true, rule, outcome));
+    }
+
+    private static AccountView view(Account account) {
+        return new AccountView(
+                account.name(),
+                account.role(),
+                account.enabled(),
+                account.passwordHash() != null,
+                account.sealedSecret() != null,
+                account.grants(),
+                Instant.ofEpochMilli(account.createdMs()));
+    }
+
+    private static TokenView viewOf(AccessToken accessToken) {
+        return new TokenView(
+                accessToken.id(),
+                accessToken.user(),
+                accessToken.label(),
+                Instant.ofEpochMilli(accessToken.createdMs()),
+                accessToken.expiresMs() == Long.MAX_VALUE ? null : Instant.ofEpochMilli(accessToken.expiresMs()));
+    }
+}

@@ -1,0 +1,149 @@
+package io.ternmq.broker.admin;
+
+import io.ternmq.broker.core.Broker;
+import io.ternmq.broker.account.Principal;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.broker.request.Callback;
+import io.ternmq.broker.request.Client;
+import io.ternmq.broker.request.Completion;
+import io.ternmq.broker.send.ProduceOptions;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Executes admin requests. A request is a function of {@link AdminService} and runs on one of two admin threads, which may
+ * block on the shard and the disk. The threads start with the first request. Thread-safe.
+ */
+public final class AdminExecutor implements AutoCloseable {
+    /** The queue capacity; further requests are rejected. */
+    public static final int WAITING_MAX = 1_024;
+
+    private static final int THREADS = 2;
+    private static final long INITIAL_DELAY_MS = 500;
+    private static final long STOP_MS_MAX = 2_000;
+
+    private static final Logger LOG = LoggerFactory.getLogger(AdminExecutor.class);
+
+    private final AdminService.Shared shared;
+    private final LongSupplier clockMs;
+    private final AtomicInteger threadCount = new AtomicInteger();
+    private final ScheduledThreadPoolExecutor threads = new ScheduledThreadPoolExecutor(THREADS, this::thread);
+
+    /**
+     * @param options the options for messages that operators resend
+     * @param brokerName the name that clients see
+     */
+    public AdminExecutor(Broker broker, ProduceOptions options, String brokerName) {
+        this.clockMs = broker.shard()::timeMs;
+        ShardAccess shard = new ShardAccess(broker);
+        this.shared = new AdminService.Shared(
+                shard,
+                new InternalProducer(broker, options),
+                brokerName,
+                new Jobs(threads, clockMs),
+                new Backlog(shard),
+                new ReentrantLock());
+    }
+
+    /**
+     * Submits a request.
+     *
+     * @param request must return a copy of its data and keep no reference after the call
+     * @param callback called on the client's event loop
+     */
+    public <T> void submit(Client client, Function<AdminService, T> request, Callback<? super T> callback) {
+        if (threads.getQueue().size() >= WAITING_MAX || threads.isShutdown()) {
+            callback.onRejected(RejectedException.busy());
+        } else {
+            Principal principal = client.principal(); // captured now: the client's next request may have another principal
+            threads.execute(() -> client.replies().run(execute(new AdminService(client, principal, shared), request, callback)));
+        }
+    }
+
+    /** Runs a request as the owner on the calling thread, which may block. For server startup. */
+    public <T> T callBlocking(Function<AdminService, T> request) {
+        return request.apply(new AdminService(shared.producer(), Principal.OWNER, shared));
+    }
+
+    /** Returns the number of queued requests, including scheduled tasks. */
+    public int waitingCount() {
+        return threads.getQueue().size();
+    }
+
+    /** Returns the shard's time in epoch milliseconds. */
+    public long timeMs() {
+        return clockMs.getAsLong();
+    }
+
+    /**
+     * Runs a task periodically until this executor is closed, even after a failure. The first run comes early, so that
+     * its classes are in the CDS archive, which is recorded during a one-second server run.
+     */
+    public void schedulePeriodic(long periodMs, Consumer<AdminService> work) {
+        var unused = threads.scheduleWithFixedDelay(
+                () -> {
+                    try {
+                        work.accept(new AdminService(shared.producer(), Principal.OWNER, shared));
+                    } catch (RuntimeException failure) { // otherwise the executor would cancel the task
+                        if (!isStopped(failure)) {
+                            LOG.warn("A periodic admin task failed, retrying in {} ms: {}", periodMs, failure.toString());
+                        }
+                    }
+                },
+                Math.min(INITIAL_DELAY_MS, periodMs),
+                periodMs,
+                TimeUnit.MILLISECONDS);
+    }
+
+    /** A stopped shard logs the reason itself, and in a cluster another node takes over. */
+    private static boolean isStopped(RuntimeException failure) {
+        return failure instanceof RejectedException rejected && rejected.errorCode() == ErrorCode.STOPPED;
+    }
+
+    private <T> Completion execute(AdminService adminService, Function<AdminService, T> request, Callback<? super T> callback) {
+        try {
+            T result = request.apply(adminService);
+            return guarded(() -> callback.onSuccess(result), callback);
+        } catch (RejectedException rejection) {
+            return guarded(() -> callback.onRejected(rejection), callback);
+        } catch (IllegalArgumentException invalid) {
+            return guarded(() -> callback.onRejected(AdminErrors.illegal(String.valueOf(invalid.getMessage()))), callback);
+        } catch (Throwable failure) { // the caller must get a response even after an Error, such as running out of memory for a large response
+            LOG.error("An admin request from '{}' failed", adminService.client().id(), failure);
+            return () -> callback.onUnknown("see the server log");
+        }
+    }
+
+    private static Completion guarded(Completion step, Callback<?> callback) {
+        return step.otherwise(() -> callback.onUnknown("the response could not be built"));
+    }
+
+    private Thread thread(Runnable work) {
+        Thread thread = new Thread(work, "tern-manage-" + threadCount.getAndIncrement());
+        thread.setDaemon(true);
+        return thread;
+    }
+
+    /**
+     * Waits for running requests and drops queued ones. Does not interrupt, because that would close the file channel
+     * shared with the shard.
+     */
+    @Override
+    public void close() {
+        threads.getQueue().clear();
+        threads.shutdown();
+        try {
+            boolean unused = threads.awaitTermination(STOP_MS_MAX, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

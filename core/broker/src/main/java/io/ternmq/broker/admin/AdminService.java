@@ -1,0 +1,181 @@
+package io.ternmq.broker.admin;
+
+import io.ternmq.broker.account.LoginThrottle;
+import io.ternmq.broker.account.Authentication;
+import io.ternmq.broker.account.Principal;
+import io.ternmq.shard.command.StateCommand;
+import io.ternmq.broker.request.Client;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.locks.Lock;
+
+/**
+ * The entry point to the admin operations of one caller, grouped by subject. Admin threads only: its methods block on
+ * the shard and the disk.
+ */
+public final class AdminService {
+    private final Client client;
+    private final Shared shared;
+    private final ShardAccess shard;
+
+    /**
+     * State shared by all callers.
+     *
+     * @param producer resends messages
+     * @param brokerName the name that clients see
+     * @param redriveLock held while dead letters are redriven
+     */
+    record Shared(ShardAccess shard, InternalProducer producer, String brokerName, Jobs jobs, Backlog backlog, Lock redriveLock) {}
+
+    /** @param principal the caller's principal at the time of the request; every operation is authorized against it */
+    AdminService(Client client, Principal principal, Shared shared) {
+        this.client = client;
+        this.shared = shared;
+        this.shard = shared.shard.of(principal);
+    }
+
+    /** Returns the shard access after checking for the reader role. */
+    private ShardAccess readAccess() {
+        shard.principal().requireRead();
+        return shard;
+    }
+
+    /** Returns the shard access bound to the caller's permissions. */
+    ShardAccess shard() {
+        return shard;
+    }
+
+    private InternalProducer producer() {
+        return shared.producer.of(shard.principal());
+    }
+
+    /** Returns the caller's principal, for admin operations that are implemented elsewhere. */
+    public Principal principal() {
+        return shard.principal();
+    }
+
+    /** Returns the operations on users. Throws unless this is the metadata shard. */
+    public Accounts accounts() {
+        shard.broker().metadataShard().ifPresent(first -> {
+            throw AdminErrors.illegal("users: not stored in this shard (expected: a request to " + first.brokerName() + " at "
+                    + first.address() + ", which holds the users of all shards)");
+        });
+        return new Accounts(shard, this);
+    }
+
+    /**
+     * Creates the secret with which shards authenticate each other, unless it exists. Called when the metadata shard
+     * starts.
+     */
+    public void createShardSecret() {
+        shard.principal().requireAdmin();
+        Authentication authentication = shard.broker().authentication();
+        boolean unused = shard.<Boolean>execute(outcome -> new StateCommand<>(
+                true,
+                decision -> {
+                    if (authentication.shardSecret() == null) {
+                        decision.append(authentication.newShardSecret());
+                    }
+                    return true;
+                },
+                outcome));
+    }
+
+    /** Returns the failed logins since the previous call, for {@link FailedLogins}. */
+    List<LoginThrottle.Failure> failedLogins() {
+        return shard.broker().authentication().loginThrottle().report();
+    }
+
+    /** Appends an audit log entry, which is durable on return. */
+    void appendAudit(String action, String subject, String principal, Map<String, String> details) {
+        audit().append(action, subject, AuditText.line(shard.shard().timeMs(), principal, action, subject, details));
+    }
+
+    public Client client() {
+        return client;
+    }
+
+    public Topics topics() {
+        return new Topics(shard, shared.backlog);
+    }
+
+    public Groups groups() {
+        return new Groups(shard, shared.backlog);
+    }
+
+    public Consumption consumption() {
+        return new Consumption(readAccess());
+    }
+
+    public Messages messages() {
+        return new Messages(readAccess());
+    }
+
+    public Clients clients() {
+        return new Clients(readAccess());
+    }
+
+    public Members members() {
+        return new Members(readAccess());
+    }
+
+    public OffsetResets resets() {
+        return new OffsetResets(shard);
+    }
+
+    public Backlog backlog() {
+        shard.principal().requireRead();
+        return shared.backlog;
+    }
+
+    public ServerStats serverStats() {
+        return new ServerStats(readAccess());
+    }
+
+    public DeadLetters deadLetters() {
+        return new DeadLetters(readAccess(), producer(), shared.brokerName, shared.redriveLock);
+    }
+
+    public TimedMessages timedMessages() {
+        return new TimedMessages(readAccess(), producer(), shared.brokerName);
+    }
+
+    public PendingTransactionAdmin pendingTransactions() {
+        return new PendingTransactionAdmin(readAccess());
+    }
+
+    /** Stops a job and returns its status. */
+    public Jobs.Job stopJob(long id) {
+        shard.principal().requireOperator();
+        return shared.jobs.stop(id);
+    }
+
+    public Jobs jobs() {
+        shard.principal().requireRead();
+        return shared.jobs;
+    }
+
+    public Definitions definitions() {
+        return new Definitions(topics(), groups());
+    }
+
+    public KeyValues keyValues() {
+        return new KeyValues(readAccess());
+    }
+
+    public InFlight inFlight() {
+        return new InFlight(readAccess(), resets());
+    }
+
+    public Traces traces() {
+        return new Traces(readAccess(), inFlight());
+    }
+
+    public MessageResender resender() {
+        return new MessageResender(readAccess(), producer());
+    }
+
+    public Audit audit() {
+        return new Audit(shared.shard, shared.producer, shard);
+    }
+}

@@ -1,0 +1,166 @@
+package io.ternmq.broker.admin;
+
+import io.ternmq.shard.catalog.Names;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.command.StateCommand;
+import io.ternmq.shard.command.StateCommands;
+import io.ternmq.shard.state.PendingProgress;
+import io.ternmq.shard.state.Progress;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Computes the lag of all groups on all topics, for metrics, history and alerts. Queries the shard in small steps so
+ * as not to delay other commands. Admin threads only.
+ */
+public final class Backlog {
+    /** A result is cached for this long, or for twenty times its computation time if that is longer. */
+    private static final long AGE_MS_MAX = 1_000;
+
+    private static final int AGE_COST_FACTOR = 20;
+
+    private final ShardAccess shard;
+    private final StoreTimeCache storeTimeCache;
+    private @Nullable Snapshot snapshot;
+
+    Backlog(ShardAccess shard) {
+        this.shard = shard;
+        this.storeTimeCache = new StoreTimeCache(shard.shard().reader());
+    }
+
+    /**
+     * A group's lag on a topic. Retries count towards the group's retry topic.
+     *
+     * @param ready messages waiting for delivery
+     * @param inFlight messages delivered but not acknowledged
+     * @param waitingMs the age of the oldest of these messages; 0 if there is none
+     */
+    public record Lag(String group, String topic, long ready, long inFlight, long waitingMs) {
+        public boolean isRetry() {
+            return Names.isRetryTopic(topic);
+        }
+
+        /** Returns the number of ready and in-flight messages. */
+        public long messages() {
+            return ready + inFlight;
+        }
+    }
+
+    /**
+     * A cached snapshot of the lag of all groups.
+     *
+     * @param lags one row per group and topic
+     */
+    public record Snapshot(
+            List<Lag> lags, Map<String, List<Lag>> byTopic, Map<String, List<Lag>> byGroup, long freshUntilMs) {
+        /** Returns the topic's lag in messages, summed over all groups. */
+        public long ofTopic(String topic) {
+            return sum(byTopic.get(topic));
+        }
+
+        /** Returns the group's lag in messages, summed over all topics. */
+        public long ofGroup(String group) {
+            return sum(byGroup.get(group));
+        }
+
+        /** Returns the age of the group's oldest unacknowledged message. */
+        public long waitingMs(String group) {
+            return byGroup.getOrDefault(group, List.of()).stream()
+                    .mapToLong(Lag::waitingMs)
+                    .max()
+                    .orElse(0);
+        }
+
+        private static long sum(@Nullable List<Lag> lags) {
+            return lags == null ? 0 : lags.stream().mapToLong(Lag::messages).sum();
+        }
+    }
+
+    private record Queue(String group, String topic, int queueId) {}
+
+    /**
+     * The lease state of a queue: nothing from {@code nextOffset} on was delivered, and {@code openCount} earlier
+     * messages are unacknowledged.
+     */
+    private record Leased(long nextOffset, int openCount) {}
+
+    /** Returns a cached result of {@link #lags}, possibly a second or more old. For frequent polling. */
+    public synchronized Snapshot recent() {
+        long nowMs = shard.shard().timeMs();
+        if (snapshot == null || nowMs >= snapshot.freshUntilMs) {
+            List<Lag> lags = lags();
+            long doneMs = shard.shard().timeMs();
+            snapshot = new Snapshot(
+                    lags,
+                    lags.stream().collect(Collectors.groupingBy(Lag::topic)),
+                    lags.stream().collect(Collectors.groupingBy(Lag::group)),
+                    doneMs + Math.max(AGE_MS_MAX, AGE_COST_FACTOR * (doneMs - nowMs)));
+        }
+        return snapshot;
+    }
+
+    /** Returns one row per group and topic with committed offsets, in no particular order. */
+    public synchronized List<Lag> lags() {
+        storeTimeCache.beginRound();
+        Map<Queue, Leased> leased = shard.execute(outcome -> new StateCommand<Map<Queue, Leased>>(
+                false,
+                decision -> {
+                    Map<Queue, Leased> all = new HashMap<>();
+                    decision.state()
+                            .leases()
+                            .forEach(queue -> all.put(
+                                    new Queue(queue.group(), queue.topic(), queue.queueId()),
+                                    new Leased(queue.nextOffset(), queue.open().size())));
+                    return all;
+                },
+                outcome));
+        List<Lag> lags = new ArrayList<>();
+        int next = 0;
+        while (next < Progress.PARTS) {
+            int part = next;
+            PendingProgress.Page chunk =
+                    shard.execute(outcome -> StateCommands.readProgress(progress -> progress.page(part), outcome));
+            next = chunk.next();
+            chunk.groups()
+                    .forEach((group, topics) -> topics.forEach((name, offsets) -> {
+                        Topic topic = shard.catalog().topic(name);
+                        if (topic != null) {
+                            lags.add(lag(group, topic, offsets, leased));
+                        }
+                    }));
+        }
+        return lags;
+    }
+
+    private Lag lag(String group, Topic topic, long[] offsets, Map<Queue, Leased> leases) {
+        long ready = 0;
+        long inFlight = 0;
+        long oldestMs = Long.MAX_VALUE;
+        int count = shard.readableQueues(topic);
+        for (int queueId = 0; queueId < count; queueId++) {
+            int queueNo = topic.queueNo(queueId);
+            long begin = shard.shard().queues().minOffset(queueNo);
+            long end = shard.shard().queues().maxOffset(queueNo);
+            long offset = Math.max(begin, queueId < offsets.length ? offsets[queueId] : 0);
+            if (offset >= end) {
+                continue;
+            }
+            Leased leased = leases.isEmpty() ? null : leases.get(new Queue(group, topic.name(), queueId));
+            ready += end - Math.max(offset, leased == null ? 0 : Math.min(leased.nextOffset, end));
+            inFlight += leased == null ? 0 : leased.openCount;
+            long storedMs = storeTimeCache.of(queueNo, offset, shard.scratch());
+            oldestMs = storedMs < 0 ? oldestMs : Math.min(oldestMs, storedMs);
+        }
+        boolean waits = ready + inFlight > 0 && oldestMs != Long.MAX_VALUE;
+        return new Lag(
+                group,
+                topic.name(),
+                ready,
+                inFlight,
+                waits ? Math.max(0, shard.shard().timeMs() - oldestMs) : 0);
+    }
+}

@@ -1,0 +1,122 @@
+package io.ternmq.broker.admin;
+
+import io.ternmq.broker.core.StoreTimes;
+import io.ternmq.shard.catalog.Names;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.command.StateCommands;
+import io.ternmq.broker.member.ConsumerGroupView;
+import io.ternmq.broker.member.TopicSubscription;
+import io.ternmq.shard.state.PendingProgress;
+import io.ternmq.log.index.QueueIndex;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Reads the offsets of consumer groups per partition. Admin threads only. */
+public final class Consumption {
+    private final ShardAccess shard;
+
+    Consumption(ShardAccess shard) {
+        this.shard = shard;
+    }
+
+    /**
+     * A group's position in a partition.
+     *
+     * @param committed the committed offset; negative if there is none
+     * @param inFlight messages delivered but not acknowledged
+     * @param begin the offset of the oldest retained message
+     * @param end the offset that the next message will get
+     */
+    public record PartitionOffsets(String topic, int partition, long committed, long inFlight, long begin, long end) {
+        /** Returns whether the group has a committed offset. */
+        public boolean hasCommitted() {
+            return committed >= 0;
+        }
+
+        /** Returns the offset of the next message to consume, skipping messages deleted by retention. */
+        public long next() {
+            return Math.max(begin, committed);
+        }
+
+        public long lag() {
+            return Math.max(0, end - next());
+        }
+    }
+
+    /** Returns the group's position in each readable partition of the topics. Unknown topics are skipped. */
+    public List<PartitionOffsets> of(String group, Collection<String> topics) {
+        List<Topic> known = topics.stream()
+                .sorted()
+                .flatMap(name -> Stream.ofNullable(shard.catalog().topic(name)))
+                .toList();
+        return shard.execute(outcome -> StateCommands.readProgress(progress -> read(progress, group, known), outcome));
+    }
+
+    /** Runs on the shard thread. */
+    private List<PartitionOffsets> read(PendingProgress progress, String group, List<Topic> topics) {
+        QueueIndex queues = shard.shard().queues();
+        List<PartitionOffsets> offsets = new ArrayList<>();
+        for (Topic topic : topics) {
+            int count = shard.readableQueues(topic);
+            for (int queueId = 0; queueId < count; queueId++) {
+                int queueNo = topic.queueNo(queueId);
+                offsets.add(new PartitionOffsets(
+                        topic.name(),
+                        queueId,
+                        progress.get(group, topic.name(), queueId),
+                        progress.inFlight(group, topic.name(), queueId),
+                        queues.minOffset(queueNo),
+                        queues.maxOffset(queueNo)));
+            }
+        }
+        return offsets;
+    }
+
+    /** Returns the topics in which the group has committed offsets. */
+    public Set<String> topics(String group) {
+        return shard.execute(outcome -> StateCommands.readProgress(progress -> progress.topics(group), outcome));
+    }
+
+    /**
+     * Returns the topics with committed offsets that the group still consumes: its subscribed topics and retry topics.
+     * If no subscription is known, returns all of them.
+     */
+    public List<String> consumed(String group) {
+        ConsumerGroupView members = shard.broker().membership().consumers(group);
+        Set<String> subscribed = members == null
+                ? Set.of()
+                : members.subscriptions().stream().map(TopicSubscription::topic).collect(Collectors.toSet());
+        return topics(group).stream()
+                .filter(topic -> subscribed.isEmpty() || subscribed.contains(topic) || Names.isRetryTopic(topic))
+                .toList();
+    }
+
+    /** Returns the groups that have committed offsets in the topic or subscribe to it, sorted by name. */
+    public Set<String> groups(String topic) {
+        Set<String> groups = new TreeSet<>(
+                shard.<Set<String>>execute(outcome -> StateCommands.readProgress(all -> all.groups(topic), outcome)));
+        for (ConsumerGroupView group : shard.broker().membership().consumerGroups()) {
+            if (group.subscriptions().stream().anyMatch(subscription -> subscription.topic().equals(topic))) {
+                groups.add(group.name());
+            }
+        }
+        return groups;
+    }
+
+    /** Returns the store time of the message at the offset in epoch milliseconds, or {@link StoreTimes#NONE}. */
+    public long storedMs(PartitionOffsets partition, long offset) {
+        Topic topic = shard.topic(partition.topic);
+        return new StoreTimes(shard.shard(), shard.scratch()).at(topic.queueNo(partition.partition), offset);
+    }
+
+    /** Returns the age of the group's next message; 0 if there is none. */
+    public long waitingMs(PartitionOffsets partition) {
+        long sinceMs = partition.lag() == 0 ? StoreTimes.NONE : storedMs(partition, partition.next());
+        return sinceMs == StoreTimes.NONE ? 0 : Math.max(0, shard.shard().timeMs() - sinceMs);
+    }
+}

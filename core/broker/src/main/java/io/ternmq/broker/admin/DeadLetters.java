@@ -1,0 +1,391 @@
+package io.ternmq.broker.admin;
+
+import io.ternmq.shard.catalog.Names;
+import io.ternmq.shard.catalog.SettingKey;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.command.StateCommands;
+import io.ternmq.log.ReadLimits;
+import io.ternmq.log.ReadResult;
+import io.ternmq.log.TagFilter;
+import io.ternmq.log.index.IndexEntries;
+import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.message.OffsetMessageId;
+import io.ternmq.protocol.message.PropertyNames;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.locks.Lock;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lists, redrives and purges dead letters. Redriven messages are marked in a setting of the log, which the CLI uses
+ * too. Admin threads only.
+ */
+public final class DeadLetters {
+    private static final String NAMESPACE = "TERN_DLQ_REDRIVEN";
+    /** Marks are saved after this many messages, which bounds the duplicates after an interrupted run. */
+    private static final int SAVE_EVERY = 100;
+
+    /** The maximum number of groups in one search. */
+    private static final int SEARCHED_MAX = 512;
+
+    private static final ReadLimits ONE = new ReadLimits(1, 1, 1);
+
+    private final ShardAccess shard;
+    private final Messages messages;
+    private final InternalProducer internalProducer;
+    private final String brokerName;
+    private final Lock redriveLock;
+
+    /**
+     * @param brokerName part of the key under which a queue's marks are stored
+     * @param redriveLock shared by all instances; held during a redrive, from reading the marks until they are saved
+     */
+    DeadLetters(ShardAccess shard, InternalProducer internalProducer, String brokerName, Lock redriveLock) {
+        this.shard = shard;
+        this.messages = new Messages(shard);
+        this.internalProducer = internalProducer;
+        this.brokerName = brokerName;
+        this.redriveLock = redriveLock;
+    }
+
+    /**
+     * A group's dead-letter counts.
+     *
+     * @param count the retained dead letters
+     * @param left those not yet redriven
+     */
+    public record Summary(String group, long count, long left) {}
+
+    /**
+     * A dead letter.
+     *
+     * @param originTopic its original topic; null if unknown
+     */
+    public record DeadLetter(
+            String group, MessageView message, @Nullable String originTopic, boolean isRedriven) {}
+
+    /** Returns the groups that have dead letters, sorted by name. */
+    public List<Summary> summaries() {
+        return shard.catalog().topics().stream()
+                .map(Topic::name)
+                .filter(name -> name.startsWith(Names.DEAD_LETTER_PREFIX))
+                .map(name -> summary(name.substring(Names.DEAD_LETTER_PREFIX.length())))
+                .filter(summary -> summary.count > 0)
+                .sorted(Comparator.comparing(Summary::group))
+                .toList();
+    }
+
+    /** Returns the group's dead-letter counts, which are zero if it never had any. */
+    public Summary summary(String group) {
+        Topic topic = shard.catalog().topic(Names.deadLetterTopic(group));
+        if (topic == null) {
+            return new Summary(group, 0, 0);
+        }
+        int queueNo = topic.queueNo(0);
+        long begin = shard.shard().queues().minOffset(queueNo);
+        long end = shard.shard().queues().maxOffset(queueNo);
+        RedriveMarks marks = marks(topic);
+        return new Summary(group, end - begin, Math.max(0, end - Math.max(begin, marks.floor()) - marks.aheadCount()));
+    }
+
+    public Page<DeadLetter> list(String group, boolean newestFirst, MessageQuery.Filter filter, Page.Request page) {
+        return list(group, newestFirst, filter, page, Integer.MAX_VALUE);
+    }
+
+    /** Returns a page of the group's dead letters, with bodies truncated to {@code bodyBytesMax}. */
+    public Page<DeadLetter> list(
+            String group, boolean newestFirst, MessageQuery.Filter filter, Page.Request page, int bodyBytesMax) {
+        Topic topic = topic(group);
+        RedriveMarks marks = marks(topic);
+        MessageQuery query = new MessageQuery(topic.name(), 0, newestFirst, null, null, null, filter, bodyBytesMax);
+        return messages.browse(query, page).map(message -> view(message, marks));
+    }
+
+    /**
+     * Searches dead letters, newest first. With a filter, a page may be empty and still have a next page.
+     *
+     * @param group null for all groups
+     */
+    public Page<DeadLetter> search(@Nullable String group, MessageQuery.Filter filter, Page.Request page) {
+        List<Topic> topics = group != null
+                ? List.of(topic(group))
+                : shard.catalog().topics().stream()
+                        .filter(topic -> topic.name().startsWith(Names.DEAD_LETTER_PREFIX))
+                        .filter(this::hasMessages)
+                        .toList();
+        if (topics.size() > SEARCHED_MAX) {
+            throw AdminErrors.illegal("group: none (expected: one, since " + topics.size()
+                    + " have dead letters and at most " + SEARCHED_MAX + " can be searched together)");
+        }
+        MessageQuery query = new MessageQuery("", 0, true, null, null, null, filter, Integer.MAX_VALUE);
+        Map<String, RedriveMarks> marks = new HashMap<>();
+        topics.forEach(topic -> marks.put(topic.name(), marks(topic)));
+        return messages.scan(topics, query, page.after())
+                .page(page.limit())
+                .map(message -> view(message, Objects.requireNonNull(marks.get(message.topic()))));
+    }
+
+    private boolean hasMessages(Topic topic) {
+        return shard.shard().queues().maxOffset(topic.queueNo(0))
+                > shard.shard().queues().minOffset(topic.queueNo(0));
+    }
+
+    /** Returns the dead letter with this id, or throws if the group has none. */
+    public DeadLetter get(String group, String id) {
+        Topic topic = topic(group);
+        return view(messages.get(topic.name(), id), marks(topic));
+    }
+
+    /**
+     * Changes to apply when a message is resent. A null component is left unchanged.
+     *
+     * @param topic a different target topic
+     * @param body a replacement body
+     * @param properties additional properties, under their wire names; an empty value removes a property
+     */
+    @SuppressWarnings("ArrayRecordComponent")
+    public record Edit(
+            @Nullable String topic,
+            byte @Nullable [] body,
+            @Nullable Map<String, String> properties) {
+        public static final Edit NONE = new Edit(null, null, null);
+    }
+
+    /** Redrives one dead letter, marks it, and returns it as it was before. */
+    public DeadLetter redrive(String group, String id, Edit edit) {
+        DeadLetter dead = get(group, id);
+        Topic topic = topic(group);
+        redriveLock.lock();
+        try {
+            RedriveMarks marks = marks(topic);
+            if (!redrive(topic, dead.message.offset(), marks, edit)) {
+                throw new RejectedException(
+                        ErrorCode.BUSY,
+                        "individually redriven dead letters: " + marks.aheadCount() + " after offset "
+                                + marks.floor() + " (expected: fewer; redrive the one at that offset, or all)");
+            }
+            saveMarks(topic, marks);
+        } finally {
+            redriveLock.unlock();
+        }
+        return dead;
+    }
+
+    /** A message ready to be resent, and the log position that identifies it in the marks. */
+    private record Found(ResendRequest resent, long position) {}
+
+    /** Returns false if no more marks fit. Throws if the message cannot be sent. */
+    private boolean redrive(Topic dead, long offset, RedriveMarks marks, Edit edit) {
+        if (offset > marks.floor() && !marks.hasCapacity()) {
+            return false;
+        }
+        Found found = read(dead.queueNo(0), offset, edit);
+        if (found != null) {
+            SentMessage unused = internalProducer.send(found.resent);
+            marks.markRedriven(offset, found.position);
+        }
+        return true;
+    }
+
+    /** Returns null if there is no message at the offset. */
+    private @Nullable Found read(int queueNo, long offset, Edit edit) {
+        Found[] found = {null};
+        ReadResult unused = shard.shard()
+                .reader()
+                .read(
+                        queueNo,
+                        offset,
+                        ONE,
+                        TagFilter.ALL,
+                        (buffer, index, length, at) -> {
+                            if (at == offset) {
+                                MessageRecord record = new MessageRecord().wrap(buffer, index, length);
+                                found[0] = new Found(resent(record, edit), record.position());
+                            }
+                            return true;
+                        },
+                        shard.scratch());
+        return found[0];
+    }
+
+    private static ResendRequest resent(MessageRecord record, Edit edit) {
+        String topic = edit.topic == null ? originTopic(record::property) : edit.topic;
+        if (topic == null) {
+            throw AdminErrors.illegal("topic: none (expected: one, since the dead letter has no origin topic)");
+        }
+        String id = new OffsetMessageId(record.storeHost(), record.position()).encode();
+        return ResendRequest.of(record, topic)
+                .with(edit.body, edit.properties == null ? Map.of() : edit.properties)
+                .with(null, Map.of(ResendRequest.REDRIVEN_FROM, id));
+    }
+
+    private static @Nullable String originTopic(Function<String, @Nullable String> property) {
+        String origin = property.apply(PropertyNames.DEAD_LETTER_ORIGIN_TOPIC);
+        return origin == null ? property.apply(PropertyNames.RETRY_TOPIC) : origin;
+    }
+
+    /**
+     * Starts a job that redrives all of a group's remaining dead letters, oldest first. Track it through {@link Jobs}.
+     *
+     * @param perSecond the rate limit
+     */
+    public Jobs.Job redriveAll(String group, int perSecond, Jobs jobs) {
+        shard.principal().requireOperator();
+        Topic topic = topic(group);
+        return jobs.start(
+                "send dead letters of " + group + " again", summary(group).left(), perSecond, new Jobs.Work() {
+                    private final RedriveMarks marks = marks(topic);
+                    private long offset =
+                            Math.max(marks.floor(), shard.shard().queues().minOffset(topic.queueNo(0)));
+                    private int unsaved;
+
+                    @Override
+                    public String subject() {
+                        return Long.toString(offset - 1);
+                    }
+
+                    @Override
+                    public boolean step() {
+                        redriveLock.lock();
+                        try {
+                            marks.merge(marks(topic)); // some may have been redriven individually in the meantime
+                            return next();
+                        } finally {
+                            redriveLock.unlock();
+                        }
+                    }
+
+                    private boolean next() {
+                        IndexEntries entries = new IndexEntries(1);
+                        while (offset < shard.shard().queues().maxOffset(topic.queueNo(0))) {
+                            long at = offset++;
+                            boolean exists = shard.shard().queues().copy(topic.queueNo(0), at, 1, entries) == 1
+                                    && entries.firstOffset() == at
+                                    && !entries.isHole(0);
+                            if (!exists && marks.floor() == at) {
+                                marks.advanceFloor(offset);
+                            } else if (exists && marks.isRedriven(at, entries.position(0))) {
+                                marks.markRedriven(at, entries.position(0)); // already redriven individually
+                            } else if (exists) {
+                                sendNext(at);
+                                return true;
+                            }
+                        }
+                        return false;
+                    }
+
+                    private void sendNext(long at) {
+                        if (!redrive(topic, at, marks, Edit.NONE)) {
+                            throw new RejectedException(
+                                    ErrorCode.BUSY, "offset " + at + ": too many earlier dead letters could not be redriven");
+                        }
+                        if (++unsaved >= SAVE_EVERY) {
+                            unsaved = 0;
+                            saveMarks(topic, marks);
+                        }
+                    }
+
+                    @Override
+                    public void end() {
+                        redriveLock.lock();
+                        try {
+                            marks.merge(marks(topic));
+                            saveMarks(topic, marks);
+                        } finally {
+                            redriveLock.unlock();
+                        }
+                    }
+                });
+    }
+
+    /**
+     * Starts a job that redrives the given dead letters in order. Track it through {@link Jobs}.
+     *
+     * @param perSecond the rate limit
+     */
+    public Jobs.Job redriveSome(String group, List<String> ids, int perSecond, Jobs jobs) {
+        shard.principal().requireOperator();
+        Topic unusedTopic = topic(group);
+        return jobs.start("send dead letters of " + group + " again", ids.size(), perSecond, new Jobs.Work() {
+            private int next;
+
+            @Override
+            public String subject() {
+                return ids.get(next - 1);
+            }
+
+            @Override
+            public boolean step() {
+                if (next == ids.size()) {
+                    return false;
+                }
+                DeadLetter unused = redrive(group, ids.get(next++), Edit.NONE);
+                return true;
+            }
+
+            @Override
+            public void end() {
+                // each step has already saved its mark
+            }
+        });
+    }
+
+    /** Deletes all of a group's dead letters and returns the previous counts. Throws if the group never had any. */
+    public Summary purge(String group) {
+        Topic topic = topic(group);
+        Summary before = summary(group);
+        boolean unused = shard.<Boolean>execute(outcome -> StateCommands.deleteTopic(topic.name(), outcome));
+        boolean unusedToo = shard.<Boolean>execute(outcome -> StateCommands.deleteSetting(key(topic), outcome));
+        return before;
+    }
+
+    private Topic topic(String group) {
+        Topic topic = shard.catalog().topic(Names.deadLetterTopic(group));
+        if (topic == null) {
+            throw new RejectedException(
+                    ErrorCode.UNKNOWN_GROUP, "group: " + group + " (expected: one that has dead letters)");
+        }
+        return topic;
+    }
+
+    private static DeadLetter view(MessageView message, RedriveMarks marks) {
+        long position = OffsetMessageId.decode(message.offsetId()).position();
+        return new DeadLetter(
+                message.topic().substring(Names.DEAD_LETTER_PREFIX.length()),
+                message,
+                originTopic(message.properties()::get),
+                marks.isRedriven(message.offset(), position));
+    }
+
+    /** Loads the redrive marks, discarding a floor that belongs to an earlier queue of the same name. */
+    private RedriveMarks marks(Topic topic) {
+        String stored = shard.catalog().setting(key(topic));
+        RedriveMarks marks = RedriveMarks.parse(stored == null ? "" : stored);
+        boolean isStale = marks.fenceOffset() >= 0 && !isFenceIntact(topic.queueNo(0), marks);
+        if (marks.floor() > shard.shard().queues().minOffset(topic.queueNo(0)) && isStale) {
+            marks.resetFloor();
+        }
+        return marks;
+    }
+
+    private boolean isFenceIntact(int queueNo, RedriveMarks marks) {
+        IndexEntries entries = new IndexEntries(1);
+        return shard.shard().queues().copy(queueNo, marks.fenceOffset(), 1, entries) == 1
+                && entries.firstOffset() == marks.fenceOffset()
+                && entries.position(0) == marks.fencePosition();
+    }
+
+    private void saveMarks(Topic topic, RedriveMarks marks) {
+        String unused = shard.execute(outcome -> StateCommands.putSetting(key(topic), marks.text(), outcome));
+    }
+
+    private SettingKey key(Topic topic) {
+        return new SettingKey(NAMESPACE, topic.name() + '/' + brokerName + "/0");
+    }
+}

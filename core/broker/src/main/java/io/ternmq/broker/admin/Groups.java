@@ -1,0 +1,289 @@
+package io.ternmq.broker.admin;
+
+import io.ternmq.shard.catalog.GroupConfig;
+import io.ternmq.shard.catalog.Names;
+import io.ternmq.shard.catalog.RetryPolicy;
+import io.ternmq.shard.catalog.SettingKey;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.catalog.TopicTemplate;
+import io.ternmq.shard.claim.Connection;
+import io.ternmq.shard.claim.QueueClaim;
+import io.ternmq.shard.command.StateCommands;
+import io.ternmq.broker.admin.GroupView.PartitionProgress;
+import io.ternmq.broker.admin.GroupView.TopicProgress;
+import io.ternmq.broker.member.ConsumerGroupView;
+import io.ternmq.broker.member.TopicSubscription;
+import io.ternmq.broker.traffic.Traffic;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Lists, describes, creates, updates and deletes consumer groups. Admin threads only. */
+public final class Groups {
+    private static final String LANES = "TERN_LANES";
+    private static final int DELAYS_SHOWN = 5;
+    private final ShardAccess shard;
+    private final Clients clients;
+    private final Backlog backlog;
+    private final Consumption consumption;
+
+    Groups(ShardAccess shard, Backlog backlog) {
+        this.shard = shard;
+        this.clients = new Clients(shard);
+        this.backlog = backlog;
+        this.consumption = new Consumption(shard);
+    }
+
+    public enum Sort {
+        NAME,
+        /** Highest lag first. */
+        LAG
+    }
+
+    /**
+     * Returns a page of groups, sorted by name.
+     *
+     * @param text a case-insensitive substring of the name; empty for all
+     */
+    public Page<GroupView> list(String text, Page.Request page) {
+        return list(text, Sort.NAME, page);
+    }
+
+    /**
+     * Returns a page of groups in the given order.
+     *
+     * @param text a case-insensitive substring of the name; empty for all
+     */
+    public Page<GroupView> list(String text, Sort sort, Page.Request page) {
+        String part = text.toLowerCase(Locale.ROOT);
+        Collection<GroupConfig> groups = shard.catalog().groups().stream()
+                .filter(group -> group.name().toLowerCase(Locale.ROOT).contains(part))
+                .toList();
+        Page<GroupConfig> found = switch (sort) {
+            case NAME -> Page.byName(groups, GroupConfig::name, page);
+            case LAG -> {
+                Backlog.Snapshot snapshot = backlog.recent();
+                yield Page.byValue(groups, group -> snapshot.ofGroup(group.name()), GroupConfig::name, page);
+            }
+        };
+        return found.map(group -> view(group, false));
+    }
+
+    /** Returns the group with its offsets per partition, or throws if it does not exist. */
+    public GroupView get(String name) {
+        return view(shard.group(name), true);
+    }
+
+    public boolean exists(String name) {
+        return shard.findGroup(name) != null;
+    }
+
+    /** Returns the group's configuration, or throws if the group does not exist. */
+    public GroupConfig config(String name) {
+        return shard.group(name);
+    }
+
+    /** Returns the configuration of all groups, sorted by name. */
+    public List<GroupConfig> configs() {
+        return shard.catalog().groups().stream()
+                .sorted(Comparator.comparing(GroupConfig::name))
+                .toList();
+    }
+
+    /** Returns the group's connected members, or throws if the group does not exist. */
+    public List<MemberView> members(String name) {
+        return clients.consumers(shard.group(name).name());
+    }
+
+    /** An open lane of a group on a topic. */
+    public record LaneView(String topic, String lane) {}
+
+    /** Returns the group's open lanes, sorted by topic and name, or throws if the group does not exist. */
+    public List<LaneView> lanes(String name) {
+        String prefix = shard.group(name).name() + " ";
+        return shard.broker().catalog().settings().keySet().stream()
+                .filter(key -> key.namespace().equals(LANES) && key.key().startsWith(prefix))
+                .map(SettingKey::key)
+                .sorted()
+                .map(key -> key.substring(prefix.length()).split(" ", 2))
+                .filter(parts -> parts.length == 2)
+                .map(parts -> new LaneView(parts[0], parts[1]))
+                .toList();
+    }
+
+    /**
+     * A partial update of a group. A null component keeps the current or default value.
+     *
+     * @param retriesMax the number of redeliveries before a message is dead-lettered
+     * @param attributes settings to add; an empty value removes a setting
+     */
+    public record Change(
+            @Nullable Boolean consumeEnabled,
+            @Nullable Boolean broadcastEnabled,
+            @Nullable Boolean ordered,
+            @Nullable Integer retriesMax,
+            @Nullable RetryPolicy retryPolicy,
+            @Nullable Map<String, String> attributes) {}
+
+    /** Creates or updates a group and its retry topic, and returns the result. Durable on return. */
+    public GroupView put(String name, Change change) {
+        GroupConfig known = shard.findGroup(name);
+        GroupConfig base = known == null ? GroupConfig.of(name) : known;
+        Map<String, String> attributes = new TreeMap<>(base.attributes());
+        if (change.attributes != null) {
+            attributes.putAll(change.attributes);
+            attributes.values().removeIf(String::isEmpty);
+        }
+        GroupConfig config = new GroupConfig(
+                name,
+                Objects.requireNonNullElse(change.consumeEnabled, base.consumeEnabled()),
+                Objects.requireNonNullElse(change.broadcastEnabled, base.broadcastEnabled()),
+                Objects.requireNonNullElse(change.ordered, base.ordered()),
+                base.retryQueues(),
+                Objects.requireNonNullElse(change.retriesMax, base.retryMax()),
+                base.notifyMembers(),
+                attributes,
+                Objects.requireNonNullElse(change.retryPolicy, base.retryPolicy()));
+        return view(put(config), true);
+    }
+
+    /**
+     * Creates or replaces a group; durable on return. Also creates its retry topic, so that the group can be described
+     * and reset before its first consumer connects.
+     */
+    public GroupConfig put(GroupConfig config) {
+        GroupConfig stored = shard.changeGroup(config.name(), outcome -> StateCommands.putGroup(config, outcome));
+        Topic unused = shard.changeGroup(
+                stored.name(), outcome -> StateCommands.putTopicIfAbsent(TopicTemplate.retryTopic(stored), outcome));
+        return stored;
+    }
+
+    /**
+     * Deletes a group and its offsets, but not its dead letters, and returns the deleted group. Throws if it does not
+     * exist.
+     */
+    public GroupView delete(String name) {
+        GroupView before = get(name);
+        boolean unused = remove(name, true);
+        return before;
+    }
+
+    /**
+     * Deletes a group and returns whether it existed.
+     *
+     * @param withOffsets whether to delete its committed offsets too
+     */
+    public boolean remove(String name, boolean withOffsets) {
+        return shard.<Boolean>changeGroup(name, outcome -> StateCommands.deleteGroup(name, withOffsets, outcome));
+    }
+
+    private GroupView view(GroupConfig group, boolean withPartitions) {
+        ConsumerGroupView members = shard.broker().membership().consumers(group.name());
+        Map<String, String> filters = new HashMap<>();
+        if (members != null) {
+            members.subscriptions().forEach(subscription -> filters.put(subscription.topic(), filter(subscription)));
+        }
+        Map<String, TopicProgress> topics = new TreeMap<>();
+        consumption.of(group.name(), consumption.topics(group.name())).stream()
+                .collect(Collectors.groupingBy(Consumption.PartitionOffsets::topic))
+                .forEach((topic, partitionOffsets) -> topics.put(
+                        topic, progress(group.name(), topic, partitionOffsets, filters.get(topic), withPartitions)));
+        for (String topic : new TreeSet<>(filters.keySet())) {
+            topics.putIfAbsent(topic, new TopicProgress(topic, 0, 0, filters.get(topic), null));
+        }
+        return new GroupView(
+                group.name(),
+                clients.consumerCount(group.name()),
+                topics.values().stream().mapToLong(TopicProgress::lagMessages).sum(),
+                topics.values().stream()
+                        .mapToLong(TopicProgress::lagSeconds)
+                        .max()
+                        .orElse(0),
+                deliveredPerSecond(group.name(), topics.keySet()),
+                deadLetters(group.name()),
+                group.consumeEnabled(),
+                group.broadcastEnabled(),
+                group.ordered(),
+                group.retryMax(),
+                delays(group),
+                group.attributes(),
+                List.copyOf(topics.values()));
+    }
+
+    /** Returns the group's delivery rate on these topics over the last minute. */
+    public double deliveredPerSecond(String group, Collection<String> topics) {
+        return topics.stream()
+                .mapToDouble(topic -> shard.broker()
+                        .traffic()
+                        .stats(Traffic.Direction.GIVEN, topic, group)
+                        .minute()
+                        .messagesPerSecond())
+                .sum();
+    }
+
+    private static String filter(TopicSubscription subscription) {
+        return subscription.isByTag() ? subscription.expression() : "SQL: " + subscription.expression();
+    }
+
+    private static List<String> delays(GroupConfig group) {
+        return IntStream.range(0, Math.min(group.retryMax(), DELAYS_SHOWN))
+                .mapToObj(retry ->
+                        Duration.ofMillis(group.retryPolicy().delayMs(retry)).toString())
+                .toList();
+    }
+
+    private long deadLetters(String group) {
+        Topic topic = shard.broker().catalog().topic(Names.deadLetterTopic(group));
+        return topic == null
+                ? 0
+                : IntStream.of(topic.queueNos())
+                        .mapToLong(queueNo -> shard.shard().queues().maxOffset(queueNo)
+                                - shard.shard().queues().minOffset(queueNo))
+                        .sum();
+    }
+
+    private TopicProgress progress(
+            String group,
+            String topic,
+            List<Consumption.PartitionOffsets> partitionOffsets,
+            @Nullable String filter,
+            boolean withPartitions) {
+        List<PartitionProgress> partitions =
+                partitionOffsets.stream().map(offsets -> progress(group, offsets)).toList();
+        return new TopicProgress(
+                topic,
+                partitions.stream().mapToLong(PartitionProgress::lagMessages).sum(),
+                partitions.stream()
+                        .mapToLong(PartitionProgress::lagSeconds)
+                        .max()
+                        .orElse(0),
+                filter,
+                withPartitions ? partitions : null);
+    }
+
+    private PartitionProgress progress(String group, Consumption.PartitionOffsets offsets) {
+        return new PartitionProgress(
+                offsets.partition(),
+                offsets.hasCommitted() ? offsets.committed() : null,
+                offsets.end(),
+                offsets.lag(),
+                Duration.ofMillis(consumption.waitingMs(offsets)).toSeconds(),
+                reader(group, offsets.topic(), offsets.partition()));
+    }
+
+    private @Nullable String reader(String group, String topic, int queueId) {
+        QueueClaim claim = shard.shard().claims().find(group, topic, queueId);
+        Connection reader = claim == null ? null : claim.reader(shard.shard().timeMs());
+        return reader == null ? null : reader.remoteAddress();
+    }
+}

@@ -1,0 +1,125 @@
+package io.ternmq.broker.admin;
+
+import io.ternmq.shard.Shard;
+import io.ternmq.broker.core.Broker;
+import io.ternmq.broker.account.Principal;
+import io.ternmq.shard.command.Command;
+import io.ternmq.shard.command.EncodedMessage;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.broker.request.Client;
+import io.ternmq.broker.request.Completion;
+import io.ternmq.broker.request.LoopReplies;
+import io.ternmq.broker.request.MemoryLimit;
+import io.ternmq.broker.send.ProduceRequest;
+import io.ternmq.broker.send.ProduceCallback;
+import io.ternmq.broker.send.ProduceOptions;
+import io.ternmq.broker.send.ProduceService;
+import io.ternmq.broker.send.StoredMessages;
+import io.ternmq.protocol.message.HostAddress;
+import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.message.PropertyNames;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The broker's internal producer, used for resends, audit entries and schedules. It has no event loop, so callbacks
+ * run on the shard thread. Thread-safe.
+ */
+public final class InternalProducer implements Client {
+    private final Shard shard;
+    private final HostAddress address;
+    private final ProduceService produceService;
+    private final LoopReplies replies;
+    private final Principal principal;
+    private final MemoryLimit.Share memory = new MemoryLimit(Long.MAX_VALUE, Long.MAX_VALUE).newShare();
+
+    public InternalProducer(Broker broker, ProduceOptions options) {
+        this.shard = broker.shard();
+        this.address = options.storeHost();
+        this.produceService = new ProduceService(shard, options, broker.membership().locks()::isHeldBy, broker.traffic()::stored);
+        this.replies = new LoopReplies(broker.replies(), Runnable::run, () -> {});
+        this.principal = Principal.OWNER;
+    }
+
+    private InternalProducer(InternalProducer other, Principal principal) {
+        this.shard = other.shard;
+        this.address = other.address;
+        this.produceService = other.produceService;
+        this.replies = other.replies;
+        this.principal = principal;
+    }
+
+    /** Returns a producer restricted to the given principal's permissions. */
+    InternalProducer of(Principal who) {
+        return who == principal ? this : new InternalProducer(this, who);
+    }
+
+    /** Sends a message and blocks until it is stored. Admin threads only. */
+    public SentMessage send(ProduceRequest produceRequest) {
+        CompletableFuture<SentMessage> stored = new CompletableFuture<>();
+        produceService.send(this, produceRequest, new ProduceCallback() {
+            @Override
+            public void onSuccess(StoredMessages messages) {
+                EncodedMessage message = messages.message(0);
+                MessageRecord record = new MessageRecord().wrap(message.buffer(), message.index(), message.length());
+                stored.complete(new SentMessage(
+                        Objects.requireNonNullElse(record.property(PropertyNames.UNIQUE_KEY), ""),
+                        produceRequest.topic(),
+                        messages.queueId(0),
+                        message.queueOffset()));
+            }
+
+            @Override
+            public void onRejected(RejectedException rejection) {
+                stored.completeExceptionally(rejection);
+            }
+
+            @Override
+            public void onUnknown(String detail) {
+                stored.completeExceptionally(new RejectedException(ErrorCode.STOPPED, detail));
+            }
+        });
+        return ShardAccess.await(stored);
+    }
+
+    @Override
+    public String id() {
+        return "operator";
+    }
+
+    @Override
+    public Principal principal() {
+        return principal;
+    }
+
+    @Override
+    public HostAddress address() {
+        return address;
+    }
+
+    @Override
+    public boolean isOpen() {
+        return true;
+    }
+
+    @Override
+    public void later(long delayMs, Completion step) {
+        step.finish(); // only long polls use a delay
+    }
+
+    @Override
+    public boolean submit(Command command) {
+        return shard.submit(command);
+    }
+
+    @Override
+    public LoopReplies replies() {
+        return replies;
+    }
+
+    @Override
+    public MemoryLimit.Share memory() {
+        return memory;
+    }
+}

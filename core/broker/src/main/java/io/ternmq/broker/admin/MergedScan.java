@@ -1,0 +1,98 @@
+package io.ternmq.broker.admin;
+
+import io.ternmq.shard.command.RejectedException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Merges the scans of several queues in store-time order. Not thread-safe. */
+final class MergedScan {
+    /** The limit on the total body size of a page. A single message may exceed it. */
+    static final int PAGE_BYTES_MAX = 4 * 1024 * 1024;
+
+    private static final String SEPARATOR = ".";
+
+    private final List<PartitionScan> scans;
+    private final boolean newestFirst;
+
+    /** @param scans scans of distinct queues, all in the same direction */
+    MergedScan(List<PartitionScan> scans, boolean newestFirst) {
+        this.scans = scans;
+        this.newestFirst = newestFirst;
+    }
+
+    /** Returns the next page. Its cursor is null at the end. */
+    Page<MessageView> page(int limit) {
+        List<MessageView> found = take(limit);
+        return new Page<>(found, scans.stream().allMatch(PartitionScan::isFinished) ? null : cursor());
+    }
+
+    /** Returns up to {@code limit} messages; fewer if the scan budget runs out. */
+    List<MessageView> take(int limit) {
+        List<MessageView> found = new ArrayList<>();
+        long bytes = 0;
+        PartitionScan next = next();
+        while (next != null && found.size() < limit) {
+            MessageView message = next.peek();
+            if (message == null || (bytes > 0 && bytes + next.bodyBytes(message) > PAGE_BYTES_MAX)) {
+                break;
+            }
+            bytes += next.bodyBytes(message);
+            found.add(next.take(message));
+            next = next();
+        }
+        return found;
+    }
+
+    /** Returns the scan that has the next message; null at the end or if the scan budget has run out. */
+    private @Nullable PartitionScan next() {
+        PartitionScan next = null;
+        MessageView best = null;
+        for (PartitionScan scan : scans) {
+            MessageView message = scan.peek();
+            if (message == null && !scan.isFinished()) {
+                return null;
+            }
+            if (message != null && (best == null || isBefore(message, best))) {
+                next = scan;
+                best = message;
+            }
+        }
+        return next;
+    }
+
+    private boolean isBefore(MessageView message, MessageView other) {
+        int order = message.stored().compareTo(other.stored());
+        return newestFirst ? order > 0 : order < 0;
+    }
+
+    /** Encodes each queue's position; {@link #positions} decodes it. */
+    String cursor() {
+        return scans.stream()
+                .map(scan -> scan.queueNo() + "-" + scan.position())
+                .collect(Collectors.joining(SEPARATOR));
+    }
+
+    /** Decodes a cursor into positions by queue number, or throws if it is malformed. */
+    static Map<Integer, Long> positions(String cursor) {
+        Map<Integer, Long> positions = new HashMap<>();
+        for (String part : cursor.isEmpty() ? new String[0] : cursor.split("\\.", -1)) {
+            int dash = part.indexOf('-');
+            try {
+                positions.put(
+                        Integer.parseInt(part.substring(0, Math.max(0, dash))),
+                        Long.parseLong(part.substring(dash + 1)));
+            } catch (NumberFormatException e) {
+                throw invalidCursor(cursor);
+            }
+        }
+        return positions;
+    }
+
+    private static RejectedException invalidCursor(String cursor) {
+        return AdminErrors.illegal("cursor: " + cursor + " (expected: the 'next' value of the previous page)");
+    }
+}

@@ -1,0 +1,358 @@
+package io.ternmq.broker.admin;
+
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.command.StateCommands;
+import io.ternmq.log.ReadLimits;
+import io.ternmq.log.ReadResult;
+import io.ternmq.log.RecordSink;
+import io.ternmq.log.TagFilter;
+import io.ternmq.log.index.IndexEntries;
+import io.ternmq.log.index.QueueIndex;
+import io.ternmq.protocol.message.KeyHash;
+import io.ternmq.protocol.message.MalformedMessageException;
+import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.message.OffsetMessageId;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.agrona.collections.LongArrayList;
+import org.jspecify.annotations.Nullable;
+
+/** Browses and looks up messages. Admin threads only. */
+public final class Messages {
+    /** The maximum number of partitions in one scan. */
+    static final int PARTITIONS_MAX = 256;
+    /** The maximum number of messages examined for one filtered page. */
+    static final int SCAN_COUNT_MAX = 50_000;
+
+    /** The maximum number of topics in a search across all topics. */
+    static final int TOPICS_MAX = 10_000;
+
+    private static final long SCAN_BYTES_MAX = 64L * 1024 * 1024;
+    private static final int CANDIDATES_PER_MESSAGE = 4;
+
+    private final ShardAccess shard;
+
+    Messages(ShardAccess shard) {
+        this.shard = shard;
+    }
+
+    /**
+     * Browses a topic in store-time order. The scan per page is limited, so a filtered page may be empty and still
+     * have a next page.
+     */
+    public Page<MessageView> browse(MessageQuery query, Page.Request page) {
+        return scan(List.of(shard.topic(query.topic())), query, page.after()).page(page.limit());
+    }
+
+    /**
+     * Newly arrived messages.
+     *
+     * @param items oldest first
+     * @param cursor to pass to the next call
+     */
+    public record Tail(List<MessageView> items, String cursor) {}
+
+    /**
+     * Returns the messages stored since the cursor was issued. An empty cursor yields no messages, only a cursor at
+     * the end.
+     *
+     * @param query must be oldest first
+     */
+    public Tail tail(MessageQuery query, String cursor, int limit) {
+        Topic topic = shard.topic(query.topic());
+        if (!cursor.isEmpty()) {
+            MergedScan scan = scan(List.of(topic), query, cursor);
+            return new Tail(scan.take(limit), scan.cursor());
+        }
+        String ends = IntStream.of(partitions(topic, query.partition()))
+                .map(topic::queueNo)
+                .mapToObj(queueNo -> queueNo + "-" + shard.shard().queues().maxOffset(queueNo))
+                .collect(Collectors.joining("."));
+        return new Tail(List.of(), ends);
+    }
+
+    public Page<MessageView> newest(String topic, Page.Request page) {
+        MessageQuery all =
+                new MessageQuery(topic, null, true, null, null, null, MessageQuery.Filter.ALL, Integer.MAX_VALUE);
+        return browse(all, page);
+    }
+
+    /** @param topics scanned together; the query's topic is ignored */
+    MergedScan scan(List<Topic> topics, MessageQuery query, String cursor) {
+        Map<Integer, Long> positions = MergedScan.positions(cursor);
+        var budget = new PartitionScan.Budget(SCAN_COUNT_MAX, SCAN_BYTES_MAX);
+        List<PartitionScan> scans = new ArrayList<>();
+        for (Topic topic : topics) {
+            for (int partition : partitions(topic, query.partition())) {
+                PartitionScan.Range range = range(topic.queueNo(partition), query);
+                long at = positions.getOrDefault(range.queueNo(), query.newestFirst() ? range.end() : range.begin());
+                scans.add(new PartitionScan(shard.shard().reader(), shard.scratch(), range, at, query, budget));
+            }
+        }
+        return new MergedScan(scans, query.newestFirst());
+    }
+
+    private int[] partitions(Topic topic, @Nullable Integer only) {
+        if (only != null) {
+            if (!topic.hasQueue(only)) {
+                throw AdminErrors.illegal("partition: " + only + " (expected: 0.." + (topic.queueCount() - 1) + ")");
+            }
+            return new int[] {only};
+        }
+        int count = shard.readableQueues(topic);
+        if (count > PARTITIONS_MAX) {
+            throw AdminErrors.illegal("partition: none (expected: one, since the topic has " + count + " and at most "
+                    + PARTITIONS_MAX + " can be browsed together)");
+        }
+        return IntStream.range(0, count).toArray();
+    }
+
+    private PartitionScan.Range range(int queueNo, MessageQuery query) {
+        QueueIndex queues = shard.shard().queues();
+        long begin = queues.minOffset(queueNo);
+        long end = queues.maxOffset(queueNo);
+        if (query.from() != null) {
+            begin = offsetOf(queueNo, query.from());
+        }
+        if (query.to() != null) {
+            end = offsetOf(queueNo, query.to());
+        }
+        if (query.offset() != null && query.newestFirst()) {
+            end = Math.min(end, query.offset() + 1);
+        } else if (query.offset() != null) {
+            begin = Math.max(begin, query.offset());
+        }
+        return new PartitionScan.Range(queueNo, begin, Math.max(begin, end));
+    }
+
+    private long offsetOf(int queueNo, Instant time) {
+        return shard.shard().reader().offsetOfTime(queueNo, time.toEpochMilli(), shard.scratch());
+    }
+
+    /**
+     * Returns the whole message, or throws if the topic does not have it.
+     *
+     * @param id the producer-assigned id or the offset id
+     */
+    public MessageView get(String topic, String id) {
+        return find(topic, id).orElseThrow(() -> unknown(topic, id));
+    }
+
+    static RejectedException unknown(String topic, String id) {
+        return new RejectedException(
+                ErrorCode.UNKNOWN_MESSAGE,
+                "message: " + id + " (expected: the id of one that topic " + topic + " still has)");
+    }
+
+    private Optional<MessageView> find(String topic, String id) {
+        String name = shard.topic(topic).name();
+        List<MessageView> found =
+                withKey(name, id, 1, Integer.MAX_VALUE, message -> message.id().equals(id));
+        return found.isEmpty()
+                ? atOffsetId(id).filter(message -> message.topic().equals(name))
+                : Optional.of(found.get(0));
+    }
+
+    /** Returns the message with this offset id, in any topic. */
+    Optional<MessageView> atOffsetId(String id) {
+        try {
+            return Optional.ofNullable(at(OffsetMessageId.decode(id).position(), Integer.MAX_VALUE));
+        } catch (MalformedMessageException notOffsetId) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns the topic's messages with this key, newest first. Throws if the topic does not exist. */
+    public List<MessageView> byKey(String topic, String key, int countMax, int bodyBytesMax) {
+        return withKey(
+                shard.topic(topic).name(),
+                key,
+                countMax,
+                bodyBytesMax,
+                message -> message.keys().contains(key));
+    }
+
+    /**
+     * Searches all topics, newest first. Throws if there are too many topics.
+     *
+     * @param text an id or a key
+     */
+    public List<MessageView> findInAllTopics(String text, int countMax, int bodyBytesMax) {
+        Collection<Topic> topics = shard.catalog().topics();
+        if (topics.size() > TOPICS_MAX) {
+            throw AdminErrors.illegal("topics: " + topics.size() + " (expected: at most " + TOPICS_MAX
+                    + " for a search across all topics; specify a topic)");
+        }
+        Map<String, MessageView> found = new LinkedHashMap<>();
+        atOffsetId(text).ifPresent(message -> found.put(message.offsetId(), message));
+        for (Topic topic : topics) {
+            withKey(
+                            topic.name(),
+                            text,
+                            countMax,
+                            bodyBytesMax,
+                            message ->
+                                    message.id().equals(text) || message.keys().contains(text))
+                    .forEach(message -> found.putIfAbsent(message.offsetId(), message));
+        }
+        return found.values().stream()
+                .sorted(Comparator.comparing(MessageView::stored).reversed())
+                .limit(countMax)
+                .toList();
+    }
+
+    /** Returns the topic's messages with this id, newest first, without their bodies. */
+    List<MessageView> byId(String topic, String id, int countMax) {
+        return withKey(topic, id, countMax, 0, message -> message.id().equals(id));
+    }
+
+    private List<MessageView> withKey(
+            String topic, String key, int countMax, int bodyBytesMax, Predicate<MessageView> matches) {
+        List<MessageView> found = new ArrayList<>();
+        long[] bytes = {0};
+        MessageRecord record = new MessageRecord();
+        find(
+                new MessageKeyQuery(topic, false, key, 0, Long.MAX_VALUE, countMax * CANDIDATES_PER_MESSAGE),
+                (buffer, index, length, offset) -> {
+                    MessageView message = MessageView.of(record.wrap(buffer, index, length), bodyBytesMax);
+                    if (matches.test(message)) {
+                        found.add(message);
+                        bytes[0] += message.body().length;
+                    }
+                    return found.size() < countMax && bytes[0] < MergedScan.PAGE_BYTES_MAX;
+                });
+        found.sort(Comparator.comparing(MessageView::stored).reversed());
+        return found;
+    }
+
+    /**
+     * Finds messages by key, tag or producer-assigned id, newest first.
+     *
+     * @param sink receives the records until it returns false
+     */
+    public void find(MessageKeyQuery query, RecordSink sink) {
+        long[] positions = query.byTag() ? positionsByTag(query) : positionsByKey(query);
+        MatchingRecords matching = new MatchingRecords(query, sink);
+        for (int i = 0; i < positions.length && matching.wantsMore(); i++) {
+            boolean unused = shard.shard().reader().readAt(positions[i], matching, shard.scratch());
+        }
+    }
+
+    private long[] positionsByTag(MessageKeyQuery query) {
+        Topic topic = shard.catalog().topic(query.topic());
+        return topic == null
+                ? new long[0]
+                : new TagSearch(shard.shard().queues(), shard.shard().reader(), shard.scratch()).find(topic, query);
+    }
+
+    private long[] positionsByKey(MessageKeyQuery query) {
+        LongArrayList positions = new LongArrayList();
+        try {
+            int unused = shard.shard()
+                    .keys()
+                    .find(
+                            KeyHash.of(query.topic(), query.key()),
+                            query.fromMs(),
+                            query.toMs(),
+                            query.countMax() * CANDIDATES_PER_MESSAGE,
+                            positions);
+        } catch (IOException e) {
+            throw new UncheckedIOException("key index: a query failed", e);
+        }
+        return positions.toLongArray();
+    }
+
+    /** Index entries of a partition, with its offset range. */
+    public record Indexed(long begin, long end, List<IndexedMessage> messages) {}
+
+    /**
+     * An index entry.
+     *
+     * @param position the record's log position
+     * @param sizeBytes the record size; 0 if the message no longer exists
+     */
+    public record IndexedMessage(long position, int sizeBytes, int tagHash) {}
+
+    /** Returns index entries starting at an offset. Throws if the partition does not exist. */
+    public Indexed index(String topicName, int partition, long from, int countMax) {
+        Topic topic = shard.topic(topicName);
+        int queueNo = topic.queueNo(partitions(topic, partition)[0]);
+        QueueIndex queues = shard.shard().queues();
+        IndexEntries entries = new IndexEntries(countMax);
+        int count = queues.copy(queueNo, Math.max(0, from), countMax, entries);
+        return new Indexed(
+                queues.minOffset(queueNo),
+                queues.maxOffset(queueNo),
+                IntStream.range(0, count)
+                        .mapToObj(i -> new IndexedMessage(entries.position(i), entries.size(i), entries.tagHash(i)))
+                        .toList());
+    }
+
+    /**
+     * Reads the messages from a group's committed offsets on, whether leased or not, without consuming them.
+     *
+     * @param partition null for all
+     * @param bytesMax the limit per partition
+     * @return the number of messages remaining after those read
+     */
+    public long peek(
+            String group, String topicName, @Nullable Integer partition, int countMax, int bytesMax, RecordSink sink) {
+        Topic topic = shard.topic(topicName);
+        int count = 0;
+        long rest = 0;
+        for (Consumption.PartitionOffsets partitionOffsets : new Consumption(shard).of(group, List.of(topicName))) {
+            long next = partitionOffsets.next();
+            if (partition != null && partition != partitionOffsets.partition()) {
+                continue;
+            }
+            if (count < countMax) {
+                ReadLimits limits = new ReadLimits(countMax - count, bytesMax, countMax);
+                ReadResult result = shard.shard()
+                        .reader()
+                        .read(topic.queueNo(partitionOffsets.partition()), next, limits, TagFilter.ALL, sink, shard.scratch());
+                count += result.count();
+                next = result.nextOffset();
+            }
+            rest += Math.max(0, partitionOffsets.end() - next);
+        }
+        return rest;
+    }
+
+    /** Returns the message originally stored at this position; null if it no longer exists. */
+    @Nullable
+    MessageView at(long position, int bodyBytesMax) {
+        MessageView[] found = {null};
+        MessageRecord record = new MessageRecord();
+        boolean unused = read(position, (buffer, index, length, offset) -> {
+            found[0] = MessageView.of(record.wrap(buffer, index, length), bodyBytesMax);
+            return true;
+        });
+        return found[0];
+    }
+
+    /**
+     * Reads the message originally stored at this position, even if it was relocated or is a half message.
+     *
+     * @return false if it no longer exists
+     */
+    public boolean read(long position, RecordSink sink) {
+        if (shard.broker().readMessage(position, sink, shard.scratch())) {
+            return true;
+        }
+        long half = shard.execute(outcome -> StateCommands.locateHalfMessage(position, outcome));
+        return half != position && shard.broker().readMessage(half, sink, shard.scratch());
+    }
+}

@@ -1,0 +1,128 @@
+package io.ternmq.broker.admin;
+
+import io.ternmq.shard.catalog.Catalog;
+import io.ternmq.shard.catalog.Deletions;
+import io.ternmq.shard.catalog.GroupConfig;
+import io.ternmq.shard.catalog.SettingKey;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.command.Decision;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.command.StateCommand;
+import io.ternmq.shard.record.SettingPut;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Replicates topics and groups, including their deletion, from the metadata shard to another shard. Topics that exist
+ * only in the target shard are left alone. Not thread-safe.
+ */
+public final class MetadataReplicator {
+    /** The polling interval. */
+    public static final long EVERY_MS = 200;
+
+    private static final Logger LOG = LoggerFactory.getLogger(MetadataReplicator.class);
+    private static final String NAMESPACE = "TERN_SHARDS";
+    /**
+     * The position in the metadata shard's log of the last replicated deletion. A node whose replica of that log is
+     * shorter must not replicate from it.
+     */
+    private static final SettingKey TOPICS_DELETED = new SettingKey(NAMESPACE, "topics-deleted");
+
+    private static final SettingKey GROUPS_DELETED = new SettingKey(NAMESPACE, "groups-deleted");
+
+    private final MetadataShardView metadataShard;
+    private long seenSourceVersion = -1;
+    private long seenTargetVersion = -1;
+
+    public MetadataReplicator(MetadataShardView metadataShard) {
+        this.metadataShard = metadataShard;
+    }
+
+    /** Replicates pending changes. */
+    public void work(AdminService adminService) {
+        ShardAccess shard = adminService.shard();
+        long position = metadataShard.position();
+        Catalog source = metadataShard.catalog();
+        Catalog target = shard.catalog();
+        long sourceVersion = source.version();
+        long targetVersion = target.version();
+        boolean isSeen = sourceVersion == seenSourceVersion && targetVersion == seenTargetVersion;
+        if (isSeen || position <= Math.max(replicatedPosition(target, TOPICS_DELETED), replicatedPosition(target, GROUPS_DELETED))) {
+            return;
+        }
+        delete(shard, TOPICS_DELETED, source.deletedTopics(), MetadataReplicator::deleteTopic);
+        delete(shard, GROUPS_DELETED, source.deletedGroups(), MetadataReplicator::deleteGroup);
+        source.topics().stream()
+                .filter(topic -> Topics.Purpose.of(topic.name()) == Topics.Purpose.NORMAL)
+                .forEach(topic -> put(adminService, topic));
+        source.groups().forEach(group -> put(adminService, group));
+        seenSourceVersion = sourceVersion;
+        seenTargetVersion = targetVersion; // changes made in this round are compared once more in the next
+    }
+
+    private static long replicatedPosition(Catalog target, SettingKey key) {
+        String marker = target.setting(key);
+        return marker == null ? -1 : Long.parseLong(marker);
+    }
+
+    private static void put(AdminService adminService, Topic topic) {
+        Topic known = adminService.shard().catalog().topic(topic.name());
+        if (known == null || !known.config().equals(topic.config())) {
+            attempt("topic " + topic.name(), () -> {
+                var unused = adminService.topics().put(topic.config());
+            });
+        }
+    }
+
+    private static void put(AdminService adminService, GroupConfig group) {
+        if (!group.equals(adminService.shard().catalog().group(group.name()))) {
+            attempt("group " + group.name(), () -> {
+                var unused = adminService.groups().put(group);
+            });
+        }
+    }
+
+    private static void attempt(String what, Runnable change) {
+        try {
+            change.run();
+        } catch (RejectedException e) {
+            LOG.warn("Cannot replicate the {} from the metadata shard: {}", what, e.getMessage());
+        }
+    }
+
+    private interface Deletion {
+        void decide(Decision decision, String name);
+    }
+
+    /**
+     * Records each deletion's position atomically with the deletion, so that it is applied only once: the name may be
+     * reused soon.
+     */
+    private static void delete(ShardAccess shard, SettingKey marker, Deletions source, Deletion deletion) {
+        Map<String, Long> newer = source.after(replicatedPosition(shard.catalog(), marker));
+        newer.forEach((name, position) -> {
+            boolean unused = shard.<Boolean>execute(outcome -> new StateCommand<>(
+                    true,
+                    decision -> {
+                        decision.requireSpace(Decision.RECORDS_BYTES);
+                        decision.append(new SettingPut(marker, Long.toString(position)));
+                        deletion.decide(decision, name);
+                        return true;
+                    },
+                    outcome));
+        });
+    }
+
+    private static void deleteTopic(Decision decision, String name) {
+        if (Topics.Purpose.of(name) == Topics.Purpose.NORMAL) {
+            decision.state().topics().decideDelete(name).ifPresent(decision::append);
+            decision.progress().discardTopic(name);
+        }
+    }
+
+    /** Keeps the group's offsets; otherwise a recreated group could skip messages. */
+    private static void deleteGroup(Decision decision, String name) {
+        decision.state().groups().decideDelete(name).ifPresent(decision::append);
+    }
+}

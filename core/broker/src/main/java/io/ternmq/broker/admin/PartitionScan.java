@@ -1,0 +1,162 @@
+package io.ternmq.broker.admin;
+
+import io.ternmq.log.LogReader;
+import io.ternmq.log.ReadLimits;
+import io.ternmq.log.ReadResult;
+import io.ternmq.log.ReadScratch;
+import io.ternmq.log.RecordSink;
+import io.ternmq.log.TagFilter;
+import io.ternmq.protocol.message.MessageRecord;
+import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** Scans a partition forwards or backwards for messages that match a filter. Not thread-safe. */
+final class PartitionScan {
+    private static final int STEP_COUNT = 256;
+    private static final int STEP_BYTES = 1024 * 1024;
+    private static final ReadLimits ONE = new ReadLimits(1, 1, 1);
+
+    /**
+     * Every partition of a query buffers its next message, so only this much of each body is kept until it is taken.
+     */
+    private static final int PEEKED_BYTES_MAX = 16 * 1024;
+
+    private final LogReader reader;
+    private final ReadScratch scratch;
+    private final int queueNo;
+    private final MessageQuery query;
+    private final MessageQuery.RecordFilter filter;
+    private final TagFilter tags;
+    private final Budget budget;
+    private final MessageRecord record = new MessageRecord();
+    private final long begin;
+    private final long end;
+    private long at;
+    private @Nullable MessageView found;
+
+    /** The remaining scan budget of one request, shared by all its scans. */
+    static final class Budget {
+        private long count;
+        private long bytes;
+
+        Budget(long count, long bytes) {
+            this.count = count;
+            this.bytes = bytes;
+        }
+
+        void spend(long moreCount, long moreBytes) {
+            count -= moreCount;
+            bytes -= moreBytes;
+        }
+
+        boolean isSpent() {
+            return count <= 0 || bytes <= 0;
+        }
+    }
+
+    /**
+     * An offset range of a queue.
+     *
+     * @param queueNo the shard-wide queue number
+     * @param begin inclusive
+     * @param end exclusive
+     */
+    record Range(int queueNo, long begin, long end) {}
+
+    /** @param at the start offset: inclusive when scanning forwards, exclusive when scanning backwards */
+    PartitionScan(LogReader reader, ReadScratch scratch, Range range, long at, MessageQuery query, Budget budget) {
+        this.reader = reader;
+        this.scratch = scratch;
+        this.queueNo = range.queueNo;
+        this.begin = range.begin;
+        this.end = range.end;
+        this.at = Math.max(begin, Math.min(at, end));
+        this.query = query;
+        this.filter = query.filter().compile();
+        int tagHash = query.filter().tagHash();
+        this.tags = tagHash == 0 ? TagFilter.ALL : hash -> hash == tagHash;
+        this.budget = budget;
+    }
+
+    /** Returns the next message without consuming it; null at the end or if the budget is spent. */
+    @Nullable
+    MessageView peek() {
+        while (found == null && !isFinished() && !budget.isSpent()) {
+            if (query.newestFirst()) {
+                stepBack();
+            } else {
+                stepForward();
+            }
+        }
+        return found;
+    }
+
+    boolean isFinished() {
+        return found == null && (query.newestFirst() ? at <= begin : at >= end);
+    }
+
+    int queueNo() {
+        return queueNo;
+    }
+
+    /** Returns the size of the body that {@link #take} returns for a peeked message. */
+    int bodyBytes(MessageView peeked) {
+        return Math.min(peeked.bodyBytes(), query.bodyBytesMax());
+    }
+
+    /** Consumes the peeked message and returns it with as much of its body as the query requests. */
+    MessageView take(MessageView peeked) {
+        found = null;
+        MessageView[] whole = {peeked};
+        if (peeked.body().length < bodyBytes(peeked)) {
+            RecordSink sink = (buffer, index, length, offset) -> {
+                if (offset == peeked.offset()) { // otherwise it was deleted in the meantime, and stays truncated
+                    whole[0] = MessageView.of(record.wrap(buffer, index, length), query.bodyBytesMax());
+                }
+                return true;
+            };
+            ReadResult unused = reader.read(queueNo, peeked.offset(), ONE, TagFilter.ALL, sink, scratch);
+        }
+        return whole[0];
+    }
+
+    /** Returns the offset at which a later scan can resume. */
+    long position() {
+        if (found == null) {
+            return at;
+        }
+        return query.newestFirst() ? found.offset() + 1 : found.offset();
+    }
+
+    private void stepForward() {
+        int count = (int) Math.min(STEP_COUNT, end - at);
+        ReadResult result =
+                reader.read(queueNo, at, new ReadLimits(count, STEP_BYTES, count), tags, this::examine, scratch);
+        boolean isStuck = result.end() == ReadResult.End.BEFORE_MIN || result.nextOffset() <= at;
+        budget.spend(Math.max(1, result.nextOffset() - at), found == null ? result.bytes() : 0);
+        at = isStuck ? at + 1 : result.nextOffset();
+    }
+
+    /** Accepts records up to the first match and declines the following one. */
+    private boolean examine(DirectBuffer buffer, int index, int length, long offset) {
+        if (found != null || offset >= end) {
+            return false;
+        }
+        if (filter.passes(record.wrap(buffer, index, length))) {
+            found = MessageView.of(record, Math.min(query.bodyBytesMax(), PEEKED_BYTES_MAX));
+        }
+        return true;
+    }
+
+    private void stepBack() {
+        at--;
+        ReadResult result = reader.read(
+                queueNo,
+                at,
+                ONE,
+                tags,
+                (buffer, index, length, offset) -> offset == at && examine(buffer, index, length, offset),
+                scratch);
+        budget.spend(1, found == null ? result.bytes() : 0);
+    }
+}

@@ -1,0 +1,24 @@
+package io.ternmq.broker.admin;
+
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A partition of a topic.
+ *
+ * @param firstOffset the offset of the oldest retained message
+ * @param endOffset the offset that the next message will get
+ * @param readable whether routes offer it to consumers; if not, it is only being drained
+ * @param writable whether routes offer it to producers
+ * @param oldest the store time of its first message; null if it is empty
+ * @param newest the store time of its last message; null if it is empty
+ */
+public record PartitionView(
+        int partition,
+        long firstOffset,
+        long endOffset,
+        long messages,
+        boolean readable,
+        boolean writable,
+        @Nullable Instant oldest,
+        @Nullable Instant newest) {}

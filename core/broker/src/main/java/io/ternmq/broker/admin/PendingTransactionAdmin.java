@@ -1,0 +1,79 @@
+package io.ternmq.broker.admin;
+
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.command.StateCommand;
+import io.ternmq.shard.record.HalfMessage;
+import io.ternmq.shard.transaction.TransactionEnd;
+import io.ternmq.protocol.message.PropertyNames;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Lists and resolves pending transactional (half) messages. Admin threads only. */
+public final class PendingTransactionAdmin {
+    private static final int BODY_BYTES_MAX = 4 * 1024;
+
+    private final ShardAccess shard;
+    private final Messages messages;
+
+    PendingTransactionAdmin(ShardAccess shard) {
+        this.shard = shard;
+        this.messages = new Messages(shard);
+    }
+
+    /**
+     * A pending transaction.
+     *
+     * @param producerGroup the group that receives its transaction checks
+     * @param checks the number of checks so far
+     * @param topic the target topic on commit; null if the message is unreadable
+     * @param message null if it is unreadable
+     */
+    public record Transaction(
+            long id,
+            String producerGroup,
+            int checks,
+            Instant nextCheck,
+            @Nullable String topic,
+            @Nullable MessageView message) {}
+
+    /** Returns pending transactions in the order of their next check. */
+    public List<Transaction> list(int countMax) {
+        List<HalfMessage> halves = shard.execute(outcome -> new StateCommand<>(
+                false, decision -> decision.state().halfMessages().due(Long.MAX_VALUE, countMax), outcome));
+        return halves.stream().map(this::view).toList();
+    }
+
+    private Transaction view(HalfMessage half) {
+        MessageView message = messages.at(half.position(), BODY_BYTES_MAX);
+        return new Transaction(
+                half.id(),
+                half.producerGroup(),
+                half.checks(),
+                Instant.ofEpochMilli(half.nextCheckMs()),
+                message == null ? null : message.properties().get(PropertyNames.REAL_TOPIC),
+                message);
+    }
+
+    /** Commits or rolls back a transaction on behalf of its producer. Throws if it has already ended. */
+    public void end(long id, boolean commit) {
+        // a list, because a command's result cannot be null
+        List<HalfMessage> found = shard.execute(outcome -> new StateCommand<List<HalfMessage>>(
+                false,
+                decision -> {
+                    HalfMessage half = decision.state().halfMessages().get(id);
+                    return half == null ? List.of() : List.of(half);
+                },
+                outcome));
+        if (found.isEmpty()) {
+            throw new RejectedException(
+                    ErrorCode.UNKNOWN_TRANSACTION, "transaction: " + id + " (expected: one that is still pending)");
+        }
+        HalfMessage half = found.get(0);
+        TransactionEnd.Verdict verdict = commit ? TransactionEnd.Verdict.COMMIT : TransactionEnd.Verdict.ROLL_BACK;
+        TransactionEnd unused = shard.execute(outcome -> shard.shard()
+                .transactions()
+                .end(new TransactionEnd(id, half.offset(), half.producerGroup(), verdict), outcome));
+    }
+}

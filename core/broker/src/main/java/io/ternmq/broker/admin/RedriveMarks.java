@@ -1,0 +1,155 @@
+package io.ternmq.broker.admin;
+
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * Records which dead letters of a queue were redriven: all below an offset (the floor), and individual ones above it.
+ * Text format:
+ * <pre>
+ *   floor | fence | individual marks        7|6:4096|9:8192,12:9000      each mark is offset:position
+ * </pre>
+ * A message is identified by its offset and its log position, which is never reused, so a mark that outlives its
+ * message matches nothing. The floor is validated by the fence: the last redriven message below it. Not thread-safe.
+ */
+public final class RedriveMarks {
+
+    /** The maximum number of individual marks above the floor. */
+    public static final int AHEAD_MAX = 1_000;
+
+    private static final long NO_OFFSET = -1;
+
+    private final NavigableMap<Long, Long> positionAhead = new TreeMap<>();
+    private long floor;
+    private long fenceOffset = NO_OFFSET;
+    private long fencePosition;
+
+    private RedriveMarks() {}
+
+    /**
+     * Parses stored marks.
+     *
+     * @param text the result of {@link #text}; empty for no marks
+     * @throws IllegalArgumentException if the text is malformed
+     */
+    public static RedriveMarks parse(String text) {
+        var marks = new RedriveMarks();
+        try {
+            if (!text.isEmpty()) {
+                marks.read(text.split("\\|", -1));
+            }
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(
+                    "marks of dead letters that were redriven: '" + text + "' (expected: 7|6:4096|9:8192)", e);
+        }
+        marks.pruneBelowFloor();
+        return marks;
+    }
+
+    private void read(String[] parts) {
+        if (parts.length != 3) {
+            throw new IllegalArgumentException("parts: " + parts.length + " (expected: 3)");
+        }
+        floor = Long.parseLong(parts[0]);
+        if (!parts[1].isEmpty()) {
+            fenceOffset = offset(parts[1]);
+            fencePosition = position(parts[1]);
+        }
+        for (String mark : parts[2].isEmpty() ? new String[0] : parts[2].split(",", -1)) {
+            positionAhead.put(offset(mark), position(mark));
+        }
+    }
+
+    private static long offset(String mark) {
+        return Long.parseLong(mark.substring(0, Math.max(0, mark.indexOf(':'))));
+    }
+
+    private static long position(String mark) {
+        return Long.parseLong(mark.substring(mark.indexOf(':') + 1));
+    }
+
+    /** Returns the stored form. */
+    public String text() {
+        String fence = fenceOffset == NO_OFFSET ? "" : fenceOffset + ":" + fencePosition;
+        return floor + "|" + fence + "|"
+                + positionAhead.entrySet().stream().map(RedriveMarks::text).collect(Collectors.joining(","));
+    }
+
+    private static String text(Map.Entry<Long, Long> mark) {
+        return mark.getKey() + ":" + mark.getValue();
+    }
+
+    /** Returns the first offset that is not known to be redriven. */
+    public long floor() {
+        return floor;
+    }
+
+    /**
+     * Returns the offset of the fence message, which proves that {@link #floor} refers to this queue; negative if
+     * there is none.
+     */
+    public long fenceOffset() {
+        return fenceOffset;
+    }
+
+    /** Returns the log position of the fence message. */
+    public long fencePosition() {
+        return fencePosition;
+    }
+
+    /** Call when the fence does not match, which means that the queue was recreated. */
+    public void resetFloor() {
+        floor = 0;
+        fenceOffset = NO_OFFSET;
+    }
+
+    /** Returns the number of individual marks above {@link #floor}. */
+    public int aheadCount() {
+        return positionAhead.size();
+    }
+
+    public boolean isRedriven(long offset, long position) {
+        Long marked = positionAhead.get(offset);
+        return offset < floor || (marked != null && marked == position);
+    }
+
+    /** Returns whether another individual mark fits. */
+    public boolean hasCapacity() {
+        return positionAhead.size() < AHEAD_MAX;
+    }
+
+    /** Marks a message as redriven. Also called for an already marked message when the floor reaches it. */
+    public void markRedriven(long offset, long position) {
+        if (offset == floor) {
+            floor++;
+            fenceOffset = offset;
+            fencePosition = position;
+            pruneBelowFloor();
+        } else if (offset > floor) {
+            positionAhead.put(offset, position);
+        }
+    }
+
+    /** Merges the marks that others have set in the same queue in the meantime. */
+    public void merge(RedriveMarks others) {
+        if (others.floor > floor) {
+            floor = others.floor;
+            fenceOffset = others.fenceOffset;
+            fencePosition = others.fencePosition;
+        }
+        positionAhead.putAll(others.positionAhead);
+        pruneBelowFloor();
+    }
+
+    /** Advances the floor over offsets whose messages no longer exist. */
+    public void advanceFloor(long offset) {
+        floor = Math.max(floor, offset);
+        pruneBelowFloor();
+    }
+
+    private void pruneBelowFloor() {
+        positionAhead.headMap(floor, false).clear();
+    }
+}

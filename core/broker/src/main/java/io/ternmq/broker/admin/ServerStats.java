@@ -1,0 +1,64 @@
+package io.ternmq.broker.admin;
+
+import io.ternmq.shard.ShardStats;
+import io.ternmq.shard.catalog.Names;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.command.StateCommand;
+import io.ternmq.shard.command.StateCommands;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+/** Server-wide statistics. Admin threads only. */
+public final class ServerStats {
+    private final ShardAccess shard;
+
+    ServerStats(ShardAccess shard) {
+        this.shard = shard;
+    }
+
+    /**
+     * Counts of the messages that the broker holds back.
+     *
+     * @param timed scheduled messages, by topic
+     * @param undecided pending transactional (half) messages
+     * @param deadLetters retained dead letters by group, including redriven ones
+     * @param buried the total ever dead-lettered, by group
+     */
+    public record Waiting(
+            Map<String, Long> timed, long undecided, Map<String, Long> deadLetters, Map<String, Long> buried) {}
+
+    public Waiting waiting() {
+        Map<String, Long> timed = shard.execute(StateCommands::countTimers);
+        long undecided = shard.execute(outcome -> new StateCommand<Long>(
+                false, decision -> (long) decision.state().halfMessages().count(), outcome));
+        Map<String, Long> deadLetters = new TreeMap<>();
+        Map<String, Long> buried = new TreeMap<>();
+        for (Topic topic : shard.catalog().topics()) {
+            if (topic.name().startsWith(Names.DEAD_LETTER_PREFIX)) {
+                String group = topic.name().substring(Names.DEAD_LETTER_PREFIX.length());
+                deadLetters.put(group, messages(topic));
+                buried.put(group, shard.shard().queues().maxOffset(topic.queueNo(0)));
+            }
+        }
+        return new Waiting(timed, undecided, deadLetters, buried);
+    }
+
+    private long messages(Topic topic) {
+        return IntStream.of(topic.queueNos())
+                .mapToLong(queueNo -> shard.shard().queues().maxOffset(queueNo)
+                        - shard.shard().queues().minOffset(queueNo))
+                .sum();
+    }
+
+    public ShardStats stats() {
+        return shard.shard().stats();
+    }
+
+    /**
+     * Returns the write time of the oldest retained part of the log in epoch milliseconds; -1 if it cannot be read.
+     */
+    public long oldestMs() {
+        return shard.shard().reader().oldestMs(shard.scratch());
+    }
+}

@@ -1,0 +1,176 @@
+package io.ternmq.broker.admin;
+
+import io.ternmq.shard.Shard;
+import io.ternmq.broker.core.Broker;
+import io.ternmq.broker.account.Principal;
+import io.ternmq.shard.catalog.Catalog;
+import io.ternmq.shard.catalog.GroupConfig;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.command.Command;
+import io.ternmq.shard.command.Outcome;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.log.ReadScratch;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Blocking, permission-checked access to the shard. Only admin threads may block on the shard like this. */
+public final class ShardAccess {
+    private static final long TIMEOUT_MS = 30_000;
+    private static final int TRIES_MAX = 500;
+    private static final long RETRY_NS = 1_000_000;
+
+    private final Broker broker;
+    private final Principal who;
+    private final ThreadLocal<ReadScratch> scratch;
+
+    /** Creates an access with owner permissions, for the server's own tasks. */
+    public ShardAccess(Broker broker) {
+        this(broker, Principal.OWNER, ThreadLocal.withInitial(ReadScratch::new));
+    }
+
+    private ShardAccess(Broker broker, Principal principal, ThreadLocal<ReadScratch> scratch) {
+        this.broker = broker;
+        this.who = principal;
+        this.scratch = scratch;
+    }
+
+    /** Returns an access restricted to the principal's permissions. */
+    ShardAccess of(Principal principal) {
+        return principal == who ? this : new ShardAccess(broker, principal, scratch);
+    }
+
+    Principal principal() {
+        return who;
+    }
+
+    Broker broker() {
+        return broker;
+    }
+
+    Shard shard() {
+        return broker.shard();
+    }
+
+    /** Returns the committed topics, groups and settings. Requires the reader role. */
+    public Catalog catalog() {
+        who.requireRead();
+        return broker.shard().catalog();
+    }
+
+    /** Returns the calling thread's read buffers. */
+    ReadScratch scratch() {
+        return scratch.get();
+    }
+
+    @Nullable
+    Topic find(String name) {
+        who.requireViewTopic(name);
+        return broker.catalog().topic(name);
+    }
+
+    @Nullable
+    GroupConfig findGroup(String name) {
+        who.requireViewGroup(name);
+        return broker.catalog().group(name);
+    }
+
+    /** Returns the topic, or throws if it does not exist. */
+    Topic topic(String name) {
+        Topic topic = find(name);
+        if (topic == null) {
+            throw AdminErrors.unknownTopic(name);
+        }
+        return topic;
+    }
+
+    /** Returns the group, or throws if it does not exist. */
+    GroupConfig group(String name) {
+        GroupConfig group = findGroup(name);
+        if (group == null) {
+            throw AdminErrors.unknownGroup(name);
+        }
+        return group;
+    }
+
+    /** Returns the number of readable queues of the topic, including queues that are only being drained. */
+    int readableQueues(Topic topic) {
+        return broker.readableQueues(topic);
+    }
+
+    /**
+     * Submits the command and blocks for its result. Throws {@link RejectedException} if it is rejected. A command that
+     * changes state requires the operator role.
+     */
+    public <T> T execute(Function<Outcome<T>, Command> command) {
+        return execute(command, false);
+    }
+
+    /** Executes a command that requires the manage right on the topic. */
+    <T> T changeTopic(String name, Function<Outcome<T>, Command> command) {
+        who.requireManageTopic(name);
+        return execute(command, true);
+    }
+
+    /** Executes a command that requires the manage right on the group. */
+    <T> T changeGroup(String name, Function<Outcome<T>, Command> command) {
+        who.requireManageGroup(name);
+        return execute(command, true);
+    }
+
+    private <T> T execute(Function<Outcome<T>, Command> factory, boolean isPermitted) {
+        CompletableFuture<T> future = new CompletableFuture<>();
+        Command command = factory.apply(new Outcome<>() {
+            @Override
+            public void onCommitted(T result) {
+                future.complete(result);
+            }
+
+            @Override
+            public void onRejected(ErrorCode errorCode, String detail) {
+                future.completeExceptionally(new RejectedException(errorCode, detail));
+            }
+        });
+        if (!isPermitted && command.isChange()) {
+            who.requireOperator();
+        }
+        submit(command);
+        return await(future);
+    }
+
+    /** Retries briefly while the shard's mailbox is full. */
+    private void submit(Command command) {
+        for (int tries = 1; !shard().submit(command); tries++) {
+            if (tries == TRIES_MAX) {
+                throw busy();
+            }
+            LockSupport.parkNanos(RETRY_NS);
+        }
+    }
+
+    /** Blocks for the future's result, and rethrows a rejection. */
+    public static <T> T await(CompletableFuture<T> future) {
+        try {
+            return future.get(TIMEOUT_MS, TimeUnit.MILLISECONDS);
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof RejectedException rejected) {
+                throw rejected;
+            }
+            throw new IllegalStateException("an admin request failed", e.getCause());
+        } catch (TimeoutException e) {
+            throw busy();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new RejectedException(ErrorCode.STOPPED, "the server is stopping");
+        }
+    }
+
+    private static RejectedException busy() {
+        return RejectedException.busy();
+    }
+}

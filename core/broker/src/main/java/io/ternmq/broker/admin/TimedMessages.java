@@ -1,0 +1,154 @@
+package io.ternmq.broker.admin;
+
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.command.StateCommands;
+import io.ternmq.shard.timer.NextTimers;
+import io.ternmq.shard.timer.RecallHandle;
+import io.ternmq.shard.timer.RecallTimer;
+import io.ternmq.shard.timer.TimerKey;
+import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.message.OffsetMessageId;
+import io.ternmq.protocol.message.PropertyNames;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Counts, lists, cancels and reschedules timed messages. Admin threads only. */
+public final class TimedMessages {
+    private static final int BODY_BYTES_MAX = 4 * 1024;
+
+    private final ShardAccess shard;
+    private final Messages messages;
+    private final InternalProducer internalProducer;
+    private final String brokerName;
+
+    /** @param brokerName encoded in recall handles */
+    TimedMessages(ShardAccess shard, InternalProducer internalProducer, String brokerName) {
+        this.shard = shard;
+        this.messages = new Messages(shard);
+        this.internalProducer = internalProducer;
+        this.brokerName = brokerName;
+    }
+
+    /**
+     * A message waiting for its delivery time.
+     *
+     * @param handle its recall handle; empty for a message with a delay level, which cannot be changed
+     * @param topic the target topic
+     */
+    public record TimedMessage(String handle, String topic, Instant deliverAt, MessageView message) {}
+
+    /** Returns the number of waiting messages by topic. */
+    public Map<String, Long> counts() {
+        return shard.execute(StateCommands::countTimers);
+    }
+
+    /**
+     * Lists the next messages in order of delivery time.
+     *
+     * @param topic null for all
+     */
+    public List<TimedMessage> next(@Nullable String topic, int countMax) {
+        return find(topic == null ? "" : topic, "", countMax).timers().stream()
+                .map(this::view)
+                .flatMap(Optional::stream)
+                .toList();
+    }
+
+    /**
+     * Finds the next timers without reading their messages.
+     *
+     * @param topic the target topic; empty for any
+     * @param id a producer-assigned message id, which requires a topic; empty for any
+     * @param countMax 1 to {@link NextTimers#COUNT_MAX}
+     */
+    public NextTimers.Found find(String topic, String id, int countMax) {
+        if (countMax < 1 || countMax > NextTimers.COUNT_MAX) {
+            throw AdminErrors.illegal("count: " + countMax + " (expected: 1.." + NextTimers.COUNT_MAX + ")");
+        }
+        if (topic.isEmpty() && !id.isEmpty()) {
+            throw AdminErrors.illegal("topic: '' (expected: that of the message " + id + ")");
+        }
+        return shard.execute(outcome -> new NextTimers(
+                shard.shard().reader(), shard.shard().queues(), new NextTimers.Wanted(topic, id, countMax), outcome));
+    }
+
+    /** Returns empty if the message was delivered in the meantime. */
+    private Optional<TimedMessage> view(NextTimers.PendingTimer timer) {
+        return Optional.ofNullable(messages.at(position(timer), BODY_BYTES_MAX))
+                .map(message -> new TimedMessage(
+                        timer.isTimer() ? new RecallHandle(brokerName, timer.key()).encode() : "",
+                        timer.key().topic(),
+                        Instant.ofEpochMilli(timer.key().dueMs()),
+                        message));
+    }
+
+    private static long position(NextTimers.PendingTimer timer) {
+        return OffsetMessageId.decode(timer.offsetId()).position();
+    }
+
+    /** Cancels the delivery. Throws if the message is no longer waiting. */
+    public void cancel(String handle) {
+        TimerKey key = key(handle);
+        if (recall(key) == 0) {
+            throw unknown(handle);
+        }
+    }
+
+    private int recall(TimerKey key) {
+        return shard.execute(
+                outcome -> new RecallTimer(shard.shard().reader(), shard.shard().queues(), key, outcome));
+    }
+
+    /**
+     * Reschedules a message and returns the new time. The new timer is stored before the old one is cancelled, so a
+     * crash in between duplicates the message but never loses it.
+     *
+     * @param deliverAt null to deliver now
+     */
+    public @Nullable Instant move(String handle, @Nullable Instant deliverAt) {
+        TimerKey key = key(handle);
+        ResendRequest copy = find(key);
+        if (copy == null) {
+            throw unknown(handle);
+        }
+        SentMessage unused = internalProducer.send(
+                deliverAt == null
+                        ? copy
+                        : copy.with(
+                                null, Map.of(PropertyNames.TIMER_DELIVER_MS, Long.toString(deliverAt.toEpochMilli()))));
+        int unusedCount = recall(key);
+        return deliverAt;
+    }
+
+    private @Nullable ResendRequest find(TimerKey key) {
+        ResendRequest[] copy = {null};
+        for (NextTimers.PendingTimer timer :
+                find(key.topic(), key.uniqueKey(), NextTimers.COUNT_MAX).timers()) {
+            if (copy[0] == null && timer.isTimer() && timer.key().equals(key)) {
+                boolean unused = messages.read(position(timer), (buffer, index, length, offset) -> {
+                    copy[0] = ResendRequest.of(new MessageRecord().wrap(buffer, index, length), key.topic())
+                            .with(null, Map.of(ResendRequest.REDRIVEN_FROM, timer.offsetId())); // an intentional duplicate
+                    return true;
+                });
+            }
+        }
+        return copy[0];
+    }
+
+    private static TimerKey key(String handle) {
+        RecallHandle decoded = RecallHandle.decode(handle);
+        if (decoded == null) {
+            throw AdminErrors.illegal("handle: " + handle + " (expected: the handle returned when the timed message was sent)");
+        }
+        return decoded.key();
+    }
+
+    private static RejectedException unknown(String handle) {
+        return new RejectedException(
+                ErrorCode.UNKNOWN_MESSAGE, "handle: " + handle + " (expected: that of a message that still waits)");
+    }
+}

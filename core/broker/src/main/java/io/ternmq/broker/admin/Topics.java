@@ -1,0 +1,329 @@
+package io.ternmq.broker.admin;
+
+import io.ternmq.broker.core.StoreTimes;
+import io.ternmq.shard.catalog.CleanupPolicy;
+import io.ternmq.shard.catalog.MessageType;
+import io.ternmq.shard.catalog.Names;
+import io.ternmq.shard.catalog.Permission;
+import io.ternmq.shard.catalog.SettingKey;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.catalog.TopicConfig;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.command.StateCommands;
+import io.ternmq.broker.traffic.Meter;
+import io.ternmq.broker.traffic.Traffic;
+import io.ternmq.log.index.IndexEntries;
+import io.ternmq.log.index.QueueIndex;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Lists, describes, creates, updates and deletes topics. Admin threads only. */
+public final class Topics {
+    static final int PARTITIONS_DEFAULT = 8;
+
+    private static final int SAMPLES = 8;
+
+    private final ShardAccess shard;
+    private final Backlog backlog;
+
+    Topics(ShardAccess shard, Backlog backlog) {
+        this.shard = shard;
+        this.backlog = backlog;
+    }
+
+    public enum Purpose {
+        NORMAL,
+        /** A group's retry topic. */
+        RETRY,
+        /** A group's dead-letter topic. */
+        DEAD_LETTERS,
+        /** An internal topic. */
+        SYSTEM;
+
+        public static Purpose of(String topic) {
+            if (Names.isSystemTopic(topic) || topic.equals(Audit.TOPIC) || topic.startsWith(SettingKey.MQTT)) {
+                return SYSTEM;
+            }
+            if (topic.startsWith(Names.DEAD_LETTER_PREFIX)) {
+                return DEAD_LETTERS;
+            }
+            return Names.isRetryTopic(topic) ? RETRY : NORMAL;
+        }
+    }
+
+    /**
+     * A filter for listing topics.
+     *
+     * @param text a case-insensitive substring of the name; empty for all
+     * @param all whether to include retry, dead-letter and internal topics
+     */
+    public record Selection(String text, boolean all) {}
+
+    public enum Sort {
+        NAME,
+        /** Highest current send rate first. */
+        RATE,
+        /** Most retained messages first. */
+        MESSAGES,
+        /** Highest lag first. */
+        WAITING
+    }
+
+    /** Returns a page of topics, sorted by name. */
+    public Page<TopicView> list(Selection selection, Page.Request page) {
+        return list(selection, Sort.NAME, page);
+    }
+
+    public Page<TopicView> list(Selection selection, Sort sort, Page.Request page) {
+        String text = selection.text.toLowerCase(Locale.ROOT);
+        Collection<Topic> topics = shard.catalog().topics().stream()
+                .filter(topic -> selection.all || Purpose.of(topic.name()) == Purpose.NORMAL)
+                .filter(topic -> topic.name().toLowerCase(Locale.ROOT).contains(text))
+                .toList();
+        Backlog.Snapshot waiting = backlog.recent();
+        Page<Topic> found = switch (sort) {
+            case NAME -> Page.byName(topics, Topic::name, page);
+            case RATE -> Page.byValue(topics, topic -> sent(topic).minute().messagesPerSecond(), Topic::name, page);
+            case MESSAGES -> Page.byValue(topics, this::messages, Topic::name, page);
+            case WAITING -> Page.byValue(topics, topic -> waiting.ofTopic(topic.name()), Topic::name, page);
+        };
+        return found.map(topic -> view(topic, waiting));
+    }
+
+    /** Returns the topic, or throws if it does not exist. */
+    public TopicView get(String name) {
+        return view(shard.topic(name), backlog.recent());
+    }
+
+    /** Returns the topic's configuration, or throws if the topic does not exist. */
+    public TopicConfig config(String name) {
+        return shard.topic(name).config();
+    }
+
+    /** Returns the configuration of all topics, sorted by name. */
+    public List<TopicConfig> configs() {
+        return shard.catalog().topics().stream()
+                .map(Topic::config)
+                .sorted(Comparator.comparing(TopicConfig::name))
+                .toList();
+    }
+
+    /** Returns the configuration of the application topics, sorted by name. */
+    public List<TopicConfig> ofApplications() {
+        return configs().stream()
+                .filter(topic -> Purpose.of(topic.name()) == Purpose.NORMAL)
+                .toList();
+    }
+
+    /** Returns the partitions that are readable or writable, or throws if the topic does not exist. */
+    public List<PartitionView> partitions(String name) {
+        Topic topic = shard.topic(name);
+        int count = Math.max(topic.config().writeQueues(), shard.readableQueues(topic));
+        StoreTimes times = new StoreTimes(shard.shard(), shard.scratch());
+        return IntStream.range(0, count)
+                .mapToObj(queueId -> partition(topic, queueId, times))
+                .toList();
+    }
+
+    public Page<PartitionView> partitions(String name, Page.Request page) {
+        Topic topic = shard.topic(name);
+        int from = page.after().isEmpty() ? 0 : Numbers.parse("cursor", page.after(), 0, topic.queueCount()) + 1;
+        int to = Math.min(from + page.limit(), topic.queueCount());
+        StoreTimes times = new StoreTimes(shard.shard(), shard.scratch());
+        return new Page<>(
+                IntStream.range(from, Math.max(from, to))
+                        .mapToObj(queueId -> partition(topic, queueId, times))
+                        .toList(),
+                to < topic.queueCount() ? Integer.toString(to - 1) : null);
+    }
+
+    private PartitionView partition(Topic topic, int queueId, StoreTimes times) {
+        QueueIndex queues = shard.shard().queues();
+        int queueNo = topic.queueNo(queueId);
+        long begin = queues.minOffset(queueNo);
+        long end = queues.maxOffset(queueNo);
+        return new PartitionView(
+                queueId,
+                begin,
+                end,
+                Math.max(0, end - begin),
+                queueId < topic.config().readQueues(),
+                queueId < topic.config().writeQueues(),
+                Timestamps.of(times.first(queueNo)),
+                Timestamps.of(times.last(queueNo)));
+    }
+
+    /**
+     * A partial update of a topic. A null component keeps the current or default value.
+     *
+     * @param type the only message type to accept: normal, fifo, delay, transaction or priority; "any" for all
+     * @param compacted whether the newest message of each key is retained
+     * @param attributes settings to add; an empty value removes a setting
+     */
+    public record Change(
+            @Nullable Integer partitions,
+            @Nullable String type,
+            @Nullable Boolean compacted,
+            @Nullable Boolean readable,
+            @Nullable Boolean writable,
+            @Nullable Map<String, String> attributes) {}
+
+    /** Whether the resource may or must already exist. */
+    public enum Mode {
+        /** Create; rejected if it exists. */
+        CREATE,
+        /** Create or update. */
+        PUT,
+        /** Update; rejected if it does not exist. */
+        CHANGE
+    }
+
+    /** Creates or updates a topic and returns the result. Durable on return. */
+    public TopicView put(String name, Change change, Mode mode) {
+        Topic existing = shard.find(name);
+        if (existing != null && mode == Mode.CREATE) {
+            throw new RejectedException(ErrorCode.ILLEGAL, "name: " + name + " (expected: one that does not exist yet)");
+        }
+        if (existing == null && mode == Mode.CHANGE) {
+            throw AdminErrors.unknownTopic(name);
+        }
+        return view(set(config(name, existing == null ? null : existing.config(), change)), backlog.recent());
+    }
+
+    /** Creates or replaces a topic's whole configuration and returns the result. Durable on return. */
+    public TopicConfig put(TopicConfig config) {
+        return set(config).config();
+    }
+
+    private Topic set(TopicConfig config) {
+        if (Names.isSystemTopic(config.name())) {
+            throw AdminErrors.illegal("topic: " + config.name() + " (expected: one that is not a system topic)");
+        }
+        return shard.changeTopic(config.name(), outcome -> StateCommands.putTopic(config, outcome));
+    }
+
+    private static TopicConfig config(String name, @Nullable TopicConfig existing, Change change) {
+        TopicConfig base = existing == null ? TopicConfig.of(name, PARTITIONS_DEFAULT) : existing;
+        Map<String, String> attributes = new TreeMap<>(base.attributes());
+        if (change.attributes != null) {
+            change.attributes.forEach((key, value) -> put(attributes, key, value));
+        }
+        if (change.type != null) {
+            put(attributes, MessageType.ATTRIBUTE, type(change.type));
+        }
+        if (change.compacted != null) {
+            put(attributes, CleanupPolicy.ATTRIBUTE, change.compacted ? CleanupPolicy.COMPACTION.name() : "");
+        }
+        if (change.partitions != null && (change.partitions < 1 || change.partitions > TopicConfig.QUEUES_MAX)) {
+            throw AdminErrors.illegal("partitions: " + change.partitions + " (expected: 1.." + TopicConfig.QUEUES_MAX + ")");
+        }
+        int permission = with(base.permission(), Permission.READ, change.readable);
+        return new TopicConfig(
+                name,
+                change.partitions == null ? base.readQueues() : change.partitions,
+                change.partitions == null ? base.writeQueues() : change.partitions,
+                with(permission, Permission.WRITE, change.writable),
+                base.ordered(),
+                attributes);
+    }
+
+    private static int with(int permission, int bit, @Nullable Boolean wanted) {
+        if (wanted == null) {
+            return permission;
+        }
+        return wanted ? permission | bit : permission & ~bit;
+    }
+
+    private static void put(Map<String, String> attributes, String name, String value) {
+        if (value.isEmpty()) {
+            attributes.remove(name);
+        } else {
+            attributes.put(name, value);
+        }
+    }
+
+    private static String type(String type) {
+        String upper = type.toUpperCase(Locale.ROOT);
+        if (upper.equals("ANY")) {
+            return "";
+        }
+        if (MessageType.parse(type) != null) {
+            return upper;
+        }
+        throw AdminErrors.illegal("type: " + type + " (expected: any, normal, fifo, delay, transaction or priority)");
+    }
+
+    /**
+     * Deletes a topic with its messages and committed offsets, and returns the deleted topic. Throws if it does not
+     * exist.
+     */
+    public TopicView delete(String name) {
+        TopicView before = get(name);
+        boolean unused = remove(name);
+        return before;
+    }
+
+    /** Like {@link #delete}, but returns whether the topic existed. */
+    public boolean remove(String name) {
+        return shard.<Boolean>changeTopic(name, outcome -> StateCommands.deleteTopic(name, outcome));
+    }
+
+    private TopicView view(Topic topic, Backlog.Snapshot waiting) {
+        TopicConfig config = topic.config();
+        Meter.Windows sent = sent(topic);
+        List<Backlog.Lag> groups = waiting.byTopic().getOrDefault(topic.name(), List.of());
+        String type = config.attributes().getOrDefault(MessageType.ATTRIBUTE, "any");
+        return new TopicView(
+                topic.name(),
+                Purpose.of(topic.name()),
+                config.readQueues(),
+                messages(topic),
+                bytes(topic),
+                sent.minute().messagesPerSecond(),
+                sent.hour().messages(),
+                groups.size(),
+                waiting.ofTopic(topic.name()),
+                type.toLowerCase(Locale.ROOT),
+                topic.isCompacted(),
+                Permission.isReadable(config.permission()),
+                Permission.isWritable(config.permission()),
+                config.attributes());
+    }
+
+    private Meter.Windows sent(Topic topic) {
+        return shard.broker().traffic().stats(Traffic.Direction.SENT, topic.name(), "");
+    }
+
+    private long messages(Topic topic) {
+        QueueIndex queues = shard.shard().queues();
+        return IntStream.of(topic.queueNos())
+                .mapToLong(queueNo -> Math.max(0, queues.maxOffset(queueNo) - queues.minOffset(queueNo)))
+                .sum();
+    }
+
+    /** Estimates the size from a sample of each partition, because all topics share one log. */
+    private long bytes(Topic topic) {
+        QueueIndex queues = shard.shard().queues();
+        IndexEntries entries = new IndexEntries(1);
+        double bytes = 0;
+        for (int queueNo : topic.queueNos()) {
+            long begin = queues.minOffset(queueNo);
+            long count = queues.maxOffset(queueNo) - begin;
+            long sampled = 0;
+            int samples = (int) Math.min(SAMPLES, count);
+            for (int i = 0; i < samples; i++) {
+                boolean exists = queues.copy(queueNo, begin + count * i / samples, 1, entries) == 1;
+                sampled += exists ? entries.size(0) : 0;
+            }
+            bytes += samples == 0 ? 0 : (double) sampled / samples * count;
+        }
+        return (long) bytes;
+    }
+}

@@ -1,0 +1,149 @@
+package io.ternmq.broker.admin;
+
+import io.ternmq.shard.catalog.Names;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.command.StateCommands;
+import io.ternmq.shard.lease.LeaseSnapshot;
+import io.ternmq.shard.lease.QueueRef;
+import io.ternmq.broker.admin.MessageTrace.Failure;
+import io.ternmq.broker.admin.MessageTrace.GroupTrace;
+import io.ternmq.broker.admin.MessageTrace.Report;
+import io.ternmq.broker.admin.MessageTrace.Standing;
+import io.ternmq.protocol.message.PropertyNames;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Builds the trace of a message from group offsets, leases, retry and dead-letter copies, and client trace events.
+ * Admin threads only.
+ */
+public final class Traces {
+    static final int GROUPS_MAX = 100;
+
+    private static final int COPIES_MAX = 64;
+    private static final int REPORT_BYTES_MAX = 1024 * 1024;
+
+    private final ShardAccess shard;
+    private final Messages messages;
+    private final InFlight inFlight;
+
+    Traces(ShardAccess shard, InFlight inFlight) {
+        this.shard = shard;
+        this.messages = new Messages(shard);
+        this.inFlight = inFlight;
+    }
+
+    /**
+     * Returns the message's trace, or throws if the topic does not have it.
+     *
+     * @param id the producer-assigned id or the offset id
+     */
+    public MessageTrace trace(String topic, String id) {
+        MessageView message = messages.get(topic, id);
+        Map<String, Long> progress = new LinkedHashMap<>();
+        shard.<Map<String, Long>>execute(outcome -> StateCommands.readProgress(
+                        all -> {
+                            Map<String, Long> found = new LinkedHashMap<>();
+                            all.groups(message.topic()).stream()
+                                    .limit(GROUPS_MAX)
+                                    .forEach(group ->
+                                            found.put(group, all.get(group, message.topic(), message.partition())));
+                            return found;
+                        },
+                        outcome))
+                .forEach(progress::put);
+        List<GroupTrace> groups = progress.entrySet().stream()
+                .map(group -> trace(group.getKey(), group.getValue(), message))
+                .toList();
+        List<Report> reports = reports(message.id());
+        return new MessageTrace(message, groups, reports, !reports.isEmpty());
+    }
+
+    private GroupTrace trace(String group, long nextOffset, MessageView message) {
+        List<Failure> failures = new ArrayList<>();
+        List<MessageView> retries = copies(Names.retryTopic(group), message);
+        retries.forEach(copy -> failures.add(failure(copy, false)));
+        List<MessageView> dead = copies(Names.deadLetterTopic(group), message);
+        dead.forEach(copy -> failures.add(failure(copy, true)));
+        failures.sort(Comparator.comparing(Failure::time));
+        InFlight.Given delivered = findInFlight(group, message, retries);
+        int attempts = Math.max(
+                delivered == null ? 0 : delivered.attempts(),
+                failures.stream().mapToInt(Failure::attempt).max().orElse(0));
+        if (delivered != null && delivered.standing() == LeaseSnapshot.Status.HELD) {
+            return new GroupTrace(group, Standing.HELD, attempts, failures, delivered.holder(), delivered.until());
+        }
+        if (delivered != null) {
+            return new GroupTrace(group, Standing.RETRYING, attempts, failures, null, delivered.until());
+        }
+        return new GroupTrace(group, stateOf(group, nextOffset, message, retries, dead), attempts, failures, null, null);
+    }
+
+    private Standing stateOf(
+            String group, long nextOffset, MessageView message, List<MessageView> retries, List<MessageView> dead) {
+        if (!dead.isEmpty()) {
+            return Standing.DEAD;
+        }
+        QueueRef queue = new QueueRef(group, message.topic(), message.partition());
+        long deliveredUpTo = shard.execute(outcome -> shard.shard().leases().deliveredUpTo(queue, outcome));
+        if (message.offset() >= Math.max(nextOffset, deliveredUpTo)) {
+            return Standing.WAITING;
+        }
+        return retries.stream().anyMatch(copy -> isAhead(group, copy)) ? Standing.RETRYING : Standing.DONE;
+    }
+
+    /** Returns whether the group has not reached the copy yet. */
+    private boolean isAhead(String group, MessageView copy) {
+        long next = shard.execute(
+                outcome -> StateCommands.readProgress(all -> all.get(group, copy.topic(), copy.partition()), outcome));
+        return copy.offset() >= next;
+    }
+
+    private InFlight.@Nullable Given findInFlight(String group, MessageView message, List<MessageView> retries) {
+        InFlight.Given delivered = null;
+        List<MessageView> all = new ArrayList<>(retries);
+        all.add(message);
+        for (MessageView copy : all) {
+            delivered = delivered == null
+                    ? inFlight.find(new QueueRef(group, copy.topic(), copy.partition()), copy.offset())
+                    : delivered;
+        }
+        return delivered;
+    }
+
+    /** Returns the message's copies in a retry or dead-letter topic; empty if that topic does not exist. */
+    private List<MessageView> copies(String topicName, MessageView message) {
+        Topic topic = shard.catalog().topic(topicName);
+        return topic == null
+                ? List.of()
+                : messages.byId(topicName, message.id(), COPIES_MAX).stream()
+                        .filter(copy -> message.topic()
+                                .equals(copy.properties()
+                                        .getOrDefault(
+                                                PropertyNames.DEAD_LETTER_ORIGIN_TOPIC,
+                                                copy.properties().get(PropertyNames.RETRY_TOPIC))))
+                        .toList();
+    }
+
+    private static Failure failure(MessageView copy, boolean isLast) {
+        String failedMs = copy.properties().get(PropertyNames.FAILURE_MS);
+        return new Failure(
+                failedMs == null ? copy.stored() : Instant.ofEpochMilli(Long.parseLong(failedMs)),
+                isLast ? copy.attempts() + 1 : Math.max(1, copy.attempts()), // a dead letter's count excludes the first attempt
+                copy.sender(),
+                copy.properties().get(PropertyNames.FAILURE),
+                isLast);
+    }
+
+    private List<Report> reports(String id) {
+        return messages.byKey(Names.TRACE_TOPIC, id, COPIES_MAX, REPORT_BYTES_MAX).stream()
+                .flatMap(trace -> TraceReports.about(id, trace.body()).stream())
+                .sorted(Comparator.comparing(Report::time))
+                .toList();
+    }
+}

@@ -1,0 +1,328 @@
+package io.ternmq.broker.core;
+
+import io.ternmq.shard.Shard;
+import io.ternmq.shard.ShardStats;
+import io.ternmq.broker.account.Authentication;
+import io.ternmq.broker.account.Authorizer;
+import io.ternmq.shard.catalog.Catalog;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.command.Command;
+import io.ternmq.shard.command.FormerPosition;
+import io.ternmq.shard.command.Outcome;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.delivery.ReadableQueues;
+import io.ternmq.broker.member.Membership;
+import io.ternmq.shard.memory.MemoryAccount;
+import io.ternmq.broker.request.ClientLoop;
+import io.ternmq.broker.request.CommittedReplies;
+import io.ternmq.shard.tail.QueueWatch;
+import io.ternmq.broker.traffic.GroupThrottles;
+import io.ternmq.broker.traffic.Traffic;
+import io.ternmq.log.DiskSpace;
+import io.ternmq.log.ReadScratch;
+import io.ternmq.log.RecordSink;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.agrona.concurrent.EpochClock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A shard together with the services that the protocol adapters share. Thread-safe. Closing the broker does not close
+ * the shard.
+ */
+public final class Broker implements AutoCloseable {
+    private static final long STOP_MS_MAX = 1_000;
+
+    private final Shard shard;
+    private final Membership membership;
+    private final CommittedReplies replies;
+    private final EpochClock clock;
+    private final Readers readers;
+    private final PageCache pageCache;
+    private final WriteSwitch writes = new WriteSwitch();
+    private final Traffic traffic;
+    private final GroupThrottles throttles;
+    private final TransactionCheckRouter transactionChecks;
+    private final ConsumerInspector consumerInspector;
+    private final QueueOwnership queueOwnership;
+    private final QueueLocking locking;
+    private final Authentication authentication;
+    private final GenericRequests genericRequests = new GenericRequests();
+    private volatile Supplier<Replicas> replicas = () -> Replicas.NONE;
+    private volatile Cluster cluster = Cluster.NONE;
+    private volatile Supplier<List<PeerShard>> peerShards = List::of;
+    private volatile List<PeerShardReader> localReplicas = List.of();
+
+    /**
+     * Creates the broker and registers it with the shard for transaction checks and consumer departures.
+     *
+     * @param replies flushed by the shard's listener at the end of each batch
+     * @param clock wall-clock milliseconds
+     */
+    public Broker(Shard shard, Membership membership, CommittedReplies replies, EpochClock clock) {
+        this(shard, membership, replies, clock, new ReaderPool());
+    }
+
+    /** Creates the broker with the given reader threads, which perform reads that may hit the disk. */
+    public Broker(Shard shard, Membership membership, CommittedReplies replies, EpochClock clock, Readers readers) {
+        this.readers = readers;
+        this.shard = shard;
+        this.membership = membership;
+        membership.chargeTo(shard.memory());
+        this.replies = replies;
+        this.clock = clock;
+        this.pageCache = new PageCache(shard.reader()::endPosition, readers);
+        shard.leases().setRecencyTest(pageCache::mayHold);
+        this.authentication = new Authentication(shard.catalog(), clock);
+        this.traffic = new Traffic(shard::timeMs);
+        this.throttles = new GroupThrottles(shard::timeMs);
+        this.transactionChecks =
+                new TransactionCheckRouter(shard.reader(), membership, authentication.authorizer(), readers, shard::timeMs);
+        shard.transactions().setCheckHook(transactionChecks);
+        this.consumerInspector = new ConsumerInspector(membership, authentication.authorizer());
+        this.queueOwnership = new QueueOwnership(shard, membership);
+        membership.addDepartureListener(queueOwnership::onMemberLeft);
+        this.locking = new QueueLocking(membership.locks());
+        boolean unused = shard.submit(locking.restore());
+    }
+
+    /**
+     * Creates the channel through which the clients of an event loop submit commands to the shard.
+     *
+     * @param beforeWork run each time before the loop lets the shard process commands
+     */
+    public ClientLoop clientLoop(Executor loop, Runnable beforeWork) {
+        return new ClientLoop(loop, replies, shard::enqueue, shard::work, beforeWork);
+    }
+
+    /** Returns the committed topics, groups and settings. */
+    public Catalog catalog() {
+        return shard.catalog();
+    }
+
+    /** Returns the number of readable queues of the topic, including queues that are only being drained. */
+    public int readableQueues(Topic topic) {
+        return new ReadableQueues(shard.queues()).count(topic);
+    }
+
+    /** Returns the shard's monotonic time in epoch milliseconds, used for timeouts and rate limits. */
+    public long timeMs() {
+        return shard.timeMs();
+    }
+
+    /** Returns how far {@link #timeMs} is ahead of a wall clock that was set back; 0 if it is not ahead. */
+    public long timeAheadMs() {
+        return shard.timeAheadMs();
+    }
+
+    /**
+     * Returns why the shard is read-only until an operator accepts the detected corruption; null if it is writable.
+     */
+    public @Nullable String readOnlyReason() {
+        return shard.readOnlyReason();
+    }
+
+    public ShardStats stats() {
+        return shard.stats();
+    }
+
+    /** Sets the source of the replica state; called when this node is the leader of a replicated log. */
+    public void setReplicas(Supplier<Replicas> newReplicas) {
+        replicas = newReplicas;
+    }
+
+    public Replicas replicas() {
+        return replicas.get();
+    }
+
+    /** Returns the capacity of the shard's command queue. */
+    public int waitingCommandsMax() {
+        return shard.mailboxCountMax();
+    }
+
+    public void setClusterAdmin(Cluster newCluster) {
+        cluster = newCluster;
+    }
+
+    /** Returns the cluster admin interface; {@link Cluster#NONE} on a standalone server. */
+    public Cluster cluster() {
+        return cluster;
+    }
+
+    /** Returns the followers; empty on a standalone server. */
+    public List<Follower> followers() {
+        return replicas().followers();
+    }
+
+    public void setPeerShards(Supplier<List<PeerShard>> newPeerShards) {
+        peerShards = newPeerShards;
+    }
+
+    /** Returns the cluster's other shards, ordered by number; empty if there is only one shard. */
+    public List<PeerShard> peerShards() {
+        return peerShards.get();
+    }
+
+    public void setLocalReplicas(List<PeerShardReader> newLocalReplicas) {
+        localReplicas = List.copyOf(newLocalReplicas);
+    }
+
+    /** Returns this node's replicas of all other shards, ordered by number, including those not opened yet. */
+    public List<PeerShardReader> localReplicas() {
+        return localReplicas;
+    }
+
+    /**
+     * Returns the metadata shard, which holds cluster-wide state such as users; empty if this is the metadata shard.
+     */
+    public Optional<PeerShard> metadataShard() {
+        return peerShards.get().stream().filter(shard -> shard.number() == 0).findFirst();
+    }
+
+    public DiskUse diskUse() {
+        DiskSpace disk = shard.diskSpace();
+        return new DiskUse(disk.totalBytes(), disk.usableBytes());
+    }
+
+    /** Returns the shard. Protocol adapters must not use it. */
+    public Shard shard() {
+        return shard;
+    }
+
+    /** Returns the account that client memory is charged to. */
+    public MemoryAccount memory() {
+        return shard.memory();
+    }
+
+    /** Notifies the watch of messages committed to its queues until it is closed. */
+    public void watch(QueueWatch watch) {
+        shard.watch(watch);
+    }
+
+    public Membership membership() {
+        return membership;
+    }
+
+    public CommittedReplies replies() {
+        return replies;
+    }
+
+    /** Returns the wall clock, which may jump backwards. Use {@link Shard#timeMs} for timeouts and rate limits. */
+    public EpochClock clock() {
+        return clock;
+    }
+
+    public Readers readers() {
+        return readers;
+    }
+
+    public PageCache pageCache() {
+        return pageCache;
+    }
+
+    public WriteSwitch writes() {
+        return writes;
+    }
+
+    public Traffic traffic() {
+        return traffic;
+    }
+
+    public GroupThrottles throttles() {
+        return throttles;
+    }
+
+    public TransactionCheckRouter transactionChecks() {
+        return transactionChecks;
+    }
+
+    public ConsumerInspector consumerInspector() {
+        return consumerInspector;
+    }
+
+    public QueueOwnership queueOwnership() {
+        return queueOwnership;
+    }
+
+    public QueueLocking locking() {
+        return locking;
+    }
+
+    public Authentication authentication() {
+        return authentication;
+    }
+
+    public Authorizer authorizer() {
+        return authentication.authorizer();
+    }
+
+    public GenericRequests genericRequests() {
+        return genericRequests;
+    }
+
+    /**
+     * Reads the message at the log position encoded in its id, even if it has since been relocated. Call on a reader
+     * thread.
+     *
+     * @return false if the message no longer exists
+     */
+    public boolean readMessage(long position, RecordSink sink, ReadScratch scratch) {
+        return FormerPosition.read(shard.reader(), shard.keys(), position, sink, scratch);
+    }
+
+    /** Removes members whose heartbeat timed out, and expired queue locks. */
+    public void removeExpired() {
+        int unusedCount = membership.removeExpired();
+        if (membership.locks().hasExpired()) {
+            boolean unusedSubmitted = shard.submit(locking.removeExpired());
+        }
+    }
+
+    /** Submits the command, dropping it if the shard is busy. For commands that are repeated soon anyway. */
+    public void submitQuietly(Command command) {
+        boolean unused = shard.enqueue(command);
+    }
+
+    /**
+     * Stops lease delivery and waits, at most a second per round, until pending responses have been dispatched. Call
+     * before closing connections: messages in a lost response would stay invisible for the whole lease.
+     */
+    public void stopDelivery() {
+        for (int round = 0; round < 2; round++) { // responses are dispatched at the end of a round, so all are out by the second round
+            var stopped = new CountDownLatch(1);
+            boolean submitted = shard.submit(shard.leases().stopDelivery(new Outcome<>() {
+                @Override
+                public void onCommitted(Boolean result) {
+                    stopped.countDown();
+                }
+
+                @Override
+                public void onRejected(ErrorCode errorCode, String detail) {
+                    stopped.countDown();
+                }
+            }));
+            if (!submitted || !awaitStop(stopped)) {
+                return;
+            }
+        }
+    }
+
+    private static boolean awaitStop(CountDownLatch latch) {
+        try {
+            return latch.await(STOP_MS_MAX, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
+    /** Stops the reader threads. Close the protocol adapters first. */
+    @Override
+    public void close() {
+        readers.close();
+    }
+}

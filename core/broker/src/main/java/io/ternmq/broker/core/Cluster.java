@@ -1,0 +1,64 @@
+package io.ternmq.broker.core;
+
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Admin operations on the cluster that this server leads. Thread-safe and non-blocking. */
+public interface Cluster {
+    /** The implementation for a standalone server. */
+    Cluster NONE = new Cluster() {
+        @Override
+        public CompletableFuture<List<Node>> nodes() {
+            return CompletableFuture.completedFuture(List.of());
+        }
+
+        @Override
+        public CompletableFuture<Void> transferLeadership(String address) {
+            return refused();
+        }
+
+        @Override
+        public CompletableFuture<Void> remove(String address) {
+            return refused();
+        }
+
+        private static CompletableFuture<Void> refused() {
+            return CompletableFuture.failedFuture(
+                    new RejectedException(ErrorCode.ILLEGAL, "cluster: none (expected: a server that is a cluster node)"));
+        }
+    };
+
+    /**
+     * The status of a node.
+     *
+     * @param address its client address
+     * @param role leader, follower, copies (a learner that is still syncing) or silent (unreachable)
+     * @param behind its lag in Raft log entries, as far as the other nodes know
+     * @param logBytes the size of its log
+     * @param problem why it is unreachable; null if it is reachable
+     */
+    record Node(
+            String address,
+            String role,
+            long behind,
+            long logBytes,
+            @Nullable String problem) {}
+
+    /** Queries every node for its status. The list is empty on a standalone server. */
+    CompletableFuture<List<Node>> nodes();
+
+    /**
+     * Transfers leadership to another node. The future completes when that node serves clients, or fails with a
+     * {@link RejectedException}.
+     */
+    CompletableFuture<Void> transferLeadership(String address);
+
+    /**
+     * Removes a permanently lost node. The future completes when a quorum has committed the change, or fails with a
+     * {@link RejectedException}.
+     */
+    CompletableFuture<Void> remove(String address);
+}

@@ -1,0 +1,14 @@
+package io.ternmq.broker.core;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The result of making a consumer consume a message directly.
+ *
+ * @param detail extra information from the consumer, such as its exception; may be null
+ * @param tookMs the processing time; null if not reported
+ */
+public record ConsumerTrial(
+        InspectableConsumer.Verdict verdict,
+        @Nullable String detail,
+        @Nullable Long tookMs) {}

@@ -1,0 +1,16 @@
+package io.ternmq.broker.core;
+
+import io.ternmq.shard.catalog.Names;
+
+/**
+ * The auto-creation settings.
+ *
+ * @param topics whether a send creates its topic
+ * @param groups whether a consumer creates its group
+ */
+public record CreationRules(boolean topics, boolean groups) {
+    /** Returns whether the named group is auto-created. The groups of RocketMQ's tools always are. */
+    public boolean groups(String name) {
+        return groups || Names.isSystemGroup(name);
+    }
+}

@@ -1,0 +1,13 @@
+package io.ternmq.broker.core;
+
+import io.ternmq.shard.command.Outcome;
+import io.ternmq.shard.command.ErrorCode;
+
+/** A no-op outcome for fire-and-forget commands. */
+public final class IgnoredOutcome<T> implements Outcome<T> {
+    @Override
+    public void onCommitted(T result) {}
+
+    @Override
+    public void onRejected(ErrorCode errorCode, String detail) {}
+}

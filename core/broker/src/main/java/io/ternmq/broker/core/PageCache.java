@@ -1,0 +1,66 @@
+package io.ternmq.broker.core;
+
+import com.sun.management.OperatingSystemMXBean;
+import java.lang.management.ManagementFactory;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
+
+/**
+ * Estimates which part of the log is in the OS page cache, so that event loops never block on the disk. A record
+ * counts as cached if it was written since startup and is within an eighth of the machine's memory of the log end.
+ * Thread-safe.
+ */
+public final class PageCache {
+    private static final int SHARE_OF_MEMORY = 8;
+
+    /** Three eighths approximates the 40% of memory that RocketMQ treats as recent data. */
+    private static final int RECENT_SHARES = 3;
+
+    /** The estimate used until the machine's memory size is known. */
+    private static final long INITIAL_BYTES = 128 * 1024 * 1024;
+
+    private final LongSupplier endPosition;
+    private final Readers readers;
+    private final LongSupplier memoryBytes;
+    private final long startPosition;
+    private final AtomicBoolean sizeRequested = new AtomicBoolean();
+    private volatile long bytes = INITIAL_BYTES;
+
+    /** @param endPosition the end of the log, which has just been opened */
+    PageCache(LongSupplier endPosition, Readers readers) {
+        this(endPosition, readers, PageCache::totalMemoryBytes);
+    }
+
+    /** @param memoryBytes may be slow; called once, lazily, on a reader thread */
+    PageCache(LongSupplier endPosition, Readers readers, LongSupplier memoryBytes) {
+        this.endPosition = endPosition;
+        this.readers = readers;
+        this.memoryBytes = memoryBytes;
+        this.startPosition = endPosition.getAsLong();
+    }
+
+    /** Returns whether the record at this position can probably be read without disk I/O. */
+    public boolean isCached(long position) {
+        return position >= startPosition && isNearEnd(position, 1);
+    }
+
+    /**
+     * Returns whether the record at this position and everything after it could fit in memory, whether cached or not.
+     */
+    public boolean mayHold(long position) {
+        return isNearEnd(position, RECENT_SHARES);
+    }
+
+    private boolean isNearEnd(long position, int shares) {
+        long behindEnd = endPosition.getAsLong() - position;
+        if (behindEnd > INITIAL_BYTES && sizeRequested.compareAndSet(false, true)) {
+            sizeRequested.set(readers.submit(scratch -> bytes = memoryBytes.getAsLong() / SHARE_OF_MEMORY));
+        }
+        return behindEnd <= shares * bytes;
+    }
+
+    /** Returns the memory size, or the limit inside a container. The first call spends about 50 ms loading classes. */
+    private static long totalMemoryBytes() {
+        return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
+    }
+}

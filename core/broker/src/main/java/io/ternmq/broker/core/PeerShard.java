@@ -1,0 +1,17 @@
+package io.ternmq.broker.core;
+
+import io.ternmq.shard.catalog.Catalog;
+
+/**
+ * Another shard of the same cluster, which clients see as another broker.
+ *
+ * @param number the shard number; 0 is the metadata shard
+ * @param brokerName the name that clients see
+ * @param address HOST:PORT of its leader for RocketMQ clients
+ * @param proxyAddress the address of a node that proxies requests to the leader; the leader's address if there is no other
+ *     node
+ * @param portOffset the offset of its ports from this shard's ports; may be negative
+ * @param catalog this node's view of its committed topics, groups and settings
+ */
+public record PeerShard(
+        int number, String brokerName, String address, String proxyAddress, int portOffset, Catalog catalog) {}

@@ -1,0 +1,58 @@
+package io.ternmq.broker.core;
+
+import io.ternmq.log.ReadScratch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs reads from other nodes on a dedicated thread, so that they do not delay local reads. The thread exits when
+ * idle.
+ */
+public final class RemoteReaders implements Readers {
+    private static final Logger LOG = LoggerFactory.getLogger(RemoteReaders.class);
+    private static final int WAITING_MAX = 16_384;
+    private static final long IDLE_S_MAX = 10;
+
+    private final ThreadPoolExecutor thread =
+            new ThreadPoolExecutor(1, 1, IDLE_S_MAX, TimeUnit.SECONDS, new LinkedBlockingQueue<>(WAITING_MAX), work -> {
+                Thread created = new Thread(work, "tern-remote-reader");
+                created.setDaemon(true);
+                return created;
+            });
+
+    public RemoteReaders() {
+        thread.allowCoreThreadTimeOut(true);
+    }
+
+    @Override
+    public boolean submit(ReadTask task) {
+        try {
+            thread.execute(() -> run(task));
+            return true;
+        } catch (RejectedExecutionException full) {
+            return false;
+        }
+    }
+
+    private static void run(ReadTask task) {
+        try (ReadScratch scratch = new ReadScratch()) {
+            task.run(scratch);
+        } catch (Throwable e) { // even after an Error, such as running out of memory for a large response, the thread must serve other reads
+            LOG.error("A read from another node failed", e);
+        }
+    }
+
+    /**
+     * Lets the running task finish and drops queued ones. Does not interrupt: a shard replicated to this node in the
+     * meantime is read from a local file channel, which an interrupt would close.
+     */
+    @Override
+    public void close() {
+        thread.shutdown();
+        thread.getQueue().clear();
+    }
+}

@@ -1,0 +1,26 @@
+package io.ternmq.broker.core;
+
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * The nodes of a cluster as seen by the leader.
+ *
+ * @param leader this node's client address; empty on a standalone server
+ * @param term increases with each leader change
+ * @param followers the other nodes
+ */
+public record Replicas(String leader, long term, List<Follower> followers) {
+    private static final long RESPONSIVE_MS = 1_000;
+
+    /** The value for a standalone server. */
+    public static final Replicas NONE = new Replicas("", 0, List.of());
+
+    public String proxy() {
+        return followers.stream()
+                .min(Comparator.<Follower>comparingLong(node -> Math.max(node.silentMs(), RESPONSIVE_MS))
+                        .thenComparing(Follower::address))
+                .map(Follower::address)
+                .orElse(leader);
+    }
+}

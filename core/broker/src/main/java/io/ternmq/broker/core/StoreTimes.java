@@ -1,0 +1,53 @@
+package io.ternmq.broker.core;
+
+import io.ternmq.shard.Shard;
+import io.ternmq.log.ReadLimits;
+import io.ternmq.log.ReadScratch;
+import io.ternmq.log.TagFilter;
+import io.ternmq.protocol.message.MessageRecord;
+
+/** Looks up the store timestamps of messages. Reads the log, so use it only on reader threads. */
+public final class StoreTimes {
+    public static final long NONE = -1;
+
+    private static final ReadLimits ONE = new ReadLimits(1, 1, 1);
+
+    private final Shard shard;
+    private final ReadScratch scratch;
+    private final MessageRecord record = new MessageRecord();
+
+    public StoreTimes(Shard shard, ReadScratch scratch) {
+        this.shard = shard;
+        this.scratch = scratch;
+    }
+
+    /** Returns the store time of the queue's first message in epoch milliseconds, or {@link #NONE}. */
+    public long first(int queueNo) {
+        return at(queueNo, shard.queues().minOffset(queueNo));
+    }
+
+    /** Returns the store time of the queue's last message in epoch milliseconds, or {@link #NONE}. */
+    public long last(int queueNo) {
+        return at(queueNo, shard.queues().maxOffset(queueNo) - 1);
+    }
+
+    /** Returns the store time of the message in epoch milliseconds, or {@link #NONE}. */
+    public long at(int queueNo, long offset) {
+        if (offset < 0) {
+            return NONE;
+        }
+        long[] storedMs = {NONE};
+        shard.reader()
+                .read(
+                        queueNo,
+                        offset,
+                        ONE,
+                        TagFilter.ALL,
+                        (buffer, index, length, readOffset) -> {
+                            storedMs[0] = record.wrap(buffer, index, length).storeTimestamp();
+                            return true;
+                        },
+                        scratch);
+        return storedMs[0];
+    }
+}

@@ -1,0 +1,143 @@
+package io.ternmq.broker.core;
+
+import io.ternmq.broker.account.Authorizer;
+import io.ternmq.shard.claim.Connection;
+import io.ternmq.broker.member.Member;
+import io.ternmq.broker.member.Membership;
+import io.ternmq.shard.record.HalfMessage;
+import io.ternmq.shard.transaction.HalfMessageCopier;
+import io.ternmq.shard.transaction.TransactionCheckHook;
+import io.ternmq.log.LogReader;
+import io.ternmq.log.ReadScratch;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
+import org.agrona.concurrent.EpochClock;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends transaction checks to producers of any protocol. Only the producer that sent the half message knows whether
+ * its local transaction is still running, so it alone is checked. Other producers of its group are checked, in
+ * rotation, only after it has been offline for two consecutive checks. A check that cannot be sent, because no
+ * producer is connected or too much is in flight, is skipped until the next interval. Thread-safe.
+ */
+public final class TransactionCheckRouter implements TransactionCheckHook {
+    private static final Logger LOG = LoggerFactory.getLogger(TransactionCheckRouter.class);
+    /** Limit on the bytes of checks waiting to be written. A single check may exceed it. */
+    static final long WAITING_BYTES_MAX = 8L * 1024 * 1024;
+
+    private final LogReader log;
+    private final Membership membership;
+    private final Authorizer authorizer;
+    private final Readers readers;
+    private final RateLimitedLog warnings;
+    private final List<TransactionCheckTransport> senders = new CopyOnWriteArrayList<>();
+    private final AtomicLong waitingBytes = new AtomicLong();
+
+    private final OfflineProducers offlineProducers = new OfflineProducers();
+    private final EpochClock clock;
+
+    private record Target(Member member, TransactionCheckTransport sender) {
+        Connection connection() {
+            return member.connection();
+        }
+    }
+
+    TransactionCheckRouter(LogReader log, Membership membership, Authorizer authorizer, Readers readers, EpochClock clock) {
+        this.authorizer = authorizer;
+        this.log = log;
+        this.membership = membership;
+        this.readers = readers;
+        this.clock = clock;
+        this.warnings = new RateLimitedLog(LOG, clock);
+    }
+
+    public void register(TransactionCheckTransport courier) {
+        senders.add(courier);
+    }
+
+    @Override
+    public void send(HalfMessage half) {
+        if (!readers.submit(scratch -> ask(half, scratch))) {
+            logSkipped(half, "too many reads are queued");
+        }
+    }
+
+    private void ask(HalfMessage half, ReadScratch scratch) {
+        List<Target> producers = reachable(half);
+        if (producers.isEmpty()) {
+            logSkipped(half, "none of its producers is connected");
+            return;
+        }
+        HalfMessageCopier.CheckRequest check = new HalfMessageCopier(log, scratch).checkRequest(half);
+        if (check == null) {
+            logSkipped(half, "the half message cannot be read at position " + half.position());
+            return;
+        }
+        // any client can claim to be in the group, and the check carries the whole message
+        String topic = check.message().topic();
+        Target producer = choose(
+                producers.stream()
+                        .filter(each -> authorizer.mayDeliverTransactionCheck(
+                                each.member().principal(), topic))
+                        .toList(),
+                half,
+                check);
+        if (producer == null) {
+            logSkipped(half, "the original producer is offline; others are checked only if it stays offline");
+        } else if (waitingBytes.get() > WAITING_BYTES_MAX || !producer.sender().isWritable(producer.connection())) {
+            logSkipped(half, "its producers are reading too slowly");
+        } else {
+            ask(producer, half, check.bytes());
+        }
+    }
+
+    /** Returns the producer to check, or null to skip this check. */
+    private @Nullable Target choose(
+            List<Target> producers, HalfMessage half, HalfMessageCopier.CheckRequest check) {
+        String address = check.message().bornHost().toString();
+        for (Target producer : producers) {
+            if (producer.member().clientId().equals(check.preparedBy())
+                    || producer.member().connection().remoteAddress().equals(address)) {
+                offlineProducers.markOnline(check.preparedBy(), address);
+                return producer;
+            }
+        }
+        long nowMs = clock.time();
+        boolean hasGone = offlineProducers.hasGone(check.preparedBy(), address, nowMs, half.nextCheckMs() - nowMs);
+        return hasGone && !producers.isEmpty()
+                ? producers.get((int) ((half.offset() + half.checks()) % producers.size()))
+                : null;
+    }
+
+    private void ask(Target producer, HalfMessage half, byte[] message) {
+        Runnable onWritten = () -> waitingBytes.addAndGet(-message.length);
+        boolean accepted = false;
+        waitingBytes.addAndGet(message.length);
+        try {
+            producer.sender().sendCheck(producer.connection(), half, message, onWritten);
+            accepted = true;
+        } finally {
+            if (!accepted) {
+                onWritten.run();
+            }
+        }
+    }
+
+    private List<Target> reachable(HalfMessage half) {
+        return membership.producers(half.producerGroup()).stream()
+                .flatMap(member -> senders.stream()
+                        .filter(courier -> courier.supports(member.connection()))
+                        .map(courier -> new Target(member, courier)))
+                .toList();
+    }
+
+    private void logSkipped(HalfMessage half, String reason) {
+        warnings.warn(
+                "transaction check",
+                "Skipped a transaction check for the producer group '" + half.producerGroup()
+                        + "': " + reason);
+    }
+}

@@ -1,0 +1,22 @@
+package io.ternmq.broker.core;
+
+/**
+ * Controls whether routes advertise topics as writable. An operator closes it to drain the server; a restart reopens
+ * it. Thread-safe.
+ */
+public final class WriteSwitch {
+    private volatile boolean closed;
+
+    /** Makes subsequent route lookups return no writable queues. */
+    public void close() {
+        closed = true;
+    }
+
+    public void open() {
+        closed = false;
+    }
+
+    public boolean isOpen() {
+        return !closed;
+    }
+}

@@ -1,9 +1,0 @@
-/**
- * Admin operations on topics, groups, offsets, messages, dead letters, scheduled messages, transactions and clients.
- * Start at {@link io.ternmq.broker.manage.AdminExecutor}, which runs the requests of every protocol adapter
- * asynchronously.
- */
-@NullMarked
-package io.ternmq.broker.manage;
-
-import org.jspecify.annotations.NullMarked;

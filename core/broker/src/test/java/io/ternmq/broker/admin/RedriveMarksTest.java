@@ -1,0 +1,90 @@
+package io.ternmq.broker.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class RedriveMarksTest {
+
+    @Test
+    void oneAfterTheOtherMovesTheFloorAndLeavesTheLastAsItsWitness() {
+        RedriveMarks marks = RedriveMarks.parse("4|3:300|");
+        marks.markRedriven(4, 400);
+        marks.markRedriven(5, 500);
+        assertThat(marks.floor()).isEqualTo(6);
+        assertThat(marks.text()).isEqualTo("6|5:500|");
+        assertThat(marks.isRedriven(5, 500)).isTrue();
+        assertThat(marks.isRedriven(6, 600)).isFalse();
+    }
+
+    @Test
+    void chosenOnesAreMarkedAndPassedOver() {
+        RedriveMarks marks = RedriveMarks.parse("");
+        marks.markRedriven(2, 200);
+        marks.markRedriven(7, 700);
+        assertThat(marks.text()).isEqualTo("0||2:200,7:700");
+        marks.markRedriven(0, 0);
+        marks.markRedriven(1, 100);
+        assertThat(marks.floor()).isEqualTo(2);
+        assertThat(marks.isRedriven(2, 200)).isTrue();
+        marks.markRedriven(2, 200);
+        assertThat(marks.text()).isEqualTo("3|2:200|7:700");
+    }
+
+    @Test
+    void whatWasKeptIsReadBackWithoutWhatLiesBelowTheFloor() {
+        RedriveMarks marks = RedriveMarks.parse("3|1:100|2:200,7:700");
+        assertThat(marks.text()).isEqualTo("3|1:100|7:700");
+        assertThat(marks.aheadCount()).isEqualTo(1);
+        assertThat(marks.isRedriven(7, 700)).isTrue();
+        assertThat(marks.fenceOffset()).isEqualTo(1);
+        assertThat(marks.fencePosition()).isEqualTo(100);
+    }
+
+    @Test
+    void marksThatOutlivedTheirMessagesMarkNothing() {
+        RedriveMarks marks = RedriveMarks.parse("3|2:200|7:700");
+        assertThat(marks.isRedriven(7, 900_000)).isFalse();
+        marks.resetFloor();
+        assertThat(marks.isRedriven(2, 200)).isFalse();
+        assertThat(marks.isRedriven(7, 700)).isTrue();
+        assertThat(marks.text()).isEqualTo("0||7:700");
+    }
+
+    @Test
+    void whatTwoMarkedAtTheSameTimeIsKept() {
+        RedriveMarks all = RedriveMarks.parse("3|2:200|7:700");
+        all.merge(RedriveMarks.parse("1|0:10|2:200,9:900"));
+        assertThat(all.text()).isEqualTo("3|2:200|7:700,9:900");
+        all.merge(RedriveMarks.parse("8|7:700|"));
+        assertThat(all.text()).isEqualTo("8|7:700|9:900");
+    }
+
+    @Test
+    void whatIsGoneNeedsNoMark() {
+        RedriveMarks marks = RedriveMarks.parse("0||2:200,7:700");
+        marks.advanceFloor(5);
+        assertThat(marks.text()).isEqualTo("5||7:700");
+        marks.advanceFloor(3);
+        assertThat(marks.floor()).isEqualTo(5);
+    }
+
+    @Test
+    void onlySoManyMayBeChosenAhead() {
+        RedriveMarks marks = RedriveMarks.parse("");
+        for (int offset = 1; offset <= RedriveMarks.AHEAD_MAX; offset++) {
+            assertThat(marks.hasCapacity()).isTrue();
+            marks.markRedriven(offset, offset);
+        }
+        assertThat(marks.hasCapacity()).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"7", "7|6|", "7||:7", "7||a:b", "7||7:700,", "x||", "1||2:2|"})
+    void whatAreNoMarksIsRefused(String text) {
+        assertThatThrownBy(() -> RedriveMarks.parse(text)).hasMessageContaining("'" + text + "' (expected: ");
+    }
+}

@@ -1,9 +1,0 @@
-/**
- * The commands that a shard executes. A command runs on the shard thread, reads state and appends records to a
- * {@link io.ternmq.broker.command.Decision}. It completes once the records are committed. Start at
- * {@link io.ternmq.broker.command.Command}.
- */
-@NullMarked
-package io.ternmq.broker.command;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Copies stored messages to other queues, for due delayed messages, retries and dead letters. */
-@NullMarked
-package io.ternmq.broker.copy;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,0 @@
-package io.ternmq.broker.delay;
-
-/** Notified when a delayed message is dropped because its topic or queue no longer exists. */
-@FunctionalInterface
-public interface DroppedMessageListener {
-    void dropped(String topic, int queueId);
-}

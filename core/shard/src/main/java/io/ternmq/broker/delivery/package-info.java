@@ -1,5 +1,0 @@
-/** Long polling: a waiting consumer is an object, woken by the commit of a matching message. */
-@NullMarked
-package io.ternmq.broker.delivery;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-package io.ternmq.broker.record;
-
-/** The next offset that a group will consume from a queue. */
-public record CommittedOffset(String group, String topic, int queueId, long offset) {}

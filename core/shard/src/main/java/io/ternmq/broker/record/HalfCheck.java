@@ -1,9 +1,0 @@
-package io.ternmq.broker.record;
-
-/**
- * The transaction check state of a half message.
- *
- * @param checks the number of checks, including the one about to be sent
- * @param nextCheckMs in epoch milliseconds
- */
-public record HalfCheck(long id, int checks, long nextCheckMs) {}

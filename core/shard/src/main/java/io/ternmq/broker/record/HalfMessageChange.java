@@ -1,5 +1,0 @@
-package io.ternmq.broker.record;
-
-/** A change to the set of pending half messages. */
-public sealed interface HalfMessageChange extends ControlRecord
-        permits HalfPrepared, HalfChecked, HalfCarried, HalfDecided {}

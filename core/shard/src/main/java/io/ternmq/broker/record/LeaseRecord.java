@@ -1,7 +1,0 @@
-package io.ternmq.broker.record;
-
-/** A change to a group's lease state. */
-public sealed interface LeaseRecord extends ControlRecord
-        permits LeasesNoted, LeasesChanged, HandOutMarked, LeasesForgotten {
-    String group();
-}

@@ -1,5 +1,0 @@
-package io.ternmq.broker.record;
-
-/** A change to the state of timed messages. */
-public sealed interface TimerRecord extends ControlRecord
-        permits TimersAdded, TimersFired, TimersMoved, TimerCancelled, TimerHandMoved {}

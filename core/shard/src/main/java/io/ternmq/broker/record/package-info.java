@@ -1,9 +1,0 @@
-/**
- * The shard's control records: every durable state change other than a message.
- * {@link io.ternmq.broker.record.ControlRecord} lists the kinds, and {@code docs/storage-format.md} describes their
- * encoding.
- */
-@NullMarked
-package io.ternmq.broker.record;
-
-import org.jspecify.annotations.NullMarked;

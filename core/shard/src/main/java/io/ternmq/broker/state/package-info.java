@@ -1,8 +1,0 @@
-/**
- * The shard's state machine, built by applying control records. Each part creates and applies its own records. It uses
- * no clock, files or network, and is confined to the shard thread. Start at {@link io.ternmq.broker.state.ShardState}.
- */
-@NullMarked
-package io.ternmq.broker.state;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,0 @@
-package io.ternmq.broker.transaction;
-
-/** Notified when a pending half message is lost because it is no longer readable. */
-@FunctionalInterface
-public interface LostHalfMessageListener {
-    void lost(long position, String producerGroup);
-}

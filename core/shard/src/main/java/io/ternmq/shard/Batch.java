@@ -1,0 +1,382 @@
+package io.ternmq.shard;
+
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.command.AppendCommand;
+import io.ternmq.shard.command.AwaitMessages;
+import io.ternmq.shard.command.Command;
+import io.ternmq.shard.command.Decision;
+import io.ternmq.shard.command.EncodedMessage;
+import io.ternmq.shard.command.InternalCommand;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.delay.DelayedDelivery;
+import io.ternmq.shard.delivery.Waiters;
+import io.ternmq.shard.lease.Leases;
+import io.ternmq.shard.memory.MemoryAccount;
+import io.ternmq.shard.memory.MemoryUse;
+import io.ternmq.shard.record.ControlRecord;
+import io.ternmq.shard.record.RecordOutput;
+import io.ternmq.shard.record.TopicDeleted;
+import io.ternmq.shard.record.TopicPut;
+import io.ternmq.shard.state.PendingProgress;
+import io.ternmq.shard.state.ShardState;
+import io.ternmq.shard.timer.TimedDelivery;
+import io.ternmq.log.CommandLimits;
+import io.ternmq.log.CommandTooLargeException;
+import io.ternmq.log.CommitLog;
+import io.ternmq.log.LogFailedException;
+import java.util.ArrayDeque;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.agrona.collections.IntArrayList;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The shard's current batch. Commands execute into it in order, each seeing the changes of earlier ones. Nothing is
+ * visible outside the shard until the batch is committed. If a command throws, only that command fails: its appends
+ * are discarded and the batch continues. Shard thread only.
+ */
+final class Batch implements Decision, StagedChanges.Target {
+    private final CommitLog log;
+    private final ShardState state;
+    private final PendingProgress progress;
+    private final Waiters waiters;
+    private final DelayedDelivery delayed;
+    private final TimedDelivery timed;
+    private final Leases leases;
+    private final ShardMemory memory;
+    private final Consumer<Throwable> errorHandler;
+    private final IntArrayList appendedQueues = new IntArrayList();
+    private final RecordOutput recordOutput = new RecordOutput();
+    private final StagedChanges staged = new StagedChanges();
+    private final ArrayDeque<TopicChange> topicChanges = new ArrayDeque<>();
+    private final ArrayDeque<Command> completed = new ArrayDeque<>();
+    private final ArrayDeque<Command> yielded = new ArrayDeque<>();
+    private long nowMs;
+    private long bytes;
+    private @Nullable Command deciding;
+    /** True once the current command has finished deciding; part of the batch may already have been written. */
+    private boolean isDecided;
+
+    private @Nullable Command waiting;
+    private boolean begun;
+    private final AtomicLong appendedMessages = new AtomicLong();
+
+    /** A topic that the current command created or changed, with its previous value for rollback. */
+    private record TopicChange(TopicPut put, @Nullable Topic before) {}
+
+    /** @param errorHandler receives unexpected exceptions (not rejections) thrown by commands, which indicate a bug */
+    Batch(
+            CommitLog log,
+            ShardState state,
+            PendingProgress progress,
+            Waiters waiters,
+            DelayedDelivery delayed,
+            TimedDelivery timed,
+            Leases leases,
+            ShardMemory memory,
+            Consumer<Throwable> errorHandler) {
+        this.memory = memory;
+        this.log = log;
+        this.state = state;
+        this.progress = progress;
+        this.waiters = waiters;
+        this.delayed = delayed;
+        this.timed = timed;
+        this.leases = leases;
+        this.errorHandler = errorHandler;
+    }
+
+    /** Starts a new batch at the given shard time. */
+    void clear(long timeMs) {
+        nowMs = timeMs;
+        bytes = 0;
+        begun = false;
+        completed.clear();
+    }
+
+    /** Resumes the commands that yielded with work remaining, and returns their count. */
+    int resumeYielded() {
+        int count = yielded.size();
+        for (int left = count; left > 0; left--) {
+            add(yielded.remove());
+        }
+        return count;
+    }
+
+    boolean hasMore() {
+        return !yielded.isEmpty();
+    }
+
+    /** Executes one command. */
+    void add(Command command) {
+        deciding = command;
+        if (!begun) {
+            log.beginBatch(nowMs);
+            begun = true;
+        }
+        waiting = null;
+        log.beginCommand();
+        if (tryDecide(command)) {
+            isDecided = true;
+            log.endCommand();
+            staged.drainTo(this);
+            isDecided = false;
+        }
+        deciding = null;
+        memory.update();
+        if (waiting != command) {
+            completed.add(command);
+        }
+    }
+
+    /** Returns whether the command finished; if not, its appends have been discarded. */
+    private boolean tryDecide(Command command) {
+        long bytesBefore = bytes;
+        try {
+            command.decide(this);
+            return true;
+        } catch (LogFailedException e) {
+            throw e; // the log accepts no more writes
+        } catch (Throwable e) { // no failure of one command may affect the rest of the batch
+            log.dropCommand();
+            staged.clear();
+            topicChanges.forEach(change -> state.rollBack(change.put(), change.before()));
+            bytes = bytesBefore;
+            yielded.remove(command);
+            waiting = null;
+            reject(command, e);
+            return false;
+        } finally {
+            topicChanges.clear();
+        }
+    }
+
+    private void reject(Command command, Throwable cause) {
+        if (cause instanceof RejectedException rejected) {
+            command.reject(rejected.errorCode(), rejected.detail());
+        } else if (cause instanceof CommandTooLargeException) {
+            command.reject(ErrorCode.TOO_LARGE, String.valueOf(cause.getMessage()));
+            if (command instanceof InternalCommand) {
+                errorHandler.accept(cause); // an internal command has no client to report to
+            }
+        } else {
+            command.reject(ErrorCode.FAILED, "internal server error, see the server log; nothing was changed");
+            errorHandler.accept(cause);
+        }
+    }
+
+    /**
+     * Aborts the batch without committing it. Its records may still have reached the disk and survive a restart, so
+     * the outcome of its commands is unknown. A partially executed command and commands that yielded are rejected.
+     */
+    void abort(String reason) {
+        if (hasRecords()) {
+            completed.forEach(command -> command.markUnknown(reason));
+        } else {
+            completed.forEach(command -> command.reject(ErrorCode.STOPPED, reason));
+        }
+        if (deciding != null) {
+            if (isDecided) {
+                deciding.markUnknown(reason);
+            } else {
+                deciding.reject(ErrorCode.STOPPED, reason);
+            }
+            completed.add(deciding);
+            deciding = null;
+        }
+        yielded.forEach(command -> command.reject(ErrorCode.STOPPED, reason));
+        completed.addAll(yielded);
+        yielded.clear();
+    }
+
+    boolean hasRecords() {
+        return bytes > 0;
+    }
+
+    long bytes() {
+        return bytes;
+    }
+
+    /** Removes and returns the next command to complete, in arrival order, or null. */
+    @Nullable
+    Command pollCompleted() {
+        return completed.poll();
+    }
+
+    /** Removes the append commands and passes them to the consumer in arrival order, before the batch is committed. */
+    void drainSends(Consumer<Command> consumer) {
+        for (int left = completed.size(); left > 0; left--) {
+            Command command = completed.remove();
+            if (command instanceof AppendCommand) {
+                consumer.accept(command);
+            } else {
+                completed.add(command);
+            }
+        }
+    }
+
+    /** Returns the number of messages appended since the shard was opened. Thread-safe. */
+    long appendedMessages() {
+        return appendedMessages.get();
+    }
+
+    /** Returns the queues appended to since the caller last cleared this list. */
+    IntArrayList appendedQueues() {
+        return appendedQueues;
+    }
+
+    @Override
+    public MemoryAccount memory() {
+        return memory.account();
+    }
+
+    @Override
+    public ShardState state() {
+        return state;
+    }
+
+    @Override
+    public PendingProgress progress() {
+        return progress;
+    }
+
+    @Override
+    public long nowMs() {
+        return nowMs;
+    }
+
+    @Override
+    public CommandLimits limits() {
+        return log.limits();
+    }
+
+    @Override
+    public long nextOffset(int queueNo) {
+        return log.nextOffset(queueNo);
+    }
+
+    @Override
+    public boolean admitsWrite(Command command, long wantedBytes) {
+        if (!admitsChange(command)) {
+            return false;
+        }
+        if (!log.hasSpace(wantedBytes, false)) {
+            command.reject(
+                    ErrorCode.DISK_FULL,
+                    log.storageName() + ": full except for the reserve (expected: free space for " + wantedBytes + " bytes)");
+            return false;
+        }
+        return true;
+    }
+
+    @Override
+    public boolean admitsRecords(Command command, long wantedBytes) {
+        if (!admitsChange(command)) {
+            return false;
+        }
+        if (!hasSpace(wantedBytes)) {
+            command.reject(ErrorCode.DISK_FULL, storageName() + ": full (expected: free space for " + wantedBytes + " bytes)");
+            return false;
+        }
+        return true;
+    }
+
+    @Override
+    public String storageName() {
+        return log.storageName();
+    }
+
+    @Override
+    public boolean hasSpace(long wantedBytes) {
+        return log.hasSpace(wantedBytes, true);
+    }
+
+    @Override
+    public boolean admitsChange(Command command) {
+        String readOnlyReason = log.readOnlyReason();
+        if (readOnlyReason != null) {
+            command.reject(ErrorCode.READ_ONLY, "shard: read-only: " + readOnlyReason);
+            return false;
+        }
+        return true;
+    }
+
+    @Override
+    public void append(ControlRecord record) {
+        record.encode(recordOutput.clear());
+        long position = log.appendControl(record.kind(), recordOutput.buffer(), 0, recordOutput.length());
+        bytes += recordOutput.length();
+        staged.add(record, position);
+        if (record instanceof TopicPut put) { // applied immediately, because the command that creates a topic may use it right away
+            topicChanges.push(new TopicChange(put, state.topics().get(put.config().name())));
+            state.apply(record, position);
+        }
+    }
+
+    @Override
+    public void recordAppended(ControlRecord record, long position) {
+        if (!(record instanceof TopicPut)) {
+            state.apply(record, position);
+        }
+        if (record instanceof TopicDeleted deleted) {
+            for (int queueNo : deleted.queueNos()) {
+                waiters.queueDropped(queueNo);
+            }
+        }
+        timed.applied(record);
+        leases.applied(record);
+    }
+
+    @Override
+    public void append(EncodedMessage message, int queueNo) {
+        long offset = log.nextOffset(queueNo);
+        long[] keys = state.topics().isCompacted(queueNo) ? message.keyHashesIn(queueNo) : message.keyHashes();
+        long position = log.appendMessage(
+                message.buffer(), message.index(), message.length(), queueNo, message.tagHash(), keys, keys.length);
+        message.appended(offset, position);
+        bytes += message.length();
+        staged.add(queueNo, message.tagHash(), offset);
+    }
+
+    @Override
+    public void messageAppended(int queueNo, int tagHash, long offset) {
+        if (appendedQueues.isEmpty() || appendedQueues.getInt(appendedQueues.size() - 1) != queueNo) {
+            appendedQueues.addInt(queueNo);
+        }
+        waiters.messageAppended(queueNo, tagHash);
+        delayed.messageAppended(queueNo, nowMs);
+        timed.messageAppended(queueNo, tagHash, offset);
+        leases.messageAppended(queueNo);
+        appendedMessages.lazySet(appendedMessages.getPlain() + 1);
+    }
+
+    @Override
+    public void move(EncodedMessage message, int queueNo) {
+        long position = log.appendMoved(
+                message.buffer(), message.index(), message.length(), queueNo, message.tagHash(), message.keyHashes());
+        message.appended(message.queueOffset(), position);
+        bytes += message.length();
+    }
+
+    @Override
+    public void await(AwaitMessages waiter) {
+        if (!state.topics().isLive(waiter.queueNo()) || nextOffset(waiter.queueNo()) > waiter.offset()) {
+            return;
+        }
+        requireMemory(MemoryUse.WAITING, waiter.heapBytes());
+        waiters.add(waiter);
+        waiting = waiter;
+    }
+
+    @Override
+    public void continueLater(Command command) {
+        yielded.add(command);
+        waiting = command;
+    }
+
+    @Override
+    public void postpone(Command command) {
+        waiting = command;
+    }
+}

@@ -1,0 +1,101 @@
+package io.ternmq.shard;
+
+import io.ternmq.shard.catalog.SettingKey;
+import io.ternmq.shard.command.Decision;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks forward jumps of the wall clock, caused by a clock adjustment or by downtime. The two are indistinguishable,
+ * and a briefly wrong clock must not delete recent messages, so jumps do not count towards the age of older data. This
+ * needs no more disk space than running without the gap. The jumps are persisted as a setting in the log. Shard thread
+ * only.
+ */
+final class ClockJumps {
+    static final SettingKey KEY = new SettingKey("TERN_TIME", "unseen");
+
+    /** Beyond this count, the oldest gaps are merged. */
+    static final int GAPS_MAX = 32;
+
+    /** Gaps shorter than the retention time divided by this value are ignored. */
+    private static final int MIN_GAP_DIVISOR = 16;
+
+    private static final long MIN_GAP_MS = TimeUnit.MINUTES.toMillis(1);
+    private static final String SEPARATOR = " ";
+
+    /** Data written before {@code endMs} is {@code ms} younger than its timestamp suggests. */
+    private record Gap(long endMs, long ms) {}
+
+    private final long retentionMs;
+    private final List<Gap> gaps = new ArrayList<>();
+    private boolean changed;
+
+    /** @param persisted the persisted setting, or null if there is none */
+    ClockJumps(long retentionMs, @Nullable String persisted) {
+        this.retentionMs = retentionMs;
+        String[] fields = persisted == null ? new String[0] : persisted.split(SEPARATOR, -1);
+        for (int i = 1; i + 1 < fields.length; i += 2) {
+            gaps.add(new Gap(Long.parseLong(fields[i]), Long.parseLong(fields[i + 1])));
+        }
+    }
+
+    /**
+     * Registers a forward clock jump.
+     *
+     * @param nowMs the shard time after the jump
+     * @return whether the jump is long enough to count
+     */
+    boolean add(long nowMs, long ms) {
+        if (!isSignificant(ms)) {
+            return false;
+        }
+        gaps.removeIf(gap -> ageMs(gap.endMs, nowMs) > retentionMs); // data before these gaps has expired anyway
+        if (gaps.size() == GAPS_MAX) {
+            Gap first = gaps.remove(0);
+            gaps.set(0, new Gap(gaps.get(0).endMs, gaps.get(0).ms + first.ms));
+        }
+        gaps.add(new Gap(nowMs, ms));
+        changed = true;
+        return true;
+    }
+
+    /** Returns the age, for retention, of data written at the given time. */
+    long ageMs(long timeMs, long nowMs) {
+        long ageMs = nowMs - timeMs;
+        for (Gap gap : gaps) {
+            ageMs -= timeMs < gap.endMs ? gap.ms : 0;
+        }
+        return ageMs;
+    }
+
+    /** Returns whether {@link #persist} has changes to write. */
+    boolean isChanged() {
+        return changed;
+    }
+
+    /**
+     * Called on clean shutdown, so that the next startup does not mistake the idle time since the last write for a
+     * jump.
+     */
+    void onShutdown(long nowMs, long lastWrittenMs) {
+        changed |= isSignificant(nowMs - lastWrittenMs);
+    }
+
+    /** Writes the gaps to the log. The record's timestamp also shows that the shard was running at that time. */
+    void persist(Decision decision) {
+        if (!decision.hasSpace(Decision.RECORDS_BYTES)) {
+            return;
+        }
+        StringBuilder text = new StringBuilder().append(decision.nowMs());
+        gaps.forEach(gap ->
+                text.append(SEPARATOR).append(gap.endMs).append(SEPARATOR).append(gap.ms));
+        decision.state().settings().decidePut(KEY, text.toString()).ifPresent(decision::append);
+        changed = false;
+    }
+
+    private boolean isSignificant(long ms) {
+        return ms >= Math.max(MIN_GAP_MS, retentionMs / MIN_GAP_DIVISOR);
+    }
+}

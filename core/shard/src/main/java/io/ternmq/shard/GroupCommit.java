@@ -1,0 +1,69 @@
+package io.ternmq.shard;
+
+import org.agrona.concurrent.NanoClock;
+
+/**
+ * Decides how long a batch waits for more producers before an fsync.
+ *
+ * <p>Producers acknowledged by the last fsync are likely to send again immediately, but need time to wake up. An fsync
+ * started without them would delay them by its full duration and split the producers into two alternating groups
+ * permanently. A batch therefore waits for as many producers as were pending at the last fsync, as long as they arrive
+ * in quick succession, and for at most the duration of one fsync. If fewer arrive, fewer are expected next time. Shard
+ * thread only.
+ */
+final class GroupCommit {
+    /** The maximum gap between arrivals is the last fsync's duration divided by this value. */
+    private static final int ARRIVAL_GAP_DIVISOR = 4;
+
+    private final NanoClock clock;
+    private long startNanos;
+    private long lastNanos;
+    private long acknowledgedNanos;
+    private long lastArrivalNanos;
+    private int arrived;
+    private int expected;
+
+    GroupCommit(NanoClock clock) {
+        this.clock = clock;
+    }
+
+    /** Marks the start of an fsync. */
+    void begin() {
+        startNanos = clock.nanoTime();
+    }
+
+    /** Marks the end of the fsync. */
+    void end() {
+        lastNanos = clock.nanoTime() - startNanos;
+    }
+
+    /**
+     * Called after the producers waiting for the fsync were acknowledged.
+     *
+     * @param writers their count, plus the commands that arrived in the meantime
+     */
+    void onAcknowledged(int writers) {
+        expected = writers;
+        arrived = 0;
+        acknowledgedNanos = clock.nanoTime();
+        lastArrivalNanos = acknowledgedNanos;
+    }
+
+    /** Returns whether to delay the fsync for more producers, given the number already in the batch. */
+    boolean isWorthWaiting(int writers) {
+        if (writers == 0 || writers >= expected) {
+            return false;
+        }
+        long nowNanos = clock.nanoTime();
+        if (writers > arrived) {
+            arrived = writers;
+            lastArrivalNanos = nowNanos;
+        }
+        return nowNanos - lastArrivalNanos < lastNanos / ARRIVAL_GAP_DIVISOR && nowNanos - acknowledgedNanos < lastNanos;
+    }
+
+    /** Returns the duration of the last fsync. */
+    long lastNanos() {
+        return lastNanos;
+    }
+}

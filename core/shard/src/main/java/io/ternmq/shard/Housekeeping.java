@@ -1,0 +1,93 @@
+package io.ternmq.shard;
+
+import io.ternmq.shard.ShardSettings.Flush;
+import io.ternmq.shard.command.Command;
+import io.ternmq.shard.command.Decision;
+import io.ternmq.shard.command.InternalCommand;
+import io.ternmq.shard.lease.Leases;
+import io.ternmq.shard.state.PendingProgress;
+import io.ternmq.log.CommitLog;
+import java.util.function.Consumer;
+
+/**
+ * The shard's periodic tasks: persisting consumer offsets, retention, checkpoints and periodic fsync. Shard thread
+ * only.
+ */
+final class Housekeeping {
+    /** Offsets committed within this interval may be lost in a crash, which causes redelivery. */
+    static final long PROGRESS_INTERVAL_MS = 1_000;
+    /** On an idle shard, the pause that lets checkpoint slices be written before the next ones are produced. */
+    private static final long CHECKPOINT_PAUSE_MS = 2;
+
+    private final CommitLog log;
+    private final PendingProgress progress;
+    private final Leases leases;
+    private final RetentionTask retentionTask;
+    private final boolean periodicFsync;
+    private final long fsyncIntervalMs;
+    private long progressDueMs;
+    private long fsyncDueMs;
+    private long checkpointDueMs = Long.MAX_VALUE;
+    /** The last offset record could not be written because the disk was full. */
+    private boolean waitsForSpace;
+
+    Housekeeping(ShardSettings settings, CommitLog log, PendingProgress progress, Leases leases, RetentionTask retentionTask) {
+        this.log = log;
+        this.progress = progress;
+        this.leases = leases;
+        this.retentionTask = retentionTask;
+        this.periodicFsync = settings.flush() == Flush.ASYNC;
+        this.fsyncIntervalMs = settings.flushIntervalMs();
+    }
+
+    /** Submits commands for the tasks that are due, and returns their count. */
+    int decide(long nowMs, Consumer<Command> executor) {
+        int count = 0;
+        if (hasProgress() && (nowMs >= progressDueMs || (progress.isFull() && !waitsForSpace))) {
+            progressDueMs = nowMs + PROGRESS_INTERVAL_MS;
+            flushProgress(executor);
+            count++;
+        }
+        return count + retentionTask.decide(nowMs, executor);
+    }
+
+    /** Runs one step of the tasks that write no log record, and returns the amount of work done. */
+    int work(long nowMs) {
+        if (periodicFsync && nowMs >= fsyncDueMs) {
+            fsyncDueMs = nowMs + fsyncIntervalMs;
+            log.fsyncInBackground();
+        }
+        int count = log.workOnCheckpoint(nowMs);
+        checkpointDueMs = log.isCheckpointing() ? nowMs + CHECKPOINT_PAUSE_MS : Long.MAX_VALUE;
+        return count;
+    }
+
+    /** Returns when the next task is due, in epoch milliseconds. */
+    long nextMs() {
+        long nextMs = Math.min(retentionTask.nextMs(), checkpointDueMs);
+        if (hasProgress()) {
+            nextMs = Math.min(nextMs, progressDueMs);
+        }
+        if (periodicFsync && log.endPosition() > log.durablePosition()) {
+            nextMs = Math.min(nextMs, fsyncDueMs);
+        }
+        return nextMs;
+    }
+
+    /** Persists pending consumer offsets and lease changes; deferred while the disk is full. */
+    void flushProgress(Consumer<Command> executor) {
+        leases.persist(executor);
+        executor.accept(new InternalCommand(this::appendProgress));
+    }
+
+    private void appendProgress(Decision decision) {
+        waitsForSpace = !decision.hasSpace(progress.recordBytes());
+        if (!waitsForSpace) {
+            progress.drain().forEach(decision::append);
+        }
+    }
+
+    private boolean hasProgress() {
+        return !progress.isEmpty() || leases.isChanged();
+    }
+}

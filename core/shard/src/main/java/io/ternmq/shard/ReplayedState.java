@@ -1,0 +1,91 @@
+package io.ternmq.shard;
+
+import io.ternmq.shard.record.ControlRecord;
+import io.ternmq.shard.record.RecordInput;
+import io.ternmq.shard.record.RecordOutput;
+import io.ternmq.shard.dedup.RecentSends;
+import io.ternmq.shard.state.ShardState;
+import io.ternmq.shard.state.StateEffects;
+import io.ternmq.log.CommitLog;
+import io.ternmq.log.LogState;
+import io.ternmq.log.storage.SliceInput;
+import io.ternmq.log.storage.SliceOutput;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Connects the shard state to the log: replays records into it and serializes it in slices for checkpoints. Shard
+ * thread only.
+ */
+final class ReplayedState implements LogState, StateEffects {
+    private final ShardState state = new ShardState(this);
+
+    private final @Nullable RecentSends recentSends;
+    private @Nullable CommitLog log;
+
+    /** @param recentSends receives the replayed messages; null if they are not needed */
+    ReplayedState(@Nullable RecentSends recentSends) {
+        this.recentSends = recentSends;
+    }
+
+    ShardState state() {
+        return state;
+    }
+
+    @Override
+    public void attach(CommitLog openedLog) {
+        this.log = openedLog;
+    }
+
+    @Override
+    public void apply(int kind, DirectBuffer buffer, int index, int length, long position, long timeMs) {
+        state.apply(ControlRecord.decode(kind, buffer, index, length), position);
+    }
+
+    @Override
+    public void message(DirectBuffer buffer, int index, int length, long position) {
+        if (recentSends != null) {
+            recentSends.add(buffer, index, length, position);
+        }
+    }
+
+    @Override
+    public int sliceCount() {
+        return ShardState.SLICE_COUNT;
+    }
+
+    @Override
+    public void writeSlice(int slice, SliceOutput out) {
+        RecordOutput sliceOutput = new RecordOutput((bytes, length) -> out.writeBytes(bytes, 0, length));
+        state.writeSlice(slice, sliceOutput);
+        out.writeBytes(sliceOutput.buffer(), 0, sliceOutput.length());
+    }
+
+    @Override
+    public void restoreSlice(int slice, SliceInput in, long stamp) {
+        int length = in.remaining();
+        ExpandableArrayBuffer copy = new ExpandableArrayBuffer(Math.max(1, length));
+        in.readBytes(copy, 0, length);
+        state.restoreSlice(slice, new RecordInput(copy, 0, length), stamp);
+    }
+
+    @Override
+    public void dropQueues(int[] queueNos, long position) {
+        for (int queueNo : queueNos) {
+            attachedLog().queues().drop(queueNo, position);
+        }
+    }
+
+    @Override
+    public void trim(long position) {
+        attachedLog().trim(position);
+    }
+
+    private CommitLog attachedLog() {
+        if (log == null) {
+            throw new IllegalStateException("state: no log yet (expected: attach before apply)");
+        }
+        return log;
+    }
+}

@@ -1,0 +1,399 @@
+package io.ternmq.shard;
+
+import io.ternmq.shard.ShardSettings.Flush;
+import io.ternmq.shard.catalog.Catalog;
+import io.ternmq.shard.claim.QueueClaims;
+import io.ternmq.shard.command.Command;
+import io.ternmq.shard.lease.Leases;
+import io.ternmq.shard.memory.MemoryAccount;
+import io.ternmq.shard.dedup.RetriedSends;
+import io.ternmq.shard.tail.QueueWatch;
+import io.ternmq.shard.transaction.Transactions;
+import io.ternmq.log.CommandLimits;
+import io.ternmq.log.CommitLog;
+import io.ternmq.log.DiskSpace;
+import io.ternmq.log.LogReader;
+import io.ternmq.log.RecoveryReport;
+import io.ternmq.log.index.KeyIndex;
+import io.ternmq.log.index.QueueIndex;
+import io.ternmq.log.storage.LogDirectory;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.ReentrantLock;
+import org.agrona.concurrent.EpochClock;
+import org.agrona.concurrent.NanoClock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A shard: one commit log, its state and a single writer. Any thread may submit commands, which complete once their
+ * records are committed. Reads go directly to the log and see only committed data.
+ *
+ * <p>The writer is the thread that holds the writer lock. Under load that is the shard's own thread. While it sleeps,
+ * {@link #work} lets the submitting event loop run an iteration inline, because two context switches cost more than
+ * the iteration. Slow work is left to the shard's own thread: timed tasks and fsync, except the fsync of a single
+ * command on a fast disk. In comments, "shard thread" means the holder of the writer lock.
+ */
+public final class Shard implements AutoCloseable {
+    /**
+     * One iteration for the queued commands, one for the waiters they wake, and one to confirm that nothing is left.
+     */
+    private static final int INLINE_ITERATIONS = 3;
+    /** With more commands, the event loop should read the next batch instead of blocking on fsync. */
+    private static final int INLINE_FSYNC_COMMANDS_MAX = 1;
+    /** An event loop must never block on replication. */
+    private static final int NO_COMMANDS = 0;
+
+    private final CommitLog log;
+    private final ShardLoop loop;
+    private final Mailbox mailbox;
+    private final Catalog catalog;
+    private final Thread thread;
+    private final MemoryAccount memory;
+    private final int inlineCommandsMax;
+    private final ReentrantLock writerLock = new ReentrantLock();
+    private final CountDownLatch stopped = new CountDownLatch(1);
+    private final AtomicBoolean closeBegun = new AtomicBoolean();
+    private volatile boolean closing;
+    private volatile boolean finished;
+    /** When the shard's thread will next wake up, in shard time. */
+    private volatile long wakeUpMs = Long.MAX_VALUE;
+
+    private Shard(ShardSettings settings, ShardLog opened, ShardLoop loop, Mailbox mailbox, Catalog catalog) {
+        int quickCommandsMax = settings.flush() == Flush.ASYNC ? settings.mailboxCountMax() : INLINE_FSYNC_COMMANDS_MAX;
+        this.inlineCommandsMax = opened.isReplicated() ? NO_COMMANDS : quickCommandsMax;
+        this.log = opened.log();
+        this.loop = loop;
+        this.memory = opened.memory();
+        this.mailbox = mailbox;
+        this.catalog = catalog;
+        this.thread = new Thread(this::run, "tern-shard");
+    }
+
+    /** Opens the log in the directory and calls {@link #lead}. */
+    public static Shard open(
+            ShardSettings settings,
+            LogDirectory directory,
+            EpochClock clock,
+            NanoClock nanoClock,
+            ShardListener listener)
+            throws IOException {
+        ShardLog opened = ShardLog.open(settings, directory, clock, listener);
+        try {
+            return lead(settings, opened, clock, nanoClock, listener);
+        } catch (RuntimeException | Error e) {
+            opened.close();
+            throw e;
+        }
+    }
+
+    /**
+     * Creates the shard that acts as the only writer of an open log, and creates any missing system topics. No
+     * background work runs before {@link #start}.
+     *
+     * @param opened owned and closed by the shard
+     * @param clock wall clock, in milliseconds
+     * @param nanoClock monotonic clock
+     */
+    public static Shard lead(
+            ShardSettings settings, ShardLog opened, EpochClock clock, NanoClock nanoClock, ShardListener listener) {
+        Catalog catalog = opened.catalog();
+        Mailbox mailbox = new Mailbox(settings.mailboxCountMax(), settings.mailboxBytesMax());
+        Replication replication = opened.replication(settings.flush() == Flush.SYNC);
+        ShardLoop loop = new ShardLoop(settings, opened, replication, mailbox, catalog, clock, nanoClock, listener);
+        loop.begin();
+        return new Shard(settings, opened, loop, mailbox, catalog);
+    }
+
+    /**
+     * Makes a shard that opened read-only writable again. The operator thereby accepts the corruption listed in
+     * {@link #recoveryReport} and the possible loss of state changes. This is recorded in the log, so later restarts
+     * reach the same state. Call before {@link #start}; does nothing unless the shard is read-only.
+     */
+    public void acceptCorruption() {
+        if (log.readOnlyReason() != null) {
+            log.acceptCorruption();
+            loop.begin();
+        }
+    }
+
+    /** Returns why the shard is read-only until {@link #acceptCorruption}, or null. Call before {@link #start}. */
+    public @Nullable String readOnlyReason() {
+        return log.readOnlyReason();
+    }
+
+    public void start() {
+        thread.start();
+    }
+
+    /**
+     * Submits a command. Thread-safe.
+     *
+     * @return false if the mailbox is full; the caller then sends its protocol's "busy" response
+     */
+    public boolean submit(Command command) {
+        boolean accepted = enqueue(command);
+        if (accepted) {
+            mailbox.wake();
+        }
+        return accepted;
+    }
+
+    /**
+     * Like {@link #submit}, but does not wake the shard, so the caller must call {@link #work} soon. Use it to submit
+     * several commands at once. Thread-safe.
+     *
+     * @return false if the mailbox is full
+     */
+    public boolean enqueue(Command command) {
+        if (closing || !mailbox.offer(command)) {
+            return false;
+        }
+        if (finished) { // the shard closed concurrently
+            rejectRemaining();
+        }
+        return true;
+    }
+
+    /**
+     * Processes the enqueued commands: on the shard's thread if it is awake or required, otherwise inline. Call only
+     * from a broker thread that is never interrupted, and never from a command's callback.
+     */
+    public void work() {
+        if (!mailbox.isUnattended()) {
+            return;
+        }
+        if (mailbox.count() > inlineCommandsMax || !writerLock.tryLock()) {
+            mailbox.wake();
+            return;
+        }
+        boolean more;
+        try {
+            more = !closing && workInline();
+        } finally {
+            writerLock.unlock();
+        }
+        if (more || mailbox.isUnattended()) {
+            mailbox.wake();
+        }
+    }
+
+    /**
+     * Returns whether the calling thread holds the writer lock, as in a command's callback. Such a thread must not
+     * block on the shard.
+     */
+    public boolean holdsWriterLock() {
+        return writerLock.isHeldByCurrentThread();
+    }
+
+    /** Returns whether the shard's thread must be woken to continue. */
+    private boolean workInline() {
+        for (int round = 0; round < INLINE_ITERATIONS && loop.isQuick(); round++) {
+            if (loop.doInlineWork() == 0) {
+                return loop.nextMs() < wakeUpMs;
+            }
+        }
+        return true;
+    }
+
+    /** Returns the committed topics, groups and settings. Thread-safe. */
+    public Catalog catalog() {
+        return catalog;
+    }
+
+    /** Returns the account that this shard and its clients charge their memory to. Thread-safe. */
+    public MemoryAccount memory() {
+        return memory;
+    }
+
+    /** Registers a watch, which is notified of messages committed to its queues until it is closed. Thread-safe. */
+    public void watch(QueueWatch watch) {
+        loop.watch(watch);
+    }
+
+    /** Returns the transaction service. Callers may use only its thread-safe methods. */
+    public Transactions transactions() {
+        return loop.transactions();
+    }
+
+    /** Returns the deduplicator for sends retried after a failover, or null outside a cluster. Thread-safe. */
+    public @Nullable RetriedSends retriedSends() {
+        return loop.retriedSends();
+    }
+
+    /** Returns the lease service. Callers may use only its thread-safe methods. */
+    public Leases leases() {
+        return loop.leases();
+    }
+
+    /** Returns the queue ownership table. Callers may use only its thread-safe methods. */
+    public QueueClaims claims() {
+        return loop.claims();
+    }
+
+    /**
+     * Returns the size limits of one command, so that oversized requests can be rejected before submission.
+     * Thread-safe.
+     */
+    public CommandLimits limits() {
+        return log.limits();
+    }
+
+    /** Returns the reader of committed messages, usable from any broker thread. */
+    public LogReader reader() {
+        return log.reader();
+    }
+
+    /** Returns the queue index, with each queue's offset range. Thread-safe. */
+    public QueueIndex queues() {
+        return log.queues();
+    }
+
+    /** Returns the key index, usable from any broker thread. */
+    public KeyIndex keys() {
+        return log.keys();
+    }
+
+    /**
+     * Returns the shard time, the basis of all timeouts and delays. Thread-safe.
+     *
+     * @return epoch milliseconds that follow the wall clock but never decrease: while the wall clock is behind, shard
+     *     time advances at 7/8 of real time
+     */
+    public long timeMs() {
+        return loop.timeMs();
+    }
+
+    /**
+     * Converts a wall-clock time to shard time, for scheduling work that must not run earlier. Thread-safe.
+     *
+     * @param wallClockMs epoch milliseconds
+     * @return normally the same value; a later one while shard time is ahead of the wall clock
+     */
+    public long timeAtMs(long wallClockMs) {
+        return loop.timeAtMs(wallClockMs);
+    }
+
+    /** Returns how far shard time is ahead of a wall clock that was set back; normally 0. Thread-safe. */
+    public long timeAheadMs() {
+        return loop.timeAheadMs();
+    }
+
+    /** Returns a snapshot of the shard's statistics. Thread-safe. */
+    public ShardStats stats() {
+        return loop.stats();
+    }
+
+    /** Returns the mailbox capacity, in commands. Thread-safe. */
+    public int mailboxCountMax() {
+        return mailbox.countMax();
+    }
+
+    /** Returns the usage of the log's disk. Thread-safe. */
+    public DiskSpace diskSpace() {
+        return log.diskSpace();
+    }
+
+    public RecoveryReport recoveryReport() {
+        return log.recoveryReport();
+    }
+
+    /** Runs one iteration on the calling thread and returns the amount of work done. For tests. */
+    int doWork() {
+        return loop.doWork();
+    }
+
+    /**
+     * Runs one step of the log's background work and returns whether it did anything. For tests whose log has no
+     * thread.
+     */
+    boolean maintain() {
+        return log.maintain();
+    }
+
+    /** Completes the submitted commands, fsyncs, writes a checkpoint and closes the log. Idempotent. */
+    @Override
+    public void close() {
+        if (!closeBegun.compareAndSet(false, true)) {
+            return;
+        }
+        closing = true;
+        if (thread.isAlive()) {
+            mailbox.close();
+            awaitStopped();
+        } else {
+            finish();
+        }
+        memory.close();
+        try {
+            log.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException("log: could not be closed cleanly; the next start recovers it", e);
+        }
+    }
+
+    private void awaitStopped() {
+        boolean interrupted = false;
+        while (true) {
+            try {
+                stopped.await();
+                break;
+            } catch (InterruptedException e) {
+                interrupted = true; // the log must not be closed while its writer is running
+            }
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void run() {
+        try {
+            while (!closing) {
+                long idleNanos = runIteration();
+                if (idleNanos > 0) {
+                    mailbox.sleep(idleNanos);
+                }
+            }
+            finish();
+        } finally {
+            stopped.countDown();
+        }
+    }
+
+    /** Runs one iteration and returns the maximum nanoseconds to sleep; 0 if more work may be pending. */
+    private long runIteration() {
+        writerLock.lock();
+        try {
+            if (loop.doWork() > 0) {
+                return 0;
+            }
+            wakeUpMs = loop.nextMs();
+            return loop.idleNanos();
+        } finally {
+            writerLock.unlock();
+        }
+    }
+
+    private void finish() {
+        writerLock.lock();
+        try {
+            loop.finish();
+        } finally {
+            writerLock.unlock();
+        }
+        finished = true;
+        rejectRemaining();
+    }
+
+    /** Rejects commands that missed the last iteration. Called by the closing thread or by the submitter. */
+    private void rejectRemaining() {
+        writerLock.lock();
+        try {
+            loop.rejectRemaining();
+        } finally {
+            writerLock.unlock();
+        }
+    }
+}

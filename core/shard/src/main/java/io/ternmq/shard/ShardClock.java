@@ -1,0 +1,96 @@
+package io.ternmq.shard;
+
+import java.util.concurrent.TimeUnit;
+import org.agrona.concurrent.EpochClock;
+import org.agrona.concurrent.NanoClock;
+
+/**
+ * Shard time: follows the wall clock, but never goes backwards and never stops.
+ *
+ * <p>The wall clock may be set back, or may have been ahead when the last log entry was written. Shard time is then
+ * ahead and advances at 7/8 of real time, so that timeouts still expire, none expires early, and the wall clock
+ * catches up.
+ *
+ * <p>{@link #advance} and {@link #drainJumpMs} are for the shard thread only; the other methods are thread-safe.
+ */
+final class ShardClock {
+    /** While ahead of the wall clock, shard time loses elapsed time divided by this value. */
+    private static final long SLOWDOWN_DIVISOR = 8;
+
+    /** Smaller differences count as normal clock slewing, not as a jump. */
+    private static final long SLEW_MS_MAX = 1_000;
+
+    private final EpochClock clock;
+    private final NanoClock nanoClock;
+    private volatile Sample sample;
+    /** Total forward jump of the wall clock, including downtime, not yet reported. */
+    private long jumpMs;
+
+    /** A shard time and the monotonic clock reading taken with it. */
+    private record Sample(long timeMs, long nanos) {}
+
+    /**
+     * @param clock wall clock, in milliseconds
+     * @param nanoClock monotonic clock
+     * @param lastMs timestamp of the last log entry
+     */
+    ShardClock(EpochClock clock, NanoClock nanoClock, long lastMs) {
+        this.clock = clock;
+        this.nanoClock = nanoClock;
+        this.sample = new Sample(Math.max(clock.time(), lastMs), nanoClock.nanoTime());
+        this.jumpMs = lastMs > 0 ? sample.timeMs - lastMs : 0;
+    }
+
+    /** Advances and returns the shard time, in epoch milliseconds. Never decreases. */
+    long advance() {
+        // Read the wall clock first; otherwise the time between the two reads counts twice and shard time runs ahead.
+        long clockMs = clock.time();
+        long nanos = nanoClock.nanoTime();
+        long atLeastMs = atLeastMs(sample, nanos);
+        if (clockMs <= atLeastMs) {
+            return atLeastMs;
+        }
+        long aheadMs = clockMs - sample.timeMs - TimeUnit.NANOSECONDS.toMillis(Math.max(0, nanos - sample.nanos));
+        if (aheadMs > SLEW_MS_MAX) {
+            jumpMs += aheadMs;
+        }
+        sample = new Sample(clockMs, nanos);
+        return clockMs;
+    }
+
+    /** Returns and resets the total forward clock jump since the last call, including downtime before startup. */
+    long drainJumpMs() {
+        long result = jumpMs;
+        jumpMs = 0;
+        return result;
+    }
+
+    /** Returns the current shard time, in epoch milliseconds. */
+    long timeMs() {
+        return Math.max(clock.time(), atLeastMs(sample, nanoClock.nanoTime()));
+    }
+
+    /** Returns how far shard time is ahead of the wall clock; normally 0. */
+    long aheadMs() {
+        return Math.max(0, atLeastMs(sample, nanoClock.nanoTime()) - clock.time());
+    }
+
+    /**
+     * Converts a wall-clock time to shard time. The two differ while shard time is ahead.
+     *
+     * @param wallClockMs epoch milliseconds
+     * @return the shard time at that instant, assuming the clock is not adjusted again; a past time is returned
+     *     unchanged
+     */
+    long timeAtMs(long wallClockMs) {
+        // Read the wall clock last; otherwise the time between the two reads is waited for twice.
+        long atLeastMs = atLeastMs(sample, nanoClock.nanoTime());
+        long waitMs = wallClockMs - clock.time();
+        return waitMs <= 0 ? wallClockMs : Math.max(wallClockMs, atLeastMs + waitMs - waitMs / SLOWDOWN_DIVISOR);
+    }
+
+    private static long atLeastMs(Sample from, long nanos) {
+        long passedMs = TimeUnit.NANOSECONDS.toMillis(Math.max(0, nanos - from.nanos));
+        return from.timeMs + passedMs - passedMs / SLOWDOWN_DIVISOR;
+    }
+}

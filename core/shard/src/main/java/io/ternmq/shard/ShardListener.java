@@ -1,0 +1,49 @@
+package io.ternmq.shard;
+
+import io.ternmq.log.LogListener;
+
+/**
+ * Receives shard events. Called on the shard thread unless stated otherwise; must return quickly and must not throw.
+ */
+public interface ShardListener extends LogListener {
+    ShardListener NO_OP = new ShardListener() {};
+
+    /** All commands of a batch have completed, so buffered responses can be flushed. */
+    default void batchCompleted() {}
+
+    /** A command failed unexpectedly. It was rejected, nothing was changed, and the shard keeps running. */
+    default void commandFailed(Throwable cause) {}
+
+    /** The shard stopped permanently: writes are rejected, reads still work. */
+    default void shardStopped(Throwable cause) {}
+
+    /** A delayed message was dropped because its topic or queue no longer exists. */
+    default void delayedMessageDropped(String topic, int queueId) {}
+
+    /**
+     * A delayed message for the topic could not be delivered. It is kept in
+     * {@link io.ternmq.shard.catalog.Names#UNDELIVERED_TOPIC}, or skipped if it cannot be copied either.
+     */
+    default void delayedMessageUndelivered(String topic, boolean isKept) {}
+
+    /** A pending half message is no longer readable and will never be delivered. */
+    default void halfMessageLost(long position, String producerGroup) {}
+
+    /**
+     * Shard time is ahead of the wall clock, which was set back or was wrong earlier. Called when this starts, hourly
+     * while it lasts, and with 0 when it ends.
+     */
+    default void timeAhead(long aheadMs) {}
+
+    /**
+     * The wall clock jumped forward, because it was adjusted or the machine was off. The jump does not count towards
+     * the age of existing data, which retention deletes correspondingly later.
+     */
+    default void clockJumped(long jumpMs) {}
+
+    /**
+     * Retention is paused although this many bytes exceed its limits: most are pending timed messages, which would
+     * only be copied forward. Called once each time the pause starts.
+     */
+    default void retentionPaused(long bytes) {}
+}

@@ -1,0 +1,186 @@
+package io.ternmq.shard;
+
+import io.ternmq.shard.catalog.Catalog;
+import io.ternmq.shard.memory.Charge;
+import io.ternmq.shard.memory.MemoryAccount;
+import io.ternmq.shard.memory.MemoryUse;
+import io.ternmq.shard.dedup.RecentSends;
+import io.ternmq.shard.dedup.RetriedSends;
+import io.ternmq.shard.state.Progress;
+import io.ternmq.shard.state.ShardState;
+import io.ternmq.log.CommitLog;
+import io.ternmq.log.EntryCommitter;
+import io.ternmq.log.storage.LogDirectory;
+import java.io.IOException;
+import java.util.OptionalLong;
+import org.agrona.concurrent.EpochClock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A shard's log and the state replayed from it, without a writer. {@link Shard#lead} turns it into a running shard. It
+ * is confined to one thread until then, and owned by the shard afterwards.
+ */
+public final class ShardLog implements AutoCloseable {
+    private final CommitLog log;
+    private final ShardState state;
+    private final Catalog catalog = new Catalog();
+    private boolean replicated;
+    private boolean earlyAck;
+    private boolean isStateCurrent = true;
+
+    private final @Nullable RecentSends recentSends;
+    private final MemoryAccount memory;
+    private final Charge metadata;
+    private final Charge transactions;
+
+    private ShardLog(CommitLog log, ShardState state, @Nullable RecentSends recentSends, MemoryAccount memory) {
+        this.memory = memory;
+        this.metadata = memory.newCharge(MemoryUse.METADATA);
+        this.transactions = memory.newCharge(MemoryUse.TRANSACTIONS);
+        this.log = log;
+        this.state = state;
+        this.recentSends = recentSends;
+    }
+
+    /**
+     * Opens and recovers the log in the directory.
+     *
+     * @param clock wall clock, in milliseconds
+     * @throws io.ternmq.log.LogOpenException if opening would lose data; the message says what to do
+     */
+    public static ShardLog open(
+            ShardSettings settings, LogDirectory directory, EpochClock clock, ShardListener listener)
+            throws IOException {
+        return open(settings, directory, clock, listener, null);
+    }
+
+    /**
+     * Like {@link #open(ShardSettings, LogDirectory, EpochClock, ShardListener)}, for a cluster node.
+     *
+     * @param recentSends receives every message; pass the same instance each time this process opens the log
+     */
+    public static ShardLog open(
+            ShardSettings settings,
+            LogDirectory directory,
+            EpochClock clock,
+            ShardListener listener,
+            @Nullable RecentSends recentSends)
+            throws IOException {
+        ReplayedState replayed = new ReplayedState(recentSends);
+        CommitLog log = CommitLog.open(directory, settings.log(), replayed, clock, listener);
+        ShardLog opened = new ShardLog(
+                log, replayed.state(), recentSends, settings.memory().open(clock));
+        opened.chargeState();
+        return opened;
+    }
+
+    /**
+     * Charges the current state to the memory budget. Never rejected: stored data must open regardless of the budget.
+     */
+    void chargeState() {
+        metadata.resize(state.metadataBytes());
+        transactions.resize(state.transactionBytes());
+        memory.partitionsCreated(state.topics().createdQueueCount());
+    }
+
+    MemoryAccount memory() {
+        return memory;
+    }
+
+    /**
+     * Returns the commit log, which a follower replicates into and readers read. It stays open until this object, or
+     * the shard created from it, is closed.
+     */
+    public CommitLog log() {
+        return log;
+    }
+
+    /**
+     * Returns the committed topics, groups and settings, as last published by {@link #publish} or the shard. The
+     * instance stays the same when a shard is created from this log. Thread-safe.
+     */
+    public Catalog catalog() {
+        return catalog;
+    }
+
+    /** Publishes the whole state to the catalog. A follower calls this before it starts replicating. */
+    public void publishAll() {
+        state.markAllChanged();
+        publish();
+    }
+
+    /** Publishes state changes to the catalog. A follower calls this between batches. */
+    public void publish() {
+        chargeState();
+        state.publish(catalog);
+    }
+
+    /**
+     * Makes the shard created from this log commit to a quorum instead of the local disk.
+     *
+     * @param committer waits for the quorum
+     */
+    public void commitBy(EntryCommitter committer) {
+        log.setCommitter(committer);
+        replicated = true;
+    }
+
+    /**
+     * Makes the shard created from this log acknowledge sends once they are sequenced, before the commit, so they can
+     * be lost with this node. Readers still see only committed messages.
+     */
+    public void enableEarlyAck() {
+        earlyAck = true;
+    }
+
+    boolean isEarlyAck() {
+        return earlyAck;
+    }
+
+    /** Returns the number of parts into which the state digest is split. */
+    public static int digestParts() {
+        return Progress.PARTS;
+    }
+
+    /**
+     * Computes the digest of one part of the state, for comparison between replicas. A follower calls this between
+     * batches, the leader during a commit.
+     *
+     * @param part 0 to {@link #digestParts}-1
+     * @return a value that is equal on all nodes with the same entries; empty while a command is being written whose
+     *     changes are not yet applied
+     */
+    public OptionalLong digest(int part) {
+        return isStateCurrent ? OptionalLong.of(state.digest(part, log::nextOffset)) : OptionalLong.empty();
+    }
+
+    /** Sets whether the state reflects everything appended to the log. */
+    void setStateCurrent(boolean current) {
+        isStateCurrent = current;
+    }
+
+    Replication replication(boolean fsync) {
+        return new LocalDiskCommit(fsync && !replicated);
+    }
+
+    /** Returns a deduplicator of retried sends for the shard, or null outside a cluster. */
+    @Nullable
+    RetriedSends retriedSends() {
+        return recentSends == null ? null : new RetriedSends(recentSends, log);
+    }
+
+    boolean isReplicated() {
+        return replicated;
+    }
+
+    ShardState state() {
+        return state;
+    }
+
+    /** Releases the directory. Only for a log that was not turned into a shard. */
+    @Override
+    public void close() throws IOException {
+        memory.close();
+        log.close();
+    }
+}

@@ -1,0 +1,492 @@
+package io.ternmq.shard;
+
+import io.ternmq.shard.ShardSettings.Flush;
+import io.ternmq.shard.catalog.Catalog;
+import io.ternmq.shard.catalog.SystemTopics;
+import io.ternmq.shard.catalog.TopicConfig;
+import io.ternmq.shard.claim.QueueClaims;
+import io.ternmq.shard.command.Command;
+import io.ternmq.shard.command.Decision;
+import io.ternmq.shard.command.InternalCommand;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.compaction.Compaction;
+import io.ternmq.shard.copy.Relocator;
+import io.ternmq.shard.copy.UndeliveredMessages;
+import io.ternmq.shard.delay.DelayedDelivery;
+import io.ternmq.shard.delivery.Deadlines;
+import io.ternmq.shard.delivery.Waiters;
+import io.ternmq.shard.lease.Leases;
+import io.ternmq.shard.dedup.RetriedSends;
+import io.ternmq.shard.state.PendingProgress;
+import io.ternmq.shard.state.ShardState;
+import io.ternmq.shard.tail.QueueWatch;
+import io.ternmq.shard.timer.TimedDelivery;
+import io.ternmq.shard.transaction.Transactions;
+import io.ternmq.log.CommitLog;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.agrona.collections.IntArrayList;
+import org.agrona.concurrent.EpochClock;
+import org.agrona.concurrent.NanoClock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The shard's main loop: poll commands, execute them, write, fsync, publish, respond. Shard thread only, except
+ * {@link #stats}, {@link #timeMs}, {@link #timeAtMs}, {@link #timeAheadMs} and {@link #claims}.
+ */
+final class ShardLoop {
+    /** Bounds the latency of the first command in a batch. */
+    private static final int BATCH_COUNT_MAX = 1_024;
+    /** A batch ends with the command that reaches this size. */
+    private static final long BATCH_BYTES_MAX = 4L * 1024 * 1024;
+
+    /** The longest fsync that an event loop may block on; SSDs take a fraction of it. */
+    private static final long FAST_FSYNC_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+
+    /** Mailbox polling interval during group commit on a slow disk, where spinning would occupy a core. */
+    private static final long GROUP_COMMIT_PAUSE_NANOS = TimeUnit.MICROSECONDS.toNanos(50);
+
+    private final boolean syncFlush;
+    private final boolean earlyAck;
+    private final ShardLog opened;
+    private final CommitLog log;
+    private final Replication replication;
+    private final ShardState state;
+    private final Mailbox mailbox;
+    private final Catalog catalog;
+    private final ShardClock clock;
+    private final ShardListener listener;
+    private final QueueClaims claims;
+    private final PendingProgress progress;
+    private final Waiters waiters;
+    private final DelayedDelivery delayed;
+    private final Transactions transactions;
+    private final TimedDelivery timed;
+    private final Leases leases;
+    private final Housekeeping housekeeping;
+    private final ClockSkewMonitor clockSkewMonitor;
+    private final ClockJumps clockJumps;
+    private final Batch batch;
+    private final ShardMemory memory;
+    private final List<QueueWatch> watches = new CopyOnWriteArrayList<>();
+    private final GroupCommit groupCommit;
+    private final @Nullable RetriedSends retriedSends;
+    private long nowMs;
+
+    /** The current batch could not be written because the disk is full. */
+    private boolean unwritten;
+
+    private long retryWriteMs;
+
+    /** Number of commands in this iteration that carry messages. */
+    private int writers;
+
+    private volatile @Nullable String stoppedReason;
+
+    ShardLoop(
+            ShardSettings settings,
+            ShardLog opened,
+            Replication replication,
+            Mailbox mailbox,
+            Catalog catalog,
+            EpochClock clock,
+            NanoClock nanoClock,
+            ShardListener listener) {
+        this.syncFlush = settings.flush() == Flush.SYNC;
+        this.earlyAck = opened.isEarlyAck();
+        this.opened = opened;
+        opened.setStateCurrent(false);
+        this.log = opened.log();
+        this.state = opened.state();
+        this.replication = replication;
+        this.retriedSends = opened.retriedSends();
+        this.mailbox = mailbox;
+        this.catalog = catalog;
+        this.clock = new ShardClock(clock, nanoClock, log.lastTimeMs());
+        this.clockSkewMonitor = new ClockSkewMonitor(this.clock, listener);
+        this.groupCommit = new GroupCommit(nanoClock);
+        this.listener = listener;
+        this.nowMs = this.clock.advance();
+        this.claims = new QueueClaims(settings.queueLockMs());
+        this.progress = new PendingProgress(state.progress(), claims);
+        this.waiters = new Waiters();
+        UndeliveredMessages undelivered = new UndeliveredMessages(listener::delayedMessageUndelivered);
+        this.delayed = new DelayedDelivery(log, state, listener::delayedMessageDropped, undelivered);
+        this.timed = new TimedDelivery(log, state, listener::delayedMessageDropped, undelivered);
+        this.transactions = new Transactions(settings.transactions(), log, state, listener::halfMessageLost, nowMs);
+        this.leases = new Leases(log, state, progress, claims, settings.openMessagesMax(), retriedSends != null);
+        this.clockJumps = new ClockJumps(
+                settings.log().retention().ageMs(), state.settings().get(ClockJumps.KEY));
+        Compaction compaction = new Compaction(log, state);
+        log.addBackgroundWork(compaction::scan);
+        List<Relocator> carriers = List.of(timed, transactions.relocator(), compaction);
+        RetentionTask retentionTask = new RetentionTask(log, clockJumps, delayed, timed, compaction, carriers, listener, nowMs);
+        this.housekeeping = new Housekeeping(settings, log, progress, leases, retentionTask);
+        this.memory = new ShardMemory(opened, progress, claims, waiters, leases);
+        this.batch = new Batch(log, state, progress, waiters, delayed, timed, leases, memory, listener::commandFailed);
+    }
+
+    /** Creates the system topics and publishes the recovered state. Call before the first iteration. */
+    void begin() {
+        state.markAllChanged();
+        batch.clear(nowMs);
+        if (isReadOnly()) {
+            commit();
+        } else {
+            batch.add(new InternalCommand(ShardLoop::decideSystemTopics));
+            recordClockJump();
+            commit();
+            delayed.begin();
+            timed.begin();
+            evictExcessLeases();
+            leases.begin(nowMs);
+            memory.update();
+        }
+    }
+
+    private void evictExcessLeases() {
+        boolean hasMoved = false;
+        while (!unwritten && leases.evictExcess(hasMoved, batch::add)) {
+            hasMoved = true;
+            commit();
+            batch.clear(nowMs);
+        }
+    }
+
+    /**
+     * Runs one iteration.
+     *
+     * @return the amount of work done; if 0, the caller may sleep for {@link #idleNanos}
+     */
+    int doWork() {
+        return doWork(true);
+    }
+
+    /** Like {@link #doWork}, but never waits for group commit. For event loops. */
+    int doInlineWork() {
+        return doWork(false);
+    }
+
+    private int doWork(boolean mayWait) {
+        if (stoppedReason != null) {
+            return rejectAll(ErrorCode.STOPPED, stoppedReason);
+        }
+        try {
+            return unwritten ? workOnFullDisk() : iterate(mayWait);
+        } catch (Throwable e) { // top-level handler: after any failure, nothing more may be written
+            stop(e);
+            return 1;
+        }
+    }
+
+    /** Returns the maximum time to sleep after an idle iteration. */
+    long idleNanos() {
+        return TimeUnit.MILLISECONDS.toNanos(Math.max(1, nextMs() - nowMs));
+    }
+
+    /**
+     * Returns whether an iteration is likely to take only microseconds: no timed task is due and the last fsync was
+     * fast.
+     */
+    boolean isQuick() {
+        return groupCommit.lastNanos() <= FAST_FSYNC_NANOS && nextMs() > clock.timeMs();
+    }
+
+    /** Returns when the next timed task is due, in epoch milliseconds. */
+    long nextMs() {
+        if (unwritten) {
+            return retryWriteMs;
+        }
+        long nextMs = Math.min(housekeeping.nextMs(), Math.min(delayed.nextDueMs(), timed.nextDueMs()));
+        nextMs = Math.min(nextMs, Math.min(transactions.nextDueMs(), leases.nextMs(nowMs)));
+        return waiters.isEmpty() ? nextMs : Math.min(nextMs, nowMs + Deadlines.TICK_MS);
+    }
+
+    /**
+     * Completes pending commands, writes pending offsets, fsyncs and writes a checkpoint, so that the next startup is
+     * fast.
+     */
+    void finish() {
+        while (mailbox.count() > 0 || (batch.hasMore() && !unwritten)) {
+            doWork();
+        }
+        if (unwritten) {
+            retryWriteMs = nowMs;
+            doWork();
+        }
+        if (unwritten) {
+            stop(new IllegalStateException("disk full at shutdown, the last batch could not be written"));
+        }
+        waiters.wakeAll();
+        waiters.drainReady(Command::complete);
+        rejectWaiting("shard: closing");
+        listener.batchCompleted();
+        if (stoppedReason == null && !isReadOnly() && log.isPersistent()) {
+            try {
+                writeLast();
+            } catch (Throwable e) { // as in the main loop: the next startup recovers from the incomplete write
+                stop(e);
+            }
+        }
+    }
+
+    /** Rejects commands submitted after {@link #finish}. */
+    void rejectRemaining() {
+        int unused = rejectAll(ErrorCode.STOPPED, "shard: closed");
+    }
+
+    private void writeLast() {
+        long lastWrittenMs = log.lastTimeMs();
+        batch.clear(nowMs);
+        leases.end();
+        housekeeping.flushProgress(batch::add);
+        clockJumps.onShutdown(nowMs, lastWrittenMs);
+        if (clockJumps.isChanged()) {
+            batch.add(new InternalCommand(clockJumps::persist));
+        }
+        commit();
+        log.fsync();
+        log.checkpointNow(nowMs);
+    }
+
+    /** Thread-safe. */
+    void watch(QueueWatch watch) {
+        watches.add(watch);
+    }
+
+    Leases leases() {
+        return leases;
+    }
+
+    QueueClaims claims() {
+        return claims;
+    }
+
+    @Nullable
+    RetriedSends retriedSends() {
+        return retriedSends;
+    }
+
+    Transactions transactions() {
+        return transactions;
+    }
+
+    /** Thread-safe. */
+    long timeMs() {
+        return clock.timeMs();
+    }
+
+    /** Converts a wall-clock time to shard time. Thread-safe. */
+    long timeAtMs(long wallClockMs) {
+        return clock.timeAtMs(wallClockMs);
+    }
+
+    /** Returns how far shard time is ahead of the wall clock. Thread-safe. */
+    long timeAheadMs() {
+        return clock.aheadMs();
+    }
+
+    ShardStats stats() {
+        return new ShardStats(
+                batch.appendedMessages(),
+                log.committedPosition(),
+                log.startPosition(),
+                log.corruptionCount(),
+                waiters.count(),
+                mailbox.count(),
+                stoppedReason);
+    }
+
+    private int iterate(boolean mayWait) {
+        nowMs = clock.advance();
+        clockSkewMonitor.check(nowMs);
+        batch.clear(nowMs);
+        writers = 0;
+        int done = batch.resumeYielded() + memory.purgeAbandoned(nowMs);
+        if (!isReadOnly()) {
+            done += recordClockJump();
+            done += leases.serve(nowMs, batch::add);
+        }
+        done += pollCommands();
+        if (mayWait && syncFlush) {
+            done += awaitGroupCommit();
+        }
+        if (!isReadOnly()) {
+            done += delayed.deliver(nowMs, batch::add);
+            done += transactions.check(nowMs, batch::add);
+            done += timed.deliver(nowMs, batch::add);
+            done += housekeeping.decide(nowMs, batch::add);
+        }
+        done += waiters.expire(nowMs);
+        memory.update();
+        if (done > 0) {
+            commit();
+        }
+        return done + housekeeping.work(nowMs);
+    }
+
+    /**
+     * Runs an iteration while the batch cannot be written because another process used up the reported free space. No
+     * command may build on the unwritten batch, so all are rejected until space is available. Reads still work.
+     */
+    private int workOnFullDisk() {
+        nowMs = clock.advance();
+        int count = rejectAll(ErrorCode.DISK_FULL, log.storageName() + ": full (expected: free space for the pending batch)");
+        count += waiters.expire(nowMs);
+        waiters.drainReady(Command::complete);
+        if (nowMs >= retryWriteMs) {
+            commit();
+            count++;
+        }
+        return count;
+    }
+
+    /** Returns 1 if a clock jump is being recorded, otherwise 0. */
+    private int recordClockJump() {
+        long jumpMs = clock.drainJumpMs();
+        if (jumpMs > 0 && clockJumps.add(nowMs, jumpMs)) {
+            listener.clockJumped(jumpMs);
+        }
+        if (!clockJumps.isChanged() || !log.hasSpace(Decision.RECORDS_BYTES, true)) {
+            return 0; // on a full disk, the jump is recorded once space is available
+        }
+        batch.add(new InternalCommand(clockJumps::persist));
+        return 1;
+    }
+
+    private boolean isReadOnly() {
+        return log.readOnlyReason() != null;
+    }
+
+    private int pollCommands() {
+        int count = 0;
+        while (count < BATCH_COUNT_MAX && batch.bytes() < BATCH_BYTES_MAX) {
+            Command command = mailbox.poll();
+            if (command == null) {
+                break;
+            }
+            batch.add(command);
+            count++;
+            if (command.heldBytes() > 0) {
+                writers++;
+            }
+        }
+        return count;
+    }
+
+    /** Keeps polling commands while group commit delays the fsync. */
+    private int awaitGroupCommit() {
+        int count = 0;
+        while (batch.bytes() < BATCH_BYTES_MAX && groupCommit.isWorthWaiting(writers)) {
+            int polled = pollCommands();
+            if (polled == 0) {
+                pause();
+            }
+            count += polled;
+        }
+        return count;
+    }
+
+    @SuppressWarnings("ThreadPriorityCheck") // the awaited producers may need this core
+    private void pause() {
+        if (groupCommit.lastNanos() > FAST_FSYNC_NANOS) {
+            LockSupport.parkNanos(GROUP_COMMIT_PAUSE_NANOS);
+        } else {
+            Thread.yield();
+        }
+    }
+
+    private void commit() {
+        if (batch.hasRecords()) {
+            if (earlyAck && !unwritten) {
+                batch.drainSends(this::respond);
+                listener.batchCompleted();
+            }
+            groupCommit.begin();
+            opened.setStateCurrent(true);
+            unwritten = !replication.commit(log);
+            opened.setStateCurrent(false);
+            groupCommit.end();
+            if (unwritten) {
+                retryWriteMs = nowMs + Decision.RETRY_MS;
+                return;
+            }
+            log.publish(log.endPosition());
+            if (retriedSends != null) {
+                retriedSends.committed(groupCommit.lastNanos());
+            }
+        } else {
+            replication.confirm(log);
+        }
+        state.publish(catalog);
+        notifyWatches();
+        int arrived = mailbox.count();
+        respond();
+        if (syncFlush) {
+            groupCommit.onAcknowledged(writers + arrived);
+        }
+        replication.afterResponses(log);
+    }
+
+    private void notifyWatches() {
+        IntArrayList queueNos = batch.appendedQueues();
+        if (!queueNos.isEmpty() && !watches.isEmpty()) {
+            watches.removeIf(QueueWatch::isClosed);
+            watches.forEach(watch -> watch.committed(queueNos));
+        }
+        queueNos.clear();
+    }
+
+    private void respond() {
+        for (Command command = batch.pollCompleted(); command != null; command = batch.pollCompleted()) {
+            respond(command);
+        }
+        waiters.drainReady(Command::complete);
+        listener.batchCompleted();
+    }
+
+    private void respond(Command command) {
+        mailbox.release(command);
+        command.complete();
+    }
+
+    private void stop(Throwable cause) {
+        String reason = "shard: stopped: " + cause;
+        stoppedReason = reason;
+        listener.shardStopped(cause);
+        batch.abort(reason);
+        waiters.wakeAll();
+        respond();
+        rejectWaiting(reason);
+        int unused = rejectAll(ErrorCode.STOPPED, reason);
+    }
+
+    private void rejectWaiting(String reason) {
+        for (Command command : leases.drainWaiting()) {
+            command.reject(ErrorCode.STOPPED, reason);
+            command.complete();
+        }
+    }
+
+    private int rejectAll(ErrorCode errorCode, String reason) {
+        int count = 0;
+        for (Command command = mailbox.poll(); command != null; command = mailbox.poll()) {
+            command.reject(errorCode, reason);
+            mailbox.release(command);
+            command.complete();
+            count++;
+        }
+        listener.batchCompleted();
+        return count;
+    }
+
+    private static void decideSystemTopics(Decision decision) {
+        for (TopicConfig config : SystemTopics.configs()) {
+            if (decision.state().topics().get(config.name()) == null) {
+                decision.state().topics().decidePut(config).ifPresent(decision::append);
+            }
+        }
+    }
+}

@@ -1,0 +1,23 @@
+package io.ternmq.shard;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A snapshot of a shard's statistics.
+ *
+ * @param appendedMessages messages appended since the shard was opened
+ * @param committedPosition end of the readable log, in bytes
+ * @param startPosition first retained byte of the log
+ * @param corruptionCount corrupt or unreadable log regions found since the shard was opened
+ * @param waitingConsumers consumers in a long poll
+ * @param mailboxCount queued commands
+ * @param stoppedReason why the shard stopped, or null while it runs
+ */
+public record ShardStats(
+        long appendedMessages,
+        long committedPosition,
+        long startPosition,
+        long corruptionCount,
+        int waitingConsumers,
+        int mailboxCount,
+        @Nullable String stoppedReason) {}

@@ -1,0 +1,99 @@
+package io.ternmq.shard.catalog;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Validates topic and group attributes. Attributes that would have no effect are rejected by name. */
+public final class Attributes {
+    private static final String QUEUE_TYPE = "queue.type";
+    private static final Set<String> QUEUE_TYPES = Set.of("SimpleCQ", "BatchCQ");
+    private static final String RESERVE_TIME = "reserve.time";
+    /** The value RocketMQ's tools write when no per-topic retention time is set. */
+    private static final String RESERVE_TIME_DEFAULT = "-1";
+
+    private static final List<String> TOPIC_ATTRIBUTES =
+            List.of(CleanupPolicy.ATTRIBUTE, MessageType.ATTRIBUTE, Deduplication.WINDOW);
+    private static final List<String> GROUP_ATTRIBUTES = List.of(
+            GroupRates.MESSAGES,
+            GroupRates.BYTES,
+            GroupRates.CLIENT_MESSAGES,
+            GroupRates.CLIENT_BYTES,
+            Priority.FACTOR);
+    /** RocketMQ's names for "any message type". */
+    private static final Set<String> ANY_TYPE = Set.of("UNSPECIFIED", "MIXED");
+
+    private Attributes() {}
+
+    /**
+     * Validates a topic's attributes. Unchanged attributes are skipped, because an older version may have accepted
+     * them.
+     *
+     * @param current the topic's current attributes
+     * @return an error message, or null if they are valid
+     */
+    public static @Nullable String problem(TopicConfig topic, Map<String, String> current) {
+        String cleanup = CleanupPolicy.problem(topic);
+        return cleanup != null ? cleanup : firstProblem(topic.attributes(), current, Attributes::topicProblem);
+    }
+
+    /** Validates a group's attributes in the same way as a topic's. */
+    public static @Nullable String problem(GroupConfig group, Map<String, String> current) {
+        return firstProblem(group.attributes(), current, Attributes::groupProblem);
+    }
+
+    /** Returns an error message for one attribute, or null if it is valid. */
+    private interface Check {
+        @Nullable
+        String problem(String name, String value);
+    }
+
+    private static @Nullable String firstProblem(
+            Map<String, String> attributes, Map<String, String> current, Check check) {
+        for (Map.Entry<String, String> attribute : attributes.entrySet()) {
+            String problem = attribute.getValue().equals(current.get(attribute.getKey()))
+                    ? null
+                    : check.problem(attribute.getKey(), attribute.getValue());
+            if (problem != null) {
+                return problem;
+            }
+        }
+        return null;
+    }
+
+    private static @Nullable String topicProblem(String name, String value) {
+        return switch (name) {
+            case CleanupPolicy.ATTRIBUTE -> null; // validated separately, together with the topic name
+            case QUEUE_TYPE -> // every queue supports batches
+                QUEUE_TYPES.contains(value) ? null : name + ": " + value + " (expected: SimpleCQ or BatchCQ)";
+            case MessageType.ATTRIBUTE -> typeProblem(value);
+            case Deduplication.WINDOW -> Deduplication.problem(value);
+            case RESERVE_TIME ->
+                value.equals(RESERVE_TIME_DEFAULT)
+                        ? null
+                        : name + ": " + value + " (expected: " + RESERVE_TIME_DEFAULT
+                                + ", because all topics share one retention time)";
+            default -> unknown(name, TOPIC_ATTRIBUTES);
+        };
+    }
+
+    /** Rate limits were already validated when the change was requested. */
+    private static @Nullable String groupProblem(String name, String value) {
+        if (name.equals(Priority.FACTOR)) {
+            return Priority.problem(value);
+        }
+        return GROUP_ATTRIBUTES.contains(name) ? null : unknown(name, GROUP_ATTRIBUTES);
+    }
+
+    private static @Nullable String typeProblem(String value) {
+        return MessageType.parse(value) != null || ANY_TYPE.contains(value.toUpperCase(Locale.ROOT))
+                ? null
+                : MessageType.ATTRIBUTE + ": " + value + " (expected: NORMAL, FIFO, DELAY, TRANSACTION or PRIORITY)";
+    }
+
+    private static String unknown(String name, List<String> expected) {
+        return "attribute: " + name + " (expected: " + String.join(", ", expected) + ")";
+    }
+}

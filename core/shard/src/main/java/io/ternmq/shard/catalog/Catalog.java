@@ -1,0 +1,119 @@
+package io.ternmq.shard.catalog;
+
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A shard's committed topics, groups and key-value settings. Only the shard thread publishes, after the commit; any
+ * thread may read without blocking.
+ */
+public final class Catalog {
+    private final ConcurrentHashMap<String, Topic> topics = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<String, GroupConfig> groups = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<SettingKey, String> settings = new ConcurrentHashMap<>();
+    private final AtomicLong version = new AtomicLong();
+    private final AtomicLong settingsVersion = new AtomicLong();
+    private final Deletions deletedTopics = new Deletions();
+    private final Deletions deletedGroups = new Deletions();
+    private final List<Consumer<String>> topicListeners = new CopyOnWriteArrayList<>();
+
+    /**
+     * Registers a listener for the name of each created, changed or deleted topic. It runs on the shard thread and
+     * must not block.
+     */
+    public void addTopicListener(Consumer<String> listener) {
+        topicListeners.add(listener);
+    }
+
+    public @Nullable Topic topic(String name) {
+        return topics.get(name);
+    }
+
+    /** Returns the group's configuration, or null if the group was never configured or used. */
+    public @Nullable GroupConfig group(String name) {
+        return groups.get(name);
+    }
+
+    public @Nullable String setting(SettingKey key) {
+        return settings.get(key);
+    }
+
+    /** Returns a live, read-only, unordered view of all topics. */
+    public Collection<Topic> topics() {
+        return Collections.unmodifiableCollection(topics.values());
+    }
+
+    /** Returns a live, read-only, unordered view of all groups. */
+    public Collection<GroupConfig> groups() {
+        return Collections.unmodifiableCollection(groups.values());
+    }
+
+    /** Returns a live, read-only view of all settings. */
+    public Map<SettingKey, String> settings() {
+        return Collections.unmodifiableMap(settings);
+    }
+
+    /** Returns the recently deleted topics, including those recreated since. */
+    public Deletions deletedTopics() {
+        return deletedTopics;
+    }
+
+    /** Returns the recently deleted groups, including those recreated since. */
+    public Deletions deletedGroups() {
+        return deletedGroups;
+    }
+
+    /** Returns a counter that changes whenever a topic or group changes. */
+    public long version() {
+        return version.get();
+    }
+
+    /** Returns a counter that changes whenever a setting changes. */
+    public long settingsVersion() {
+        return settingsVersion.get();
+    }
+
+    /** Publishes a topic; null removes it. Shard thread only. */
+    public void publishTopic(String name, @Nullable Topic topic) {
+        put(topics, name, topic);
+        topicListeners.forEach(listener -> listener.accept(name));
+        version.incrementAndGet();
+    }
+
+    /** Records the log position of a topic's deletion. Call before {@link #publishTopic}. Shard thread only. */
+    public void topicDeleted(String name, long position) {
+        deletedTopics.add(name, position);
+    }
+
+    /** Records the log position of a group's deletion. Call before {@link #publishGroup}. Shard thread only. */
+    public void groupDeleted(String name, long position) {
+        deletedGroups.add(name, position);
+    }
+
+    /** Publishes a group; null removes it. Shard thread only. */
+    public void publishGroup(String name, @Nullable GroupConfig group) {
+        put(groups, name, group);
+        version.incrementAndGet();
+    }
+
+    /** Publishes a setting; null removes it. Shard thread only. */
+    public void publishSetting(SettingKey key, @Nullable String value) {
+        put(settings, key, value);
+        settingsVersion.incrementAndGet();
+    }
+
+    private static <K, V> void put(Map<K, V> map, K key, @Nullable V value) {
+        if (value == null) {
+            map.remove(key);
+        } else {
+            map.put(key, value);
+        }
+    }
+}

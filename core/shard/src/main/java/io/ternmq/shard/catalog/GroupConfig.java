@@ -1,0 +1,44 @@
+package io.ternmq.shard.catalog;
+
+import java.util.Map;
+
+/**
+ * A consumer group's configuration.
+ *
+ * @param consumeEnabled whether messages are delivered to the group
+ * @param broadcastEnabled whether members may consume in broadcast mode
+ * @param ordered whether the group is declared to consume in order
+ * @param retryQueues number of queues in the retry topic; at least 1
+ * @param retryMax maximum retries before a message is dead-lettered; 0 or more
+ * @param notifyMembers whether members are notified immediately of membership changes
+ * @param retryPolicy the delay before each retry
+ */
+public record GroupConfig(
+        String name,
+        boolean consumeEnabled,
+        boolean broadcastEnabled,
+        boolean ordered,
+        int retryQueues,
+        int retryMax,
+        boolean notifyMembers,
+        Map<String, String> attributes,
+        RetryPolicy retryPolicy) {
+    public static final int RETRY_MAX_DEFAULT = 16;
+
+    public GroupConfig {
+        Names.checkGroup(name);
+        if (retryQueues < 1 || retryQueues > TopicConfig.QUEUES_MAX) {
+            throw new IllegalArgumentException(
+                    "retryQueues: " + retryQueues + " (expected: 1.." + TopicConfig.QUEUES_MAX + ")");
+        }
+        if (retryMax < 0) {
+            throw new IllegalArgumentException("retryMax: " + retryMax + " (expected: 0 or more)");
+        }
+        attributes = Map.copyOf(attributes);
+    }
+
+    /** Returns the default configuration for a group. */
+    public static GroupConfig of(String name) {
+        return new GroupConfig(name, true, true, false, 1, RETRY_MAX_DEFAULT, true, Map.of(), RetryPolicy.CLASSIC);
+    }
+}

@@ -1,0 +1,123 @@
+package io.ternmq.shard.catalog;
+
+import java.util.Set;
+
+/** Naming rules for topics and groups, and the reserved names. */
+public final class Names {
+    /** Prefix of a group's retry topic. */
+    public static final String RETRY_PREFIX = "%RETRY%";
+
+    public static final String DEAD_LETTER_PREFIX = "%DLQ%";
+
+    /** The template for auto-created topics; RocketMQ clients use this name. */
+    public static final String TEMPLATE_TOPIC = "TBW102";
+
+    /** Holds delayed messages, one queue per delay level. */
+    public static final String SCHEDULE_TOPIC = "SCHEDULE_TOPIC_XXXX";
+
+    /** Holds half messages until their transactions end. Not readable by consumers. */
+    public static final String HALF_TOPIC = "RMQ_SYS_TRANS_HALF_TOPIC";
+
+    /** Holds half messages that were discarded after the last transaction check. */
+    public static final String DISCARDED_HALF_TOPIC = "TRANS_CHECK_MAX_TIME_TOPIC";
+
+    /** Holds delayed messages that could not be delivered. */
+    public static final String UNDELIVERED_TOPIC = "TERN_UNDELIVERED";
+
+    /** Receives the traces of clients that have tracing enabled. */
+    public static final String TRACE_TOPIC = "RMQ_SYS_TRACE_TOPIC";
+
+    /** Holds timed messages, one queue per time slot. */
+    public static final String TIMER_TOPIC = "rmq_sys_wheel_timer";
+
+    /** The group used by tools that only browse messages. */
+    public static final String TOOLS_GROUP = "TOOLS_CONSUMER";
+
+    private static final String INTERNAL_PREFIX = "TERN_";
+
+    private static final int GROUP_CHARS_MAX = 255;
+    private static final Set<String> SYSTEM_GROUPS = Set.of(
+            TOOLS_GROUP,
+            "FILTERSRV_CONSUMER",
+            "SELF_TEST_C_GROUP",
+            "CID_ONS-HTTP-PROXY",
+            "CID_ONSAPI_PULL",
+            "CID_ONSAPI_PERMISSION",
+            "CID_ONSAPI_OWNER",
+            "CID_RMQ_SYS_TRANS");
+
+    private static final Set<String> WRITTEN_BY_BROKER =
+            Set.of(SCHEDULE_TOPIC, TIMER_TOPIC, HALF_TOPIC, DISCARDED_HALF_TOPIC, UNDELIVERED_TOPIC);
+    private static final Set<String> SYSTEM_TOPICS = Set.of(
+            TEMPLATE_TOPIC, SCHEDULE_TOPIC, TIMER_TOPIC, TRACE_TOPIC, HALF_TOPIC, DISCARDED_HALF_TOPIC, UNDELIVERED_TOPIC);
+
+    private Names() {}
+
+    public static String retryTopic(String group) {
+        return RETRY_PREFIX + group;
+    }
+
+    public static boolean isRetryTopic(String topic) {
+        return topic.startsWith(RETRY_PREFIX);
+    }
+
+    public static String groupOfRetryTopic(String topic) {
+        return topic.substring(RETRY_PREFIX.length());
+    }
+
+    public static String deadLetterTopic(String group) {
+        return DEAD_LETTER_PREFIX + group;
+    }
+
+    public static boolean isDeadLetterTopic(String topic) {
+        return topic.startsWith(DEAD_LETTER_PREFIX);
+    }
+
+    /** Returns whether the topic is a system topic: never deleted, and changed only by the broker. */
+    public static boolean isSystemTopic(String topic) {
+        return SYSTEM_TOPICS.contains(topic);
+    }
+
+    /** Returns whether the server created the topic for internal use, including topics that operators may change. */
+    public static boolean isInternalTopic(String topic) {
+        return isSystemTopic(topic) || topic.startsWith(INTERNAL_PREFIX);
+    }
+
+    /** Returns whether RocketMQ's tools assume that the group exists. */
+    public static boolean isSystemGroup(String group) {
+        return SYSTEM_GROUPS.contains(group);
+    }
+
+    /** Returns whether only the broker may write to the topic. */
+    public static boolean isWrittenByBroker(String topic) {
+        return WRITTEN_BY_BROKER.contains(topic);
+    }
+
+    /** Throws {@link IllegalArgumentException} if the topic name is invalid. */
+    public static void checkTopic(String topic) {
+        // retry and dead-letter topics are a prefix plus a group name, so they may be longer
+        boolean derived = topic.startsWith(RETRY_PREFIX) || topic.startsWith(DEAD_LETTER_PREFIX);
+        check("topic", topic, derived ? GROUP_CHARS_MAX : TopicConfig.NAME_CHARS_MAX);
+    }
+
+    /** Throws {@link IllegalArgumentException} if the group name is invalid. */
+    public static void checkGroup(String group) {
+        check("group", group, GROUP_CHARS_MAX - RETRY_PREFIX.length());
+    }
+
+    private static void check(String kind, String name, int charsMax) {
+        if (name.isEmpty() || name.length() > charsMax) {
+            throw new IllegalArgumentException(
+                    kind + ": a name of " + name.length() + " characters (expected: 1.." + charsMax + ")");
+        }
+        for (int i = 0; i < name.length(); i++) {
+            if (!isAllowed(name.charAt(i))) {
+                throw new IllegalArgumentException(kind + ": '" + name + "' (expected: letters, digits and %|-_ only)");
+            }
+        }
+    }
+
+    private static boolean isAllowed(char c) {
+        return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || "%|-_".indexOf(c) >= 0;
+    }
+}

@@ -1,0 +1,37 @@
+package io.ternmq.shard.catalog;
+
+/** The key of a key-value setting stored in the broker, such as a topic's queue order. */
+public record SettingKey(String namespace, String key) {
+    /** Schedules. Clients change them only through validating requests. */
+    public static final String SCHEDULES = "TERN_SCHEDULE";
+
+    /** Alerts. Their channel addresses are secret. */
+    public static final String ALERTS = "TERN_ALERT";
+
+    /** User accounts. Their credentials are secret. */
+    public static final String ACCOUNTS = "TERN_ACCOUNT";
+
+    /** Access tokens. */
+    public static final String ACCOUNT_TOKENS = ACCOUNTS + "_TOKEN";
+
+    /** State shared by all accounts. */
+    public static final String ACCOUNT_STATE = ACCOUNTS + "_STATE";
+
+    /** MQTT persistent sessions and retained messages. */
+    public static final String MQTT = "TERN_MQTT";
+
+    /** Returns whether the value must never be exposed. */
+    public boolean isSecret() {
+        return namespace.startsWith(ALERTS) || namespace.startsWith(ACCOUNTS);
+    }
+
+    /**
+     * Returns whether the namespace is internal to the broker, so clients can neither read nor change it as a setting.
+     */
+    public static boolean isInternal(String namespace) {
+        return namespace.startsWith(SCHEDULES)
+                || namespace.startsWith(ALERTS)
+                || namespace.startsWith(ACCOUNTS)
+                || namespace.startsWith(MQTT);
+    }
+}

@@ -1,0 +1,64 @@
+package io.ternmq.shard.catalog;
+
+/** A topic's configuration and the shard-wide numbers of its queues. Immutable. */
+public final class Topic {
+    private final TopicConfig config;
+    private final int[] queueNos;
+    private final boolean compacted;
+    private final boolean prioritized;
+    private final long deduplicationMs;
+
+    public Topic(TopicConfig config, int[] queueNos) {
+        if (queueNos.length < config.queueCount()) {
+            throw new IllegalArgumentException(
+                    "queueNos: " + queueNos.length + " (expected: at least " + config.queueCount() + ")");
+        }
+        this.config = config;
+        this.queueNos = queueNos;
+        this.compacted = config.isCompacted();
+        this.prioritized = config.isPrioritized();
+        this.deduplicationMs = Deduplication.windowMs(config.attributes());
+    }
+
+    public String name() {
+        return config.name();
+    }
+
+    public TopicConfig config() {
+        return config;
+    }
+
+    /** Returns whether retention keeps the latest message per key. Every message must then have a key. */
+    public boolean isCompacted() {
+        return compacted;
+    }
+
+    /** Returns whether the queues represent priorities; see {@link Priority}. */
+    public boolean isPrioritized() {
+        return prioritized;
+    }
+
+    /** Returns the deduplication window, or 0 if deduplication is off. */
+    public long deduplicationMs() {
+        return deduplicationMs;
+    }
+
+    /** Returns the number of queues, including those no longer in use, which keep their messages. */
+    public int queueCount() {
+        return queueNos.length;
+    }
+
+    /** Returns the shard-wide number of a queue. The id must be in 0..{@link #queueCount()}-1. */
+    public int queueNo(int queueId) {
+        return queueNos[queueId];
+    }
+
+    public boolean hasQueue(int queueId) {
+        return queueId >= 0 && queueId < queueNos.length;
+    }
+
+    /** Returns a copy of the queue numbers, indexed by queue id. */
+    public int[] queueNos() {
+        return queueNos.clone();
+    }
+}

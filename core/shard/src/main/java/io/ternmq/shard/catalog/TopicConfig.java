@@ -1,0 +1,58 @@
+package io.ternmq.shard.catalog;
+
+import java.util.Map;
+
+/**
+ * A topic's configuration.
+ *
+ * @param name 1 to {@value #NAME_CHARS_MAX} characters
+ * @param readQueues number of queues that consumers read; 1 to {@value #QUEUES_MAX}
+ * @param writeQueues number of queues that producers write; 1 to {@value #QUEUES_MAX}
+ * @param permission {@link Permission} bits
+ * @param ordered whether the topic was declared globally ordered; only stored and reported to clients
+ * @param attributes declared attributes by name, without a leading '+'
+ */
+public record TopicConfig(
+        String name, int readQueues, int writeQueues, int permission, boolean ordered, Map<String, String> attributes) {
+    public static final int NAME_CHARS_MAX = 127;
+
+    public static final int QUEUES_MAX = 65_535;
+
+    public TopicConfig {
+        Names.checkTopic(name);
+        checkQueues("readQueues", readQueues);
+        checkQueues("writeQueues", writeQueues);
+        if ((permission & ~Permission.ALL) != 0) {
+            throw new IllegalArgumentException(
+                    "permission: " + permission + " (expected: a sum of 4 read, 2 write, 1 inherit)");
+        }
+        attributes = Map.copyOf(attributes);
+    }
+
+    /** Returns a readable and writable topic with the given number of queues. */
+    public static TopicConfig of(String name, int queues) {
+        return new TopicConfig(name, queues, queues, Permission.READ | Permission.WRITE, false, Map.of());
+    }
+
+    /** Returns whether retention keeps the latest message per key. */
+    public boolean isCompacted() {
+        return CleanupPolicy.of(attributes) == CleanupPolicy.COMPACTION;
+    }
+
+    /** Returns whether the queues represent priorities; see {@link Priority}. */
+    public boolean isPrioritized() {
+        String declared = attributes.get(MessageType.ATTRIBUTE);
+        return declared != null && MessageType.parse(declared) == MessageType.PRIORITY;
+    }
+
+    /** Returns the minimum number of queues that the topic needs. */
+    public int queueCount() {
+        return Math.max(readQueues, writeQueues);
+    }
+
+    private static void checkQueues(String name, int value) {
+        if (value < 1 || value > QUEUES_MAX) {
+            throw new IllegalArgumentException(name + ": " + value + " (expected: 1.." + QUEUES_MAX + ")");
+        }
+    }
+}

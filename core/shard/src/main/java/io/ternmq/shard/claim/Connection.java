@@ -1,0 +1,20 @@
+package io.ternmq.shard.claim;
+
+/** A protocol-independent client connection, compared by identity. All methods are thread-safe and non-blocking. */
+public interface Connection {
+    /** Returns the client's host and port, for display. */
+    String remoteAddress();
+
+    /** Returns the protocol name, for display. */
+    default String protocol() {
+        return "remoting";
+    }
+
+    boolean isOpen();
+
+    /** Notifies the client that a consumer group's membership changed. Best effort. */
+    void membersChanged(String group);
+
+    /** Closes the connection after a heartbeat timeout. */
+    void close();
+}

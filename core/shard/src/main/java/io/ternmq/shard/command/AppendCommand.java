@@ -1,0 +1,104 @@
+package io.ternmq.shard.command;
+
+import io.ternmq.log.CommandLimits;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Atomically appends messages to one queue. Each message's offset and position are set by the time
+ * {@link #onCommitted()} is called.
+ */
+public abstract class AppendCommand extends Command {
+    private final int queueNo;
+    private final EncodedMessage[] messages;
+    private final int recordBytes;
+    private final long logBytes;
+    private final int largestBytes;
+    private final int mostKeys;
+    private final AppendRule rule;
+    private long storeTimeMs;
+
+    protected AppendCommand(int queueNo, EncodedMessage... messages) {
+        this(AppendRule.NONE, queueNo, messages);
+    }
+
+    /** Takes ownership of the array. The rule adds type-specific checks and records. */
+    protected AppendCommand(AppendRule rule, int queueNo, EncodedMessage... messages) {
+        this.rule = rule;
+        this.queueNo = queueNo;
+        this.messages = messages;
+        int recordBytes = 0;
+        long logBytes = 0;
+        int largestBytes = 0;
+        int mostKeys = 0;
+        for (EncodedMessage message : messages) {
+            recordBytes = Math.addExact(recordBytes, message.length());
+            logBytes += message.logBytes();
+            largestBytes = Math.max(largestBytes, message.length());
+            mostKeys = Math.max(mostKeys, message.keyHashes().length);
+        }
+        this.recordBytes = recordBytes;
+        this.logBytes = logBytes;
+        this.largestBytes = largestBytes;
+        this.mostKeys = mostKeys;
+    }
+
+    /**
+     * Checks the messages against the log's size limits. Thread-safe. Callers should check before submitting; the
+     * shard rejects an oversized command anyway.
+     *
+     * @return an error message, or null if they fit
+     */
+    public final @Nullable String problem(CommandLimits limits) {
+        return problem(limits, mostKeys, logBytes);
+    }
+
+    private @Nullable String problem(CommandLimits limits, int keyCount, long bytes) {
+        String problem = limits.messageProblem(largestBytes, keyCount);
+        return problem == null ? limits.commandProblem(bytes) : problem;
+    }
+
+    @Override
+    public final void decide(Decision decision) {
+        boolean isCompacted = decision.state().topics().isCompacted(queueNo);
+        long bytes = isCompacted ? compactedBytes() : logBytes;
+        String problem = problem(decision.limits(), isCompacted ? mostKeys + 1 : mostKeys, bytes);
+        if (problem != null) {
+            reject(ErrorCode.TOO_LARGE, problem);
+        } else if (!decision.state().topics().isLive(queueNo)) {
+            reject(ErrorCode.UNKNOWN_TOPIC, "queue: " + queueNo + " (expected: a queue of an existing topic)");
+        } else if (isCompacted && !Arrays.stream(messages).allMatch(message -> message.hasKeyIn(queueNo))) {
+            reject(ErrorCode.KEY_MISSING, "KEYS: none (expected: a key in each message, since the topic is compacted)");
+        } else if (rule.admits(this, decision) && decision.admitsWrite(this, bytes)) {
+            storeTimeMs = decision.nowMs();
+            for (EncodedMessage message : messages) {
+                rule.append(message, queueNo, decision);
+            }
+        }
+    }
+
+    private long compactedBytes() {
+        return Arrays.stream(messages)
+                .mapToLong(message -> message.logBytesIn(queueNo))
+                .sum();
+    }
+
+    @Override
+    public final int heldBytes() {
+        return recordBytes;
+    }
+
+    public final int count() {
+        return messages.length;
+    }
+
+    /** Returns the i-th message, whose offset and position are valid once committed. */
+    public final EncodedMessage message(int i) {
+        return messages[i];
+    }
+
+    /** Returns the store time, in epoch milliseconds. */
+    public final long storeTimeMs() {
+        return storeTimeMs;
+    }
+}

@@ -1,0 +1,26 @@
+package io.ternmq.shard.command;
+
+/** Adds type-specific checks and records to an append. Called on the shard thread. */
+public interface AppendRule {
+    AppendRule NONE = new AppendRule() {
+        @Override
+        public boolean admits(Command command, Decision decision) {
+            return true;
+        }
+
+        @Override
+        public void appended(EncodedMessage message, Decision decision) {}
+    };
+
+    /** Returns whether the command may append its messages; if not, the rule has rejected the command. */
+    boolean admits(Command command, Decision decision);
+
+    /** Appends a message to the given queue. A rule may redirect it to a holding queue instead. */
+    default void append(EncodedMessage message, int queueNo, Decision decision) {
+        decision.append(message, queueNo);
+        appended(message, decision);
+    }
+
+    /** Called once a message has its offset and position. Records appended here are stored atomically with it. */
+    void appended(EncodedMessage message, Decision decision);
+}

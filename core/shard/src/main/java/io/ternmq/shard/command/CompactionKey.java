@@ -1,0 +1,36 @@
+package io.ternmq.shard.command;
+
+import io.ternmq.protocol.message.KeyHash;
+import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.message.PropertyNames;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The key of a message in a compacted topic: the whole KEYS property, scoped to one queue. Each message gets an extra
+ * key index entry, so that the versions of a key can be found without scanning the queue.
+ */
+public final class CompactionKey {
+    private CompactionKey() {}
+
+    /** Returns the record's key, or null if it is missing or blank. */
+    public static @Nullable String of(MessageRecord record) {
+        String keys = record.property(PropertyNames.KEYS);
+        return keys == null || keys.isBlank() ? null : keys;
+    }
+
+    /**
+     * Returns the key index hash of a key in a queue. The colon avoids clashes with topic names, which cannot contain
+     * one.
+     */
+    public static long hash(int queueNo, String key) {
+        return KeyHash.of(":" + queueNo, key);
+    }
+
+    /** Returns a copy of the hashes with one appended. */
+    public static long[] with(long[] keyHashes, long added) {
+        long[] all = Arrays.copyOf(keyHashes, keyHashes.length + 1);
+        all[keyHashes.length] = added;
+        return all;
+    }
+}

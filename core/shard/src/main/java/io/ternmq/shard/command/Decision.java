@@ -1,0 +1,109 @@
+package io.ternmq.shard.command;
+
+import io.ternmq.shard.memory.MemoryAccount;
+import io.ternmq.shard.memory.MemoryUse;
+import io.ternmq.shard.record.ControlRecord;
+import io.ternmq.shard.state.PendingProgress;
+import io.ternmq.shard.state.ShardState;
+import io.ternmq.log.CommandLimits;
+
+/** The execution context of a command: the state it reads and the sink for its records. Shard thread only. */
+public interface Decision {
+    /** A generous size estimate for a few control records. */
+    int RECORDS_BYTES = 64 * 1024;
+
+    /** The retry delay for internal work that failed or found the disk full. */
+    long RETRY_MS = 1_000;
+
+    /**
+     * Returns the state left by earlier commands; only records change it. This command's topic changes are visible
+     * immediately, its other changes only after it finishes.
+     */
+    ShardState state();
+
+    /** Returns the consumer offsets, including recent commits not yet written to the log. */
+    PendingProgress progress();
+
+    /** Returns the batch's time in epoch milliseconds. Never decreases. */
+    long nowMs();
+
+    /** Returns the size limits of one command. */
+    CommandLimits limits();
+
+    long nextOffset(int queueNo);
+
+    /** Returns whether a client may write that many bytes; if not, the command has been rejected. */
+    boolean admitsWrite(Command command, long bytes);
+
+    /** Returns whether state may change; if not, the command has been rejected. Does not check free space. */
+    boolean admitsChange(Command command);
+
+    /**
+     * Returns whether control records may be written, using the disk reserve if needed; if not, the command has been
+     * rejected.
+     *
+     * @param bytes a generous size estimate
+     */
+    boolean admitsRecords(Command command, long bytes);
+
+    /**
+     * Returns whether there is space for an internal write, which may use the disk reserve. If not, retry after
+     * {@link #RETRY_MS}.
+     *
+     * @param bytes a generous size estimate
+     */
+    boolean hasSpace(long bytes);
+
+    /** Returns the name of the storage, for disk-full errors. */
+    String storageName();
+
+    /** @throws RejectedException if there is no {@link #hasSpace space} for that many bytes */
+    default void requireSpace(long bytes) {
+        if (!hasSpace(bytes)) {
+            throw new RejectedException(ErrorCode.DISK_FULL, storageName() + ": full (expected: free space for " + bytes + " bytes)");
+        }
+    }
+
+    /** Returns the shard's memory account. State added by a command is charged when the command ends. */
+    MemoryAccount memory();
+
+    /** @throws RejectedException if that many more bytes would exceed the memory budget */
+    default void requireMemory(MemoryUse use, long bytes) {
+        if (!memory().hasCapacity(use, bytes)) {
+            throw RejectedException.overBudget(memory(), use);
+        }
+    }
+
+    /**
+     * Like {@link #requireMemory}, but may use the budget's headroom. For work that serves existing clients.
+     *
+     * @throws RejectedException if the headroom is exhausted too
+     */
+    default void requireHeadroom(MemoryUse use, long bytes) {
+        if (!memory().hasHeadroom(use, bytes)) {
+            throw RejectedException.overBudget(memory(), use);
+        }
+    }
+
+    /** Appends a state change to the log and applies it. */
+    void append(ControlRecord record);
+
+    /** Appends a message to a queue and stores the offset and position in the message. */
+    void append(EncodedMessage message, int queueNo);
+
+    /**
+     * Re-appends a stored message so that it survives retention: same queue, same offset, new position.
+     *
+     * @param message the whole record as stored in the log
+     */
+    void move(EncodedMessage message, int queueNo);
+
+    /** Completes the command once the queue has a message at or after its offset, or at its deadline. */
+    void await(AwaitMessages waiter);
+
+    /** Yields: the command does not complete now and runs again in the next iteration. */
+    void continueLater(Command command);
+
+    /** Defers completion. The caller keeps the command and must resubmit it. */
+    void postpone(Command command);
+}

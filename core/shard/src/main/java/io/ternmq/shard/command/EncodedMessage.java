@@ -1,0 +1,113 @@
+package io.ternmq.shard.command;
+
+import io.ternmq.log.CommandLimits;
+import io.ternmq.protocol.message.MessageRecord;
+import org.agrona.DirectBuffer;
+
+/**
+ * An encoded message to be appended; the shard fills in fields such as the offset and position. The bytes must not
+ * change until the command completes.
+ */
+public final class EncodedMessage {
+    private static final long[] NO_KEYS = new long[0];
+    private static final int NO_QUEUE = -1;
+
+    private final DirectBuffer buffer;
+    private final int index;
+    private final int length;
+    private final int tagHash;
+    private final long[] keyHashes;
+    private int keyedQueueNo = NO_QUEUE;
+    private long[] keyedHashes = NO_KEYS;
+    private long queueOffset = -1;
+    private long position = -1;
+
+    /**
+     * @param buffer holds the record at {@code index}
+     * @param tagHash 0 if the message has no tag
+     * @param keyHashes one hash of topic and key per indexed key
+     */
+    public EncodedMessage(DirectBuffer buffer, int index, int length, int tagHash, long[] keyHashes) {
+        this.buffer = buffer;
+        this.index = index;
+        this.length = length;
+        this.tagHash = tagHash;
+        this.keyHashes = keyHashes;
+    }
+
+    /** Creates a message without indexed keys. */
+    public EncodedMessage(DirectBuffer buffer, int index, int length, int tagHash) {
+        this(buffer, index, length, tagHash, NO_KEYS);
+    }
+
+    public DirectBuffer buffer() {
+        return buffer;
+    }
+
+    public int index() {
+        return index;
+    }
+
+    public int length() {
+        return length;
+    }
+
+    /** Returns the tag hash, or 0 if there is no tag. */
+    public int tagHash() {
+        return tagHash;
+    }
+
+    /** Returns the hashes of topic and key. Do not modify the array. */
+    public long[] keyHashes() {
+        return keyHashes;
+    }
+
+    /** Returns the size in the log: the record plus its row in the entry's table. */
+    public long logBytes() {
+        return CommandLimits.messageBytes(length, keyHashes.length);
+    }
+
+    /**
+     * Extracts and caches the compaction key for a queue. Call this when encoding for a compacted topic, to keep the
+     * work off the shard thread.
+     */
+    public void findKeyIn(int queueNo) {
+        if (keyedQueueNo != queueNo) {
+            String key = CompactionKey.of(new MessageRecord().wrap(buffer, index, length));
+            keyedHashes = key == null ? keyHashes : CompactionKey.with(keyHashes, CompactionKey.hash(queueNo, key));
+            keyedQueueNo = queueNo;
+        }
+    }
+
+    /** Returns whether the message has a key, which compacted topics require. */
+    public boolean hasKeyIn(int queueNo) {
+        return keyHashesIn(queueNo).length > keyHashes.length;
+    }
+
+    /** Returns the key hashes plus the compaction key's hash, if there is one. Do not modify the array. */
+    public long[] keyHashesIn(int queueNo) {
+        findKeyIn(queueNo);
+        return keyedHashes;
+    }
+
+    /** Returns the size in the log when appended to a compacted queue. */
+    public long logBytesIn(int queueNo) {
+        return CommandLimits.messageBytes(length, keyHashesIn(queueNo).length);
+    }
+
+    /** Returns the queue offset, or -1 before the append. */
+    public long queueOffset() {
+        return queueOffset;
+    }
+
+    /** Returns the log position, or -1 before the append. */
+    public long position() {
+        return position;
+    }
+
+    /** Called by the shard to record where the message was stored. */
+    public void appended(long offset, long logPosition) {
+        this.queueOffset = offset;
+        this.position = logPosition;
+    }
+}

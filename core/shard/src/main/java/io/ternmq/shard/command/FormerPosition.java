@@ -1,0 +1,59 @@
+package io.ternmq.shard.command;
+
+import io.ternmq.log.LogReader;
+import io.ternmq.log.ReadScratch;
+import io.ternmq.log.RecordSink;
+import io.ternmq.log.index.KeyIndex;
+import io.ternmq.protocol.message.KeyHash;
+import io.ternmq.protocol.message.MessageRecord;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import org.agrona.collections.LongArrayList;
+
+/**
+ * Resolves the old log positions in clients' message ids. For a moved message, the key index maps both its original
+ * and its previous position to the current one.
+ */
+public final class FormerPosition {
+    /** Used in place of a topic name; not a valid one. */
+    private static final String POSITIONS = ":";
+    /** The maximum number of extra key index entries of a moved message. */
+    public static final int KEYS_MAX = 2;
+
+    private FormerPosition() {}
+
+    /** Returns the hashes plus those of the former positions of a record that is about to be moved. */
+    public static long[] with(long[] keyHashes, MessageRecord record) {
+        long[] all = CompactionKey.with(keyHashes, hash(record.position()));
+        long first = record.preparedTransactionOffset();
+        return first == 0 ? all : CompactionKey.with(all, hash(first));
+    }
+
+    /** Returns the new position of a moved message, or -1 if unknown. */
+    public static long follow(KeyIndex keys, long position) {
+        LongArrayList found = new LongArrayList();
+        try {
+            return keys.find(hash(position), 0, Long.MAX_VALUE, 1, found) == 0 ? -1 : found.getLong(0);
+        } catch (IOException e) {
+            throw new UncheckedIOException("key index: query failed", e);
+        }
+    }
+
+    /**
+     * Reads the message stored at a position, following any move.
+     *
+     * @param keys the key index of the same log
+     * @return false if the message no longer exists
+     */
+    public static boolean read(LogReader reader, KeyIndex keys, long position, RecordSink sink, ReadScratch scratch) {
+        if (reader.readAt(position, sink, scratch)) {
+            return true;
+        }
+        long movedTo = follow(keys, position);
+        return movedTo >= 0 && reader.readAt(movedTo, sink, scratch);
+    }
+
+    private static long hash(long position) {
+        return KeyHash.of(POSITIONS, Long.toString(position));
+    }
+}

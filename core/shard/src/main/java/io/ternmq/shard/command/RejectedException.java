@@ -1,0 +1,34 @@
+package io.ternmq.shard.command;
+
+import io.ternmq.shard.memory.MemoryAccount;
+import io.ternmq.shard.memory.MemoryUse;
+
+/** Signals a rejected request. This is an expected result rather than a bug, so it has no stack trace. */
+public final class RejectedException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+    private final ErrorCode errorCode;
+
+    /** @param detail sent to the client, in the form {@code name: value (expected: ...)} */
+    public RejectedException(ErrorCode errorCode, String detail) {
+        super(detail, null, false, false);
+        this.errorCode = errorCode;
+    }
+
+    /** Returns the back-pressure rejection for a full internal queue. */
+    public static RejectedException busy() {
+        return new RejectedException(ErrorCode.BUSY, "the server is busy, try again later");
+    }
+
+    /** Logs and returns the rejection of a request that exceeds the memory budget. */
+    public static RejectedException overBudget(MemoryAccount memory, MemoryUse use) {
+        return new RejectedException(ErrorCode.BUSY, memory.reportRejection(use));
+    }
+
+    public ErrorCode errorCode() {
+        return errorCode;
+    }
+
+    public String detail() {
+        return String.valueOf(getMessage());
+    }
+}

@@ -1,0 +1,343 @@
+package io.ternmq.shard.command;
+
+import io.ternmq.shard.catalog.Attributes;
+import io.ternmq.shard.catalog.GroupConfig;
+import io.ternmq.shard.catalog.GroupRates;
+import io.ternmq.shard.catalog.Names;
+import io.ternmq.shard.catalog.SettingKey;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.catalog.TopicConfig;
+import io.ternmq.shard.memory.MemoryUse;
+import io.ternmq.shard.record.CommittedOffset;
+import io.ternmq.shard.record.ControlRecord;
+import io.ternmq.shard.record.HalfMessage;
+import io.ternmq.shard.record.LeasesForgotten;
+import io.ternmq.shard.record.OffsetsCommitted;
+import io.ternmq.shard.state.HeapBytes;
+import io.ternmq.shard.state.PendingProgress;
+import io.ternmq.shard.state.Settings;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Factories for commands that read or change topics, groups, offsets and settings. Thread-safe. */
+public final class StateCommands {
+    /** The maximum record size of one offset, including the deletion of its leases. */
+    private static final int OFFSET_BYTES = 1_024;
+
+    /** Prefix of internal settings, such as those for alerts and redrives. */
+    private static final String INTERNAL_NAMESPACE_PREFIX = "TERN_";
+
+    private StateCommands() {}
+
+    /** Creates or updates a topic. The result is the current topic. */
+    public static Command putTopic(TopicConfig config, Outcome<Topic> outcome) {
+        return new StateCommand<>(true, d -> putTopic(d, config), outcome);
+    }
+
+    /** Creates a topic unless it exists. The result is the current topic. */
+    public static Command putTopicIfAbsent(TopicConfig config, Outcome<Topic> outcome) {
+        return new StateCommand<>(
+                true,
+                d -> {
+                    Topic existing = d.state().topics().get(config.name());
+                    return existing == null ? putTopic(d, config) : existing;
+                },
+                outcome);
+    }
+
+    /** Like {@link #putTopicIfAbsent}, for the few internal topics, which the memory budget never rejects. */
+    public static Command putInternalTopicIfAbsent(TopicConfig config, Outcome<Topic> outcome) {
+        return new StateCommand<>(
+                true,
+                d -> {
+                    if (d.state().topics().get(config.name()) == null) {
+                        d.state().topics().decidePut(config).ifPresent(record -> append(d, record));
+                    }
+                    return Objects.requireNonNull(d.state().topics().get(config.name()));
+                },
+                outcome);
+    }
+
+    /** Deletes a topic with its messages and consumer offsets. The result is whether it existed. */
+    public static Command deleteTopic(String topic, Outcome<Boolean> outcome) {
+        return new StateCommand<>(
+                true,
+                d -> {
+                    if (Names.isSystemTopic(topic)) {
+                        throw new RejectedException(
+                                ErrorCode.ILLEGAL, "topic: " + topic + " (expected: a non-system topic)");
+                    }
+                    var deleted = d.state().topics().decideDelete(topic);
+                    deleted.ifPresent(record -> append(d, record));
+                    d.progress().discardTopic(topic);
+                    return deleted.isPresent();
+                },
+                outcome);
+    }
+
+    /**
+     * Creates or updates a group. The result is the current configuration.
+     *
+     * @throws IllegalArgumentException if a rate attribute is invalid
+     */
+    public static Command putGroup(GroupConfig config, Outcome<GroupConfig> outcome) {
+        GroupRates unused = GroupRates.of(config);
+        return new StateCommand<>(true, d -> putGroup(d, config), outcome);
+    }
+
+    /** Creates a group unless it exists. The result is the current configuration. */
+    public static Command putGroupIfAbsent(GroupConfig config, Outcome<GroupConfig> outcome) {
+        return new StateCommand<>(
+                true,
+                d -> {
+                    GroupConfig existing = d.state().groups().get(config.name());
+                    return existing == null ? putGroup(d, config) : existing;
+                },
+                outcome);
+    }
+
+    /** Deletes a group's configuration and optionally its offsets. The result is whether the group existed. */
+    public static Command deleteGroup(String group, boolean withProgress, Outcome<Boolean> outcome) {
+        return new StateCommand<>(
+                true,
+                d -> {
+                    var deleted = d.state().groups().decideDelete(group);
+                    deleted.ifPresent(record -> append(d, record));
+                    if (withProgress) {
+                        deleteProgress(d, group);
+                    }
+                    return deleted.isPresent();
+                },
+                outcome);
+    }
+
+    /**
+     * Commits an offset on behalf of a non-member. It is visible immediately and written in a batch within a second,
+     * so a crash redelivers at most that second's messages. If the queue is leased, this acts like
+     * {@link #resetOffsets} and ends all its leases.
+     */
+    public static Command commitOffset(CommittedOffset offset, Outcome<CommittedOffset> outcome) {
+        return new StateCommand<>(
+                true,
+                d -> {
+                    checkPending(d, offset);
+                    if (d.progress().isLeased(offset)) {
+                        seek(d, List.of(offset));
+                    } else {
+                        d.progress().seek(offset);
+                    }
+                    return offset;
+                },
+                outcome);
+    }
+
+    /**
+     * Commits a group member's offset. Like {@link #commitOffset}, but a stale member cannot undo what the group has
+     * since acknowledged by lease.
+     */
+    public static Command reportOffset(CommittedOffset offset, Outcome<CommittedOffset> outcome) {
+        return new StateCommand<>(
+                true,
+                d -> {
+                    checkPending(d, offset);
+                    d.progress().report(offset);
+                    return offset;
+                },
+                outcome);
+    }
+
+    /** Resets consumer offsets on an operator's request. Durable on completion. */
+    public static Command resetOffsets(List<CommittedOffset> offsets, Outcome<List<CommittedOffset>> outcome) {
+        return new StateCommand<>(
+                true,
+                d -> {
+                    offsets.forEach(offset -> checkOffset(d, offset));
+                    admitOffsets(d, offsets);
+                    seek(d, offsets);
+                    return offsets;
+                },
+                outcome);
+    }
+
+    private static void seek(Decision decision, List<CommittedOffset> offsets) {
+        decision.requireSpace(Decision.RECORDS_BYTES + (long) OFFSET_BYTES * offsets.size());
+        offsets.forEach(offset -> clearProgress(decision, offset));
+        OffsetsCommitted.inParts(offsets).forEach(decision::append);
+    }
+
+    /** Reads consumer offsets. The function runs on the shard thread and must be fast. */
+    public static <T> Command readProgress(Function<PendingProgress, T> query, Outcome<T> outcome) {
+        return new StateCommand<>(false, d -> query.apply(d.progress()), outcome);
+    }
+
+    /**
+     * Finds the current position of the pending half message originally stored at {@code id}. The result is {@code id}
+     * itself if there is none.
+     */
+    public static Command locateHalfMessage(long id, Outcome<Long> outcome) {
+        return new StateCommand<>(
+                false,
+                d -> {
+                    HalfMessage half = d.state().halfMessages().get(id);
+                    return half == null ? id : half.position();
+                },
+                outcome);
+    }
+
+    /** Counts pending timers by topic. */
+    public static Command countTimers(Outcome<Map<String, Long>> outcome) {
+        return new StateCommand<>(false, d -> d.state().timers().pendingCounts(), outcome);
+    }
+
+    /** Sets a key-value setting. The result is the value. */
+    public static Command putSetting(SettingKey key, String value, Outcome<String> outcome) {
+        return new StateCommand<>(
+                true,
+                d -> {
+                    Settings settings = d.state().settings();
+                    String problem = settings.problem(key, value);
+                    if (problem != null) {
+                        throw new RejectedException(ErrorCode.BUSY, problem);
+                    }
+                    if (key.namespace().startsWith(INTERNAL_NAMESPACE_PREFIX)) {
+                        d.requireHeadroom(MemoryUse.METADATA, settings.growthBytes(key, value));
+                    } else {
+                        d.requireMemory(MemoryUse.METADATA, settings.growthBytes(key, value));
+                    }
+                    settings.decidePut(key, value).ifPresent(record -> append(d, record));
+                    return value;
+                },
+                outcome);
+    }
+
+    /** Deletes a key-value setting. The result is whether it existed. */
+    public static Command deleteSetting(SettingKey key, Outcome<Boolean> outcome) {
+        return new StateCommand<>(
+                true,
+                d -> {
+                    var deleted = d.state().settings().decideDelete(key);
+                    deleted.ifPresent(record -> append(d, record));
+                    return deleted.isPresent();
+                },
+                outcome);
+    }
+
+    private static Topic putTopic(Decision decision, TopicConfig config) {
+        Topic existing = decision.state().topics().get(config.name());
+        rejectIfInvalid(Attributes.problem(
+                config, existing == null ? Map.of() : existing.config().attributes()));
+        requireMemory(decision, config);
+        decision.state().topics().decidePut(config).ifPresent(record -> append(decision, record));
+        return Objects.requireNonNull(decision.state().topics().get(config.name()));
+    }
+
+    /**
+     * Checks that a topic's creation or change fits the memory budget. Retry and dead-letter topics of existing groups
+     * may use the headroom.
+     *
+     * @throws RejectedException if it does not fit
+     */
+    public static void requireMemory(Decision decision, TopicConfig config) {
+        String name = config.name();
+        Topic existing = decision.state().topics().get(name);
+        int queueCount = Math.max(config.queueCount(), existing == null ? 0 : existing.queueCount());
+        long bytes = HeapBytes.ofTopic(config, queueCount) - HeapBytes.of(existing);
+        String group = Names.isRetryTopic(name)
+                ? Names.groupOfRetryTopic(name)
+                : Names.isDeadLetterTopic(name) ? name.substring(Names.DEAD_LETTER_PREFIX.length()) : "";
+        requireMemory(decision, group, bytes);
+        String problem = decision.memory().partitionsProblem(queueCount - (existing == null ? 0 : existing.queueCount()));
+        if (problem != null && decision.state().groups().get(group) == null) {
+            throw new RejectedException(ErrorCode.BUSY, problem);
+        }
+    }
+
+    private static void requireMemory(Decision decision, String group, long bytes) {
+        if (decision.state().groups().get(group) == null) {
+            decision.requireMemory(MemoryUse.METADATA, bytes);
+        } else {
+            decision.requireHeadroom(MemoryUse.METADATA, bytes);
+        }
+    }
+
+    /** Returns {@code earlierBytes}, the memory needed by the command's earlier offsets, plus this offset's. */
+    private static long admitOffset(Decision decision, CommittedOffset offset, long earlierBytes) {
+        long bytes = decision.state().progress().growthBytes(offset.group(), offset.topic(), offset.queueId());
+        if (bytes > 0) {
+            requireMemory(decision, offset.group(), earlierBytes + bytes);
+        }
+        return earlierBytes + bytes;
+    }
+
+    private static void admitOffsets(Decision decision, List<CommittedOffset> offsets) {
+        Map<List<String>, CommittedOffset> highest = new HashMap<>();
+        for (CommittedOffset offset : offsets) {
+            highest.merge(List.of(offset.group(), offset.topic()), offset, (a, b) -> a.queueId() > b.queueId() ? a : b);
+        }
+        long bytes = 0;
+        for (CommittedOffset offset : highest.values()) {
+            bytes = admitOffset(decision, offset, bytes);
+        }
+    }
+
+    private static GroupConfig putGroup(Decision decision, GroupConfig config) {
+        GroupConfig existing = decision.state().groups().get(config.name());
+        rejectIfInvalid(Attributes.problem(config, existing == null ? Map.of() : existing.attributes()));
+        decision.requireMemory(MemoryUse.METADATA, HeapBytes.of(config) - HeapBytes.of(existing));
+        decision.state().groups().decidePut(config).ifPresent(record -> append(decision, record));
+        return config;
+    }
+
+    private static void rejectIfInvalid(@Nullable String problem) {
+        if (problem != null) {
+            throw new RejectedException(ErrorCode.ILLEGAL, problem);
+        }
+    }
+
+    private static void deleteProgress(Decision decision, String group) {
+        decision.state().progress().decideDelete(group, "").ifPresent(record -> append(decision, record));
+        decision.progress().discardGroup(group);
+    }
+
+    private static void append(Decision decision, ControlRecord record) {
+        decision.requireSpace(Decision.RECORDS_BYTES);
+        decision.append(record);
+    }
+
+    private static void clearProgress(Decision decision, CommittedOffset offset) {
+        decision.progress().discard(offset);
+        if (decision.progress().hasLeases(offset)) {
+            decision.append(new LeasesForgotten(offset.group(), offset.topic(), offset.queueId()));
+        }
+    }
+
+    /** Pending offsets cannot be written while the disk is full, so their number is bounded. */
+    private static void checkPending(Decision decision, CommittedOffset offset) {
+        checkOffset(decision, offset);
+        long unused = admitOffset(decision, offset, 0);
+        if (decision.progress().isFull()) {
+            decision.requireSpace(Decision.RECORDS_BYTES);
+        }
+    }
+
+    private static void checkOffset(Decision decision, CommittedOffset offset) {
+        Topic topic = decision.state().topics().get(offset.topic());
+        if (topic == null) {
+            throw new RejectedException(
+                    ErrorCode.UNKNOWN_TOPIC, "topic: " + offset.topic() + " (expected: one that exists)");
+        }
+        if (!topic.hasQueue(offset.queueId())) {
+            throw new RejectedException(
+                    ErrorCode.ILLEGAL,
+                    "queueId: " + offset.queueId() + " (expected: 0.." + (topic.queueCount() - 1) + " of "
+                            + offset.topic() + ")");
+        }
+        if (offset.offset() < 0) {
+            throw new RejectedException(ErrorCode.ILLEGAL, "offset: " + offset.offset() + " (expected: 0 or more)");
+        }
+    }
+}

@@ -1,0 +1,292 @@
+package io.ternmq.shard.compaction;
+
+import io.ternmq.shard.command.CompactionKey;
+import io.ternmq.log.CommitLog;
+import io.ternmq.log.LogReader.ReadStatus;
+import io.ternmq.log.ReadScratch;
+import io.ternmq.log.index.IndexEntries;
+import io.ternmq.log.index.KeyBatch;
+import io.ternmq.protocol.message.MessageRecord;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import org.agrona.collections.LongArrayList;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the messages of compacted queues before a position that must be retained: those with no newer version in the
+ * log. It reads each message in that range once and looks up its key in the key index, so the work is proportional to
+ * the range being deleted. A newer version counts only after it was read and its key compared, so hash collisions lose
+ * nothing. In doubt, a message is retained.
+ *
+ * <p>A message with a read error is retained, as is every later tombstone in its queue, which may have the same key. A
+ * message that fails validation is dropped. Both are counted and reported as corruption.
+ *
+ * <p>A message without a body is a tombstone. It is dropped unless an older version was moved past it in the log and
+ * would otherwise reappear.
+ *
+ * <p>{@link #work} runs on the log's background thread; the shard thread may read the results once {@link #isDone}.
+ */
+final class CompactionScan {
+    /** Messages examined per step. */
+    private static final int STEP_COUNT = 256;
+    /** Versions examined per key, newest first; more than one is rare. */
+    private static final int VERSIONS_MAX = 64;
+
+    private static final long NO_VERSION = -1;
+    private static final long UNREADABLE = -2;
+
+    private final CommitLog log;
+    private final int[] queueNos;
+    private final long before;
+    private final RetainedOffsets retained;
+    private final IndexEntries entries = new IndexEntries(STEP_COUNT);
+    private final IndexEntries entry = new IndexEntries(1);
+    private final List<Candidate> candidates = new ArrayList<>();
+    private final KeyBatch newest = new KeyBatch(STEP_COUNT);
+    private final LongArrayList versions = new LongArrayList();
+    private final MessageRecord record = new MessageRecord();
+    private int nextQueue;
+    /** The last queue with an unreadable message. */
+    private int unreadQueueNo = -1;
+
+    private long nextOffset;
+    private long endOffset;
+    private long liveBytes;
+    private boolean complete = true;
+    private volatile boolean done;
+
+    /**
+     * A message in the scanned range.
+     *
+     * @param key null if the message is unreadable
+     */
+    private record Candidate(
+            int queueNo,
+            long offset,
+            long position,
+            int size,
+            @Nullable String key,
+            boolean isTombstone) {
+        long hash() {
+            return CompactionKey.hash(queueNo, Objects.requireNonNull(key));
+        }
+    }
+
+    /**
+     * @param queueNos the compacted queues
+     * @param before the future start of the log
+     * @param retainedListBytesMax the size limit of the result list; on overflow, another scan finds the rest after these
+     *     messages were moved
+     */
+    CompactionScan(CommitLog log, int[] queueNos, long before, int retainedListBytesMax) {
+        this.log = log;
+        this.queueNos = queueNos;
+        this.before = before;
+        this.retained = new RetainedOffsets(retainedListBytesMax);
+        beginQueue();
+    }
+
+    private void beginQueue() {
+        nextOffset = 0;
+        endOffset = nextQueue < queueNos.length ? log.queues().endBefore(queueNos[nextQueue], before) : 0;
+    }
+
+    int[] queueNos() {
+        return queueNos;
+    }
+
+    /** Returns whether this scan is for the same queues and ends within the given range. */
+    boolean covers(int[] requestedQueueNos, long from, long to) {
+        return before > from && before <= to && Arrays.equals(queueNos, requestedQueueNos);
+    }
+
+    long before() {
+        return before;
+    }
+
+    boolean isDone() {
+        return done;
+    }
+
+    /** Returns the size of all retained messages, including those that did not fit the list. */
+    long liveBytes() {
+        return liveBytes;
+    }
+
+    /** Returns whether all retained messages fit the list. */
+    boolean isComplete() {
+        return complete;
+    }
+
+    RetainedOffsets retained() {
+        return retained;
+    }
+
+    /** Runs one step. The caller owns the scratch buffers and reuses them across scans. */
+    void work(ReadScratch scratch, ReadScratch versionScratch) {
+        if (nextQueue == queueNos.length) {
+            retained.rewind();
+            done = true;
+            return;
+        }
+        collect(queueNos[nextQueue], scratch);
+        boolean known = findNewest();
+        for (Candidate candidate : candidates) {
+            if (candidate.key() == null
+                    || (known ? isRetained(candidate, versionScratch) : isRetainedByAllVersions(candidate, versionScratch))) {
+                liveBytes += candidate.size();
+                complete &= retained.add(candidate.queueNo(), candidate.offset());
+            }
+        }
+    }
+
+    private void collect(int queueNo, ReadScratch scratch) {
+        candidates.clear();
+        newest.clear();
+        int count = log.queues().copy(queueNo, nextOffset, STEP_COUNT, entries);
+        for (int i = 0; i < count && entries.offset(i) < endOffset; i++) {
+            Candidate candidate = entries.isHole(i) || entries.position(i) >= before ? null : read(queueNo, i, scratch);
+            if (candidate != null) {
+                add(candidate);
+            }
+        }
+        nextOffset = entries.firstOffset() + count;
+        if (count == 0 || nextOffset >= endOffset) {
+            nextQueue++;
+            beginQueue();
+        }
+    }
+
+    private void add(Candidate candidate) {
+        candidates.add(candidate);
+        if (candidate.key() == null) {
+            unreadQueueNo = candidate.queueNo();
+        } else {
+            newest.add(candidate.hash());
+        }
+    }
+
+    private boolean findNewest() {
+        try {
+            log.keys().findNewest(newest);
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /** The newest version of the key is usually enough to decide. */
+    private boolean isRetained(Candidate candidate, ReadScratch scratch) {
+        long position = newest.newest(candidate.hash());
+        if (position < candidate.position()) {
+            return true; // written before the topic was compacted; the move will index its key
+        }
+        if (position == candidate.position()) {
+            return !candidate.isTombstone() || mayHideUnread(candidate);
+        }
+        return offsetOfVersion(candidate, position, scratch) <= candidate.offset() && isRetainedByAllVersions(candidate, scratch);
+    }
+
+    private boolean isRetainedByAllVersions(Candidate candidate, ReadScratch scratch) {
+        return candidate.isTombstone() ? shadowsOlderVersion(candidate, scratch) : isNewest(candidate, scratch);
+    }
+
+    /** Returns null if the message has no key or is corrupt. */
+    private @Nullable Candidate read(int queueNo, int i, ReadScratch scratch) {
+        long position = entries.position(i);
+        Found<Candidate> found = new Found<>();
+        ReadStatus readStatus = log.reader()
+                .readEntry(
+                        entries,
+                        i,
+                        (buffer, index, length, recordOffset) -> {
+                            record.wrap(buffer, index, length);
+                            String key = CompactionKey.of(record);
+                            if (key != null) {
+                                found.result = new Candidate(
+                                        queueNo, recordOffset, position, length, key, record.bodyLength() == 0);
+                            }
+                            return true;
+                        },
+                        scratch);
+        return readStatus == ReadStatus.UNREADABLE
+                ? new Candidate(queueNo, entries.offset(i), position, entries.size(i), null, false)
+                : found.result;
+    }
+
+    private boolean mayHideUnread(Candidate tombstone) {
+        return tombstone.queueNo() == unreadQueueNo;
+    }
+
+    /** Versions at lower positions are older, except one that arrived while this message was being moved. */
+    private boolean isNewest(Candidate candidate, ReadScratch scratch) {
+        findVersions(candidate);
+        for (int i = 0; i < versions.size() && versions.getLong(i) > candidate.position(); i++) {
+            if (offsetOfVersion(candidate, versions.getLong(i), scratch) > candidate.offset()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Returns whether an older version could outlive the tombstone, with no newer version superseding both. */
+    private boolean shadowsOlderVersion(Candidate tombstone, ReadScratch scratch) {
+        boolean hides = !findVersions(tombstone) || mayHideUnread(tombstone);
+        for (int i = 0; i < versions.size() && versions.getLong(i) > tombstone.position(); i++) {
+            long offset = offsetOfVersion(tombstone, versions.getLong(i), scratch);
+            if (offset > tombstone.offset()) {
+                return false;
+            }
+            hides |= offset == UNREADABLE || (offset >= 0 && offset < tombstone.offset());
+        }
+        return hides;
+    }
+
+    /** Returns false if the lookup failed or the result may be truncated. */
+    private boolean findVersions(Candidate candidate) {
+        try {
+            return log.keys().find(candidate.hash(), 0, Long.MAX_VALUE, VERSIONS_MAX, versions) < VERSIONS_MAX;
+        } catch (IOException e) {
+            versions.clear();
+            return false;
+        }
+    }
+
+    /**
+     * Returns the offset of the record at a position; {@link #NO_VERSION} if it is not a current message of this key
+     * and queue; {@link #UNREADABLE} on a read error.
+     */
+    private long offsetOfVersion(Candidate candidate, long position, ReadScratch scratch) {
+        Found<Long> found = new Found<>();
+        ReadStatus readStatus = log.reader()
+                .tryReadAt(
+                        candidate.queueNo(),
+                        position,
+                        (buffer, index, length, offset) -> {
+                            String key = CompactionKey.of(record.wrap(buffer, index, length));
+                            if (key != null && key.equals(candidate.key())) {
+                                found.result = offset;
+                            }
+                            return true;
+                        },
+                        scratch);
+        if (readStatus == ReadStatus.UNREADABLE) {
+            return UNREADABLE;
+        }
+        Long offset = found.result;
+        return offset != null && isAt(candidate.queueNo(), offset, position) ? offset : NO_VERSION;
+    }
+
+    private boolean isAt(int queueNo, long offset, long position) {
+        return log.queues().copy(queueNo, offset, 1, entry) == 1
+                && entry.firstOffset() == offset
+                && entry.position(0) == position;
+    }
+
+    private static final class Found<T> {
+        private @Nullable T result;
+    }
+}

@@ -1,0 +1,97 @@
+package io.ternmq.shard.compaction;
+
+import java.util.Arrays;
+
+/**
+ * A compact, bounded list of the (queue, offset) pairs to move. Written by one thread, then read by one.
+ *
+ * <p>Offsets ascend within a queue and are stored as varint deltas of at least 1. A 0 is followed by the next queue
+ * number, whose deltas start from -1.
+ */
+final class RetainedOffsets {
+    private static final int INITIAL_BYTES = 256;
+    private static final int NUMBER_BYTES_MAX = 10;
+    private static final int SEVEN_BITS = 0x7f;
+    private static final int MORE = 0x80;
+
+    private final int bytesMax;
+    private byte[] bytes = new byte[INITIAL_BYTES];
+    private int length;
+    private int next;
+    private int queueNo = -1;
+    private long offset = -1;
+
+    RetainedOffsets(int bytesMax) {
+        this.bytesMax = bytesMax;
+    }
+
+    /** Returns false if the list is full. */
+    boolean add(int newQueueNo, long newOffset) {
+        if (length > bytesMax - 3 * NUMBER_BYTES_MAX) {
+            return false;
+        }
+        if (bytes.length - length < 3 * NUMBER_BYTES_MAX) {
+            bytes = Arrays.copyOf(bytes, Math.min(bytesMax, bytes.length * 2));
+        }
+        if (newQueueNo != queueNo) {
+            writeVarLong(0);
+            writeVarLong(newQueueNo);
+            queueNo = newQueueNo;
+            offset = -1;
+        }
+        writeVarLong(newOffset - offset);
+        offset = newOffset;
+        return true;
+    }
+
+    private void writeVarLong(long number) {
+        long left = number;
+        while (left > SEVEN_BITS) {
+            bytes[length++] = (byte) ((left & SEVEN_BITS) | MORE);
+            left >>>= 7;
+        }
+        bytes[length++] = (byte) left;
+    }
+
+    /** Ends writing; the next {@link #advance} moves to the first entry. */
+    void rewind() {
+        next = 0;
+        queueNo = -1;
+        offset = -1;
+    }
+
+    /** Moves to the next entry, or returns false at the end. */
+    boolean advance() {
+        if (next == length) {
+            return false;
+        }
+        long number = readVarLong();
+        if (number == 0) {
+            queueNo = (int) readVarLong();
+            offset = -1;
+            number = readVarLong();
+        }
+        offset += number;
+        return true;
+    }
+
+    private long readVarLong() {
+        long number = 0;
+        int shift = 0;
+        byte part = bytes[next++];
+        while (part < 0) {
+            number |= (long) (part & SEVEN_BITS) << shift;
+            shift += 7;
+            part = bytes[next++];
+        }
+        return number | ((long) part << shift);
+    }
+
+    int queueNo() {
+        return queueNo;
+    }
+
+    long offset() {
+        return offset;
+    }
+}

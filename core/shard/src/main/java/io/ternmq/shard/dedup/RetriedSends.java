@@ -1,0 +1,129 @@
+package io.ternmq.shard.dedup;
+
+import io.ternmq.shard.claim.Connection;
+import io.ternmq.shard.command.AppendRule;
+import io.ternmq.shard.command.EncodedMessage;
+import io.ternmq.shard.record.DeduplicationEntry;
+import io.ternmq.shard.record.MessageId;
+import io.ternmq.log.CommitLog;
+import io.ternmq.log.ReadScratch;
+import io.ternmq.protocol.message.MessageRecordLayout;
+import java.nio.ByteOrder;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Detects retried sends. A duplicate counts as a retry only if its sender may have missed the first response: the
+ * original was stored under another leader, its connection has closed, the response was slow, or the duplicate was
+ * overtaken by the acknowledged send. A producer that got the response and sends the same message again, for example
+ * by reusing a {@code Message} object, gets it stored again. Shard thread only, except {@link #deduplicate}.
+ */
+public final class RetriedSends {
+    /** Used in place of a hash to skip deduplication. */
+    public static final long ALWAYS_STORE = RecentSends.NO_HASH;
+
+    /** The maximum age of the original message. */
+    static final long WINDOW_MS = TimeUnit.SECONDS.toMillis(30);
+
+    /** Clients may have timed out on a response that took this long. */
+    private static final long LATE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** The maximum candidates examined per hash; all but the newest are internal copies. */
+    private static final int CANDIDATES_MAX = 8;
+
+    private final RecentSends recent;
+    private final CommitLog log;
+    private final ReadScratch scratch = new ReadScratch();
+    private final Senders senders;
+    /** Responses for messages before this position may have arrived too late. */
+    private long latePosition;
+
+    private boolean isLate;
+
+    /** @param log the leader's log */
+    public RetriedSends(RecentSends recent, CommitLog log) {
+        this.recent = recent;
+        this.log = log;
+        this.senders = new Senders(recent::newSender);
+    }
+
+    /**
+     * Returns the hash that identifies a message for {@link #deduplicate}. Thread-safe.
+     *
+     * @param keyIndex the unique key's index within the record
+     */
+    public static long hash(EncodedMessage message, int keyIndex, int keyLength) {
+        return RecentSends.hash(message.buffer(), message.index(), message.index() + keyIndex, keyLength);
+    }
+
+    /**
+     * Returns a rule that stores each message once, even if it is retried. Thread-safe.
+     *
+     * @param rule applied to messages that are stored
+     * @param sender the producer's connection; null if its clients never reuse an id
+     * @param hashes the message hashes in order; {@link #ALWAYS_STORE} to always store a message
+     */
+    public AppendRule deduplicate(AppendRule rule, @Nullable Connection sender, long... hashes) {
+        return new RetriedSendRule(this, rule, sender, hashes);
+    }
+
+    /** Records how long a batch took to commit. */
+    public void committed(long tookNanos) {
+        boolean wasLate = isLate;
+        isLate = tookNanos >= LATE_NANOS;
+        if (isLate || wasLate) { // requests that queued up during a slow commit are in the next batch
+            latePosition = log.endPosition();
+        }
+    }
+
+    /**
+     * Returns whether a possible original is in the current batch. It becomes readable in the next iteration, when a
+     * closed connection is also more likely to have been noticed.
+     */
+    boolean isTooEarly(long hash, @Nullable Connection sender) {
+        int slot = recent.find(hash, RecentSends.NONE);
+        return slot != RecentSends.NONE
+                && recent.position(slot) >= log.committedPosition()
+                && (isLate || sender == null || recent.sender(slot) != senders.number(sender));
+    }
+
+    /** Returns the original if this send is a retry, otherwise null. */
+    @Nullable
+    DeduplicationEntry findOriginal(EncodedMessage message, long hash, @Nullable Connection sender, long nowMs) {
+        int slot = recent.find(hash, RecentSends.NONE);
+        if (slot == RecentSends.NONE) {
+            return null;
+        }
+        long bornMs = bornMs(message);
+        DuplicateMatcher same = new DuplicateMatcher(message, new MessageId(hash, hash), nowMs - WINDOW_MS);
+        for (int i = 0; i < CANDIDATES_MAX && slot != RecentSends.NONE; i++) {
+            long position = recent.position(slot);
+            if (isAcknowledged(slot) && !recent.isOvertaken(slot, bornMs)) {
+                return null;
+            }
+            if (position < log.committedPosition() && log.reader().readAt(position, same, scratch)) {
+                recent.markAcknowledged(slot, -senders.number(sender), bornMs);
+                return same.original();
+            }
+            slot = recent.find(hash, slot);
+        }
+        return null;
+    }
+
+    /**
+     * Returns whether the original's sender got or will get its response, because it is still connected. A negative
+     * sender number marks a message that was acknowledged again.
+     */
+    private boolean isAcknowledged(int slot) {
+        int number = recent.sender(slot);
+        return (number < 0 || recent.position(slot) >= latePosition) && senders.isConnected(Math.abs(number));
+    }
+
+    void stored(long hash, EncodedMessage message, @Nullable Connection sender) {
+        recent.add(hash, message.position(), senders.number(sender), bornMs(message));
+    }
+
+    private static long bornMs(EncodedMessage message) {
+        return message.buffer().getLong(message.index() + MessageRecordLayout.BORN_TIMESTAMP, ByteOrder.BIG_ENDIAN);
+    }
+}

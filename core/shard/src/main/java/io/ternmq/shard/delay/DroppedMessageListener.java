@@ -1,0 +1,7 @@
+package io.ternmq.shard.delay;
+
+/** Notified when a delayed message is dropped because its topic or queue no longer exists. */
+@FunctionalInterface
+public interface DroppedMessageListener {
+    void dropped(String topic, int queueId);
+}

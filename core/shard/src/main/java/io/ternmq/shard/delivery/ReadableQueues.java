@@ -1,0 +1,29 @@
+package io.ternmq.shard.delivery;
+
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.log.index.QueueIndex;
+
+/**
+ * Computes how many queues of a topic consumers must read: the configured count, extended to the last queue that still
+ * holds messages. Removed queues are thus drained and lose no messages. Thread-safe.
+ */
+public final class ReadableQueues {
+    private final QueueIndex queues;
+
+    public ReadableQueues(QueueIndex queues) {
+        this.queues = queues;
+    }
+
+    /** Returns the number of queues to read, starting from queue 0. */
+    public int count(Topic topic) {
+        int count = topic.queueCount();
+        while (count > topic.config().readQueues() && isEmpty(topic.queueNo(count - 1))) {
+            count--;
+        }
+        return count;
+    }
+
+    private boolean isEmpty(int queueNo) {
+        return queues.minOffset(queueNo) >= queues.maxOffset(queueNo);
+    }
+}

@@ -1,0 +1,77 @@
+package io.ternmq.shard.lease;
+
+import io.ternmq.shard.command.Decision;
+import io.ternmq.protocol.message.HostAddress;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Leases messages to a group member, long-polling if there are none. The messages are invisible to other consumers
+ * until their deadline.
+ */
+public abstract class AcquireLeases extends LeasePoll {
+    /**
+     * The size and duration of a lease request.
+     *
+     * @param countMax at least 1
+     * @param bytesMax ignored for the first message
+     * @param invisibleMs the lease duration; at least 1
+     * @param renewal extends the leases automatically, or null
+     * @param attemptId makes the request idempotent: a retry with the same id first gets the earlier attempt's
+     *     unsettled messages; or null
+     * @param holder the consumer's address, for operators; or null
+     */
+    public record Options(
+            int countMax,
+            int bytesMax,
+            long invisibleMs,
+            @Nullable Renewal renewal,
+            @Nullable String attemptId,
+            @Nullable HostAddress holder) {
+        /** Creates options without renewal, attempt id or address. */
+        public Options(int countMax, int bytesMax, long invisibleMs) {
+            this(countMax, bytesMax, invisibleMs, null, null, null);
+        }
+    }
+
+    private final Options options;
+    private long popTimeMs;
+    private long remainingCount;
+    private List<LeasedMessages> leased = List.of();
+
+    /** @param leases the leases of the target shard */
+    protected AcquireLeases(Leases leases, Request request, Options options) {
+        super(leases, request);
+        this.options = options;
+    }
+
+    public final Options options() {
+        return options;
+    }
+
+    /** Returns the leased messages by queue; empty unless the result is {@link Result#FOUND}. */
+    public final List<LeasedMessages> leased() {
+        return leased;
+    }
+
+    /** Returns the pop time in epoch milliseconds, which with queue and offset identifies each lease. */
+    public final long popTimeMs() {
+        return popTimeMs;
+    }
+
+    /** Returns a lower bound of the undelivered messages left in the queues. */
+    public final long remainingCount() {
+        return remainingCount;
+    }
+
+    @Override
+    final boolean tryReceive(TopicLeases topic, MessageSelector selector, Decision decision) {
+        return selector.receive(this, topic, decision);
+    }
+
+    final void onDelivered(List<LeasedMessages> messages, long timeMs, long remaining) {
+        leased = messages;
+        popTimeMs = timeMs;
+        remainingCount = remaining;
+    }
+}

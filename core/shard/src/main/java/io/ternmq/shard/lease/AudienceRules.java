@@ -1,0 +1,114 @@
+package io.ternmq.shard.lease;
+
+import io.ternmq.shard.catalog.Names;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Assigns a queue's in-flight messages to audiences, and bounds how many may wait for consumers that might never come.
+ * Reads no messages in a group without lanes. Shard thread only.
+ */
+final class AudienceRules {
+    /** The maximum in-flight messages per queue reserved for consumers of other topics. */
+    static final int RESERVED_MAX = QueueLeases.IN_FLIGHT_MAX / 2;
+    /** The maximum in-flight messages per queue assigned to lanes; the excess goes to the base. */
+    static final int LANED_MAX = QueueLeases.IN_FLIGHT_MAX / 2;
+    /** Beyond this number of lists, lanes without consumers share the base's list. */
+    private static final int LISTS_MAX = 64;
+    /** The maximum messages read per request. */
+    private static final int READ_MAX = 256;
+
+    private final TopicLeases topic;
+    private final int queueNo;
+    private final ReadyMessages ready;
+    private int reservedCount;
+    private int lanedCount;
+
+    AudienceRules(TopicLeases topic, int queueNo, ReadyMessages ready) {
+        this.topic = topic;
+        this.queueNo = queueNo;
+        this.ready = ready;
+    }
+
+    /** Returns whether the requester belongs to the audience. */
+    boolean isFor(Audience audience, Search search) {
+        String reservingTopic = audience.topic();
+        if (reservingTopic != null
+                && !reservingTopic.equals(search.topic())
+                && !topic.name().equals(search.topic())) {
+            return false;
+        }
+        if (!search.lane().isEmpty()) {
+            return search.lane().equals(audience.lane());
+        }
+        return audience.isRead() ? !hasConsumers(audience) : !topic.usesLanes();
+    }
+
+    private boolean hasConsumers(Audience audience) {
+        String reservingTopic = audience.topic();
+        return audience.hasLane()
+                && topic.isAlive(
+                        reservingTopic == null ? topic.name() : reservingTopic,
+                        Objects.requireNonNull(audience.lane()));
+    }
+
+    /**
+     * Determines a message's audience from its properties. Falls back to the base if too many messages of the queue
+     * wait for lanes, or too many in the retry topic are reserved for other topics.
+     *
+     * @param originalTopic the original topic of a retried message, or null
+     */
+    Audience audience(String lane, @Nullable String originalTopic) {
+        boolean isRetry = originalTopic != null && Names.isRetryTopic(topic.name());
+        if (lane.isEmpty() || lanedCount >= LANED_MAX || (isRetry && reservedCount >= RESERVED_MAX)) {
+            return Audience.BASE;
+        }
+        Audience audience = new Audience(isRetry ? originalTopic : null, lane);
+        return hasConsumers(audience) || ready.audienceCount() < LISTS_MAX ? audience : Audience.BASE;
+    }
+
+    void assign(MessageLease messageLease, Audience audience) {
+        count(messageLease.audience(), -1);
+        count(audience, 1);
+        messageLease.setAudience(audience);
+    }
+
+    private void count(Audience audience, int by) {
+        reservedCount += audience.topic() == null ? 0 : by;
+        lanedCount += audience.hasLane() ? by : 0;
+    }
+
+    boolean isReservedFull() {
+        return reservedCount >= RESERVED_MAX;
+    }
+
+    /** Reads ready messages whose audience is unknown. Returns false if more remain. */
+    boolean readAll(RoutingReader routingReader) {
+        for (int count = 0; count < READ_MAX; count++) {
+            MessageLease messageLease = ready.poll(audience -> !audience.isRead());
+            if (messageLease == null) {
+                return true;
+            }
+            Audience unused = read(messageLease, routingReader);
+            ready.add(messageLease);
+        }
+        return false;
+    }
+
+    /** Returns the message's audience, reading the message if lanes are in use. */
+    Audience read(MessageLease messageLease, RoutingReader routingReader) {
+        Audience audience = messageLease.audience();
+        if (!audience.isRead() && topic.usesLanes()) {
+            int unused = routingReader.readAll(queueNo, messageLease.offset(), 1);
+            Audience read = routingReader.isKnown(0) ? audience(routingReader.lane(0), routingReader.originalTopic(0)) : Audience.BASE;
+            String reservingTopic = audience.topic();
+            assign(messageLease, reservingTopic == null ? read : read.ofTopic(reservingTopic));
+        }
+        return messageLease.audience();
+    }
+
+    void clear() {
+        reservedCount = 0;
+        lanedCount = 0;
+    }
+}

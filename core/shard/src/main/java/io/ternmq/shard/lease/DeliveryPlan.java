@@ -1,0 +1,40 @@
+package io.ternmq.shard.lease;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.agrona.collections.IntArrayList;
+import org.agrona.collections.LongArrayList;
+
+/**
+ * Classifies the offsets leased from one queue after they were read.
+ *
+ * @param leased the leased messages
+ * @param sent sent to the client, in this order
+ * @param attempts the delivery count of each sent message, including this delivery
+ * @param skipped to be skipped: deleted, corrupt or filtered out
+ * @param foreign meant for consumers of another topic
+ * @param exhausted out of retries
+ * @param overflow did not fit into the response
+ */
+public record DeliveryPlan(
+        LeasedMessages leased,
+        LongArrayList sent,
+        IntArrayList attempts,
+        LongArrayList skipped,
+        List<Foreign> foreign,
+        LongArrayList exhausted,
+        LongArrayList overflow) {
+    /** A message that belongs to a topic other than the requested one. */
+    public record Foreign(long offset, String topic) {}
+
+    public static DeliveryPlan of(LeasedMessages taken) {
+        return new DeliveryPlan(
+                taken,
+                new LongArrayList(),
+                new IntArrayList(),
+                new LongArrayList(),
+                new ArrayList<>(0),
+                new LongArrayList(),
+                new LongArrayList());
+    }
+}

@@ -1,0 +1,86 @@
+package io.ternmq.shard.lease;
+
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Bounds the in-flight messages of all groups, because each uses heap. A group may receive more only while its own
+ * count is below the remaining capacity: one group gets at most half, two get a third each. No group can therefore
+ * starve the others. Shard thread only.
+ */
+final class InFlightLimit {
+    /** Blocked requests are retried after this many messages are closed, or when their group has none in flight. */
+    private static final int WAKE_COUNT = 256;
+
+    /** The estimated heap size of one in-flight message. */
+    static final int MESSAGE_BYTES = 250;
+
+    private final int countMax;
+    private final Map<String, GroupQuota> groups = new HashMap<>();
+    private int count;
+    private long budgetCountMax = Long.MAX_VALUE;
+
+    InFlightLimit(int countMax) {
+        this.countMax = countMax;
+    }
+
+    int countMax() {
+        return countMax;
+    }
+
+    int count() {
+        return count;
+    }
+
+    /** Lowers the limit to what the memory budget allows, until the next call. */
+    void limitBy(long availableBytes) {
+        budgetCountMax = count + availableBytes / MESSAGE_BYTES;
+    }
+
+    GroupQuota of(String group) {
+        return groups.computeIfAbsent(group, name -> new GroupQuota());
+    }
+
+    /** Removes a group that no longer consumes by lease. */
+    void remove(String group) {
+        groups.remove(group);
+    }
+
+    /** The in-flight count of one group. */
+    final class GroupQuota {
+        private final Set<TopicLeases> blocked = new LinkedHashSet<>();
+        private int groupCount;
+        private int closedSinceWake;
+
+        /**
+         * Returns whether one more message may be in flight; if not, the topic's waiting requests are retried later.
+         */
+        boolean hasCapacity(TopicLeases topic) {
+            if (groupCount < Math.min(countMax, budgetCountMax) - count) {
+                return true;
+            }
+            blocked.add(topic);
+            return false;
+        }
+
+        void opened() {
+            groupCount++;
+            count++;
+        }
+
+        void closed(int closedCount) {
+            groupCount -= closedCount;
+            count -= closedCount;
+            closedSinceWake += closedCount;
+            if (!blocked.isEmpty() && (closedSinceWake >= WAKE_COUNT || groupCount == 0)) {
+                List<TopicLeases> toWake = List.copyOf(blocked);
+                blocked.clear();
+                closedSinceWake = 0;
+                toWake.forEach(TopicLeases::signal);
+            }
+        }
+    }
+}

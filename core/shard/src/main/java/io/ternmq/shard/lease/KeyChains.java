@@ -1,0 +1,43 @@
+package io.ternmq.shard.lease;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import org.agrona.collections.Long2ObjectHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A queue's in-flight messages by ordering key, in offset order. Only the first message of a key and its direct
+ * successors may be delivered, so a failing message blocks only its own key. Shard thread only.
+ */
+final class KeyChains {
+    private static final Deque<MessageLease> NONE = new ArrayDeque<>(0);
+
+    private final Long2ObjectHashMap<Deque<MessageLease>> byKey = new Long2ObjectHashMap<>();
+
+    /** Appends a message to its key's chain. */
+    void add(MessageLease messageLease, long key) {
+        messageLease.setOrderingKey(key);
+        byKey.computeIfAbsent(key, k -> new ArrayDeque<>(2)).addLast(messageLease);
+    }
+
+    boolean isFirst(MessageLease messageLease) {
+        return of(messageLease).peekFirst() == messageLease;
+    }
+
+    /** Returns the lease's chain. Do not modify it. */
+    Deque<MessageLease> of(MessageLease messageLease) {
+        return byKey.getOrDefault(messageLease.orderingKey(), NONE);
+    }
+
+    /** Removes a lease. Returns the chain's new head if the lease was the head, otherwise null. */
+    @Nullable
+    MessageLease remove(MessageLease messageLease) {
+        Deque<MessageLease> chain = of(messageLease);
+        boolean wasFirst = chain.peekFirst() == messageLease;
+        chain.remove(messageLease);
+        if (chain.isEmpty()) {
+            byKey.remove(messageLease.orderingKey());
+        }
+        return wasFirst ? chain.peekFirst() : null;
+    }
+}

@@ -1,0 +1,25 @@
+package io.ternmq.shard.lease;
+
+/**
+ * Identifies a consumer and its lane.
+ *
+ * @param lane at most {@link #LANE_CHARS_MAX} characters; empty for the base, which receives messages without a lane
+ *     and those of lanes without consumers
+ * @param name unique within the group; ignored in the base
+ */
+public record LaneMember(String lane, String name) {
+    public static final LaneMember BASE = new LaneMember("", "");
+
+    public static final int LANE_CHARS_MAX = 255;
+
+    public LaneMember {
+        if (lane.length() > LANE_CHARS_MAX) {
+            throw new IllegalArgumentException(
+                    "lane: " + lane.length() + " characters (expected: at most " + LANE_CHARS_MAX + ")");
+        }
+    }
+
+    public boolean isBase() {
+        return lane.isEmpty();
+    }
+}

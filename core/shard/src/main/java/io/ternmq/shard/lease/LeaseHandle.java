@@ -1,0 +1,10 @@
+package io.ternmq.shard.lease;
+
+/**
+ * Identifies the leases that one request acquired in one queue.
+ *
+ * @param offsets must not be modified
+ * @param popTimeMs the time of delivery or last renewal, as returned by the shard
+ */
+@SuppressWarnings("ArrayRecordComponent") // created for one command, never compared
+public record LeaseHandle(QueueRef queue, long[] offsets, long popTimeMs) {}

@@ -1,0 +1,161 @@
+package io.ternmq.shard.lease;
+
+import io.ternmq.shard.command.Decision;
+import io.ternmq.shard.record.LeasesChanged;
+import io.ternmq.shard.record.InFlightMessage;
+import io.ternmq.shard.record.QueueLeaseState;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+import org.agrona.collections.LongArrayList;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks what is persisted about a group's leases in one queue, and what has changed since. A delivery below the
+ * high-water <em>mark</em> needs no record: after a crash, everything from the first new message up to the mark counts
+ * as delivered, for the longest recent lease duration. Shard thread only.
+ *
+ * <p>In a cluster, consumers outlive the crash, and a message whose response was lost with the leader would block its
+ * ordering key for a whole lease. A new lease is therefore <em>provisional</em>: it has no deadline in the log, and
+ * ends {@value #FAILOVER_GRACE_MS} ms after a failover. Its deadline is recorded once it has been held for
+ * {@value #PROVISIONAL_MS} ms, or at a planned shutdown.
+ */
+final class LeaseJournal {
+    /** The number of deliveries that one record covers. */
+    static final int MARK_AHEAD = 1_024;
+    /**
+     * The longest lease covered by the mark. Longer leases are recorded individually, so that a crash does not hide
+     * other messages for that long.
+     */
+    static final long INVISIBLE_MS_MAX = 60_000;
+
+    /** Time for surviving consumers to reconnect and acknowledge. */
+    static final long FAILOVER_GRACE_MS = 2_000;
+
+    static final long PROVISIONAL_MS = 500;
+
+    private final QueueLeases queue;
+    private final LongArrayList closed = new LongArrayList();
+    private long markOffset;
+    private long invisibleMs;
+    private long longestSinceRecordMs;
+    private boolean deliveredSinceRecord;
+    private boolean hasProvisional;
+    private boolean hasEnded;
+
+    LeaseJournal(QueueLeases queue, long floorOffset) {
+        this.queue = queue;
+        this.markOffset = floorOffset;
+    }
+
+    void restore(QueueLeaseState persisted) {
+        markOffset = persisted.markOffset();
+        invisibleMs = persisted.invisibleMs();
+    }
+
+    long markOffset() {
+        return markOffset;
+    }
+
+    /** Returns how long a message without a persisted deadline stays invisible after a crash. */
+    long invisibleMs() {
+        return queue.topic().isReplicated() ? FAILOVER_GRACE_MS : invisibleMs;
+    }
+
+    /** Returns whether a lease was persisted without its deadline. */
+    boolean hasProvisional() {
+        return hasProvisional;
+    }
+
+    /** Records the closing of a message that the log lists as in flight. */
+    void closed(long offset) {
+        closed.addLong(offset);
+    }
+
+    /**
+     * Registers a delivery.
+     *
+     * @param leases already in the held state
+     * @return the state to persist before responding, or null
+     */
+    @Nullable
+    QueueLeaseState onDelivered(List<MessageLease> leases, long leaseMs) {
+        deliveredSinceRecord = true;
+        long markedMs = Math.min(leaseMs, INVISIBLE_MS_MAX);
+        longestSinceRecordMs = Math.max(longestSinceRecordMs, markedMs);
+        boolean isLong = leaseMs > INVISIBLE_MS_MAX;
+        List<InFlightMessage> individual = toRecords(
+                leases.stream().filter(messageLease -> isLong || messageLease.needsImmediatePersist()),
+                leases.get(0).popTimeMs());
+        if (queue.nextOffset() <= markOffset && markedMs <= invisibleMs && individual.isEmpty()) {
+            return null;
+        }
+        if (queue.nextOffset() > markOffset) {
+            markOffset = queue.nextOffset() + MARK_AHEAD;
+        }
+        invisibleMs = Math.max(markedMs, invisibleMs);
+        return queueState(queue.floorOffset(), individual);
+    }
+
+    /** Marks a clean shutdown: nothing more will be delivered. */
+    void end() {
+        hasEnded = true;
+        deliveredSinceRecord = false;
+    }
+
+    /** Returns the maximum size of the change record. */
+    long recordBytes(int openCount) {
+        return Decision.RECORDS_BYTES + (long) InFlightMessage.BYTES * openCount + (long) Long.BYTES * closed.size();
+    }
+
+    /** Returns the lease changes since the last record. */
+    LeasesChanged toRecord(Collection<MessageLease> open, long nowMs) {
+        hasProvisional = false;
+        if (!deliveredSinceRecord) {
+            markOffset = queue.nextOffset(); // no recent deliveries, so a crash need not hide anything
+        }
+        deliveredSinceRecord = false;
+        invisibleMs = longestSinceRecordMs; // earlier deliveries are now recorded individually
+        longestSinceRecordMs = 0;
+        return changes(queue.nextOffset(), toRecords(open.stream().filter(MessageLease::isDirty), nowMs));
+    }
+
+    /**
+     * @param persistedNextOffset the persisted value, which can advance only in a record with all in-flight messages
+     *     before it
+     */
+    LeasesChanged toPartialRecord(List<MessageLease> leases, long persistedNextOffset) {
+        return changes(
+                persistedNextOffset,
+                toRecords(leases.stream().filter(messageLease -> messageLease.state() == MessageLease.State.DELAYED), Long.MAX_VALUE));
+    }
+
+    private LeasesChanged changes(long nextOffset, List<InFlightMessage> changed) {
+        LeasesChanged record = new LeasesChanged(
+                queueState(nextOffset, changed), closed.longStream().boxed().toList());
+        closed.clear();
+        return record;
+    }
+
+    private QueueLeaseState queueState(long nextOffset, List<InFlightMessage> open) {
+        TopicLeases topic = queue.topic();
+        return new QueueLeaseState(topic.group(), topic.name(), queue.queueId(), nextOffset, markOffset, invisibleMs, open);
+    }
+
+    private InFlightMessage toRecord(MessageLease messageLease, long nowMs) {
+        boolean isProvisional = queue.topic().isReplicated()
+                && !hasEnded
+                && messageLease.state() == MessageLease.State.HELD
+                && nowMs - messageLease.popTimeMs() < PROVISIONAL_MS
+                && messageLease.deadlineMs() - messageLease.popTimeMs() <= INVISIBLE_MS_MAX;
+        hasProvisional |= isProvisional;
+        return isProvisional ? messageLease.toProvisionalRecord() : messageLease.toRecord();
+    }
+
+    private List<InFlightMessage> toRecords(Stream<MessageLease> leases, long nowMs) {
+        return leases.map(messageLease -> toRecord(messageLease, nowMs))
+                .sorted(Comparator.comparingLong(InFlightMessage::offset))
+                .toList();
+    }
+}

@@ -1,0 +1,230 @@
+package io.ternmq.shard.lease;
+
+import io.ternmq.shard.catalog.Names;
+import io.ternmq.shard.command.Command;
+import io.ternmq.shard.command.Decision;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.delivery.Deadlines;
+import io.ternmq.shard.memory.MemoryUse;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** Serves lease requests: immediately if messages are available, otherwise by long polling. Shard thread only. */
+final class LeasePolls {
+    /** Further requests end with {@code TOO_MANY_WAIT}. */
+    private static final int WAITING_MAX = 200_000;
+
+    private final LeaseTopics topics;
+    private final Lanes lanes;
+    private final Deadlines deadlines;
+    private final MessageSelector selector;
+    private final ArrayDeque<TopicLeases> signalled = new ArrayDeque<>();
+    private final ArrayDeque<LeasePoll> expired = new ArrayDeque<>();
+    private int waitingCount;
+    private long waitingBytes;
+    private boolean hasUncommittedAppends;
+    private boolean stopped;
+
+    LeasePolls(LeaseTopics topics, Lanes lanes, Deadlines deadlines, MessageSelector selector) {
+        this.topics = topics;
+        this.lanes = lanes;
+        this.deadlines = deadlines;
+        this.selector = selector;
+    }
+
+    /** Stops all further delivery. */
+    void stop() {
+        stopped = true;
+    }
+
+    /** Schedules the queue's waiting requests to run after the appended message is committed. */
+    void messageAppended(int queueNo) {
+        hasUncommittedAppends = true;
+        if (waitingCount > 0) {
+            topics.ofQueue(queueNo).forEach(TopicLeases::signal);
+        }
+    }
+
+    /** Records that all earlier appends are committed. */
+    void appendsCommitted() {
+        hasUncommittedAppends = false;
+    }
+
+    /** Returns whether {@link #serve} has work to do. */
+    boolean hasWork() {
+        return !signalled.isEmpty() || !expired.isEmpty();
+    }
+
+    /** Schedules a topic's waiting requests. A retry topic wakes all waiting requests of its group. */
+    void schedule(TopicLeases topic) {
+        if (Names.isRetryTopic(topic.name())) {
+            topics.waitedFor(topic.group()).forEach(TopicLeases::signal);
+        }
+        if (topic.waiting().isEmpty()) {
+            topic.clearSignal();
+        } else {
+            signalled.add(topic);
+        }
+    }
+
+    /** Completes expired requests and serves those with new messages. Returns the number examined. */
+    int serve(Consumer<Command> executor) {
+        int count = 0;
+        for (LeasePoll wait = expired.poll(); wait != null; wait = expired.poll()) {
+            executor.accept(wait);
+            count++;
+        }
+        for (int left = signalled.size(); left > 0; left--) {
+            count += serve(signalled.remove(), executor);
+        }
+        return count;
+    }
+
+    private static int serve(TopicLeases topic, Consumer<Command> executor) {
+        topic.clearSignal();
+        if (topic.usesLanes()) {
+            return serveByLane(topic, executor);
+        }
+        int count = topic.waiting().size();
+        for (int left = count; left > 0; left--) {
+            LeasePoll wait = topic.waiting().remove();
+            executor.accept(wait);
+            if (foundNothingInAnyQueue(wait)) {
+                break; // the remaining requests would find nothing either
+            }
+        }
+        return count;
+    }
+
+    private static int serveByLane(TopicLeases topic, Consumer<Command> executor) {
+        Set<String> served = new HashSet<>();
+        int count = topic.waiting().size();
+        for (int left = count; left > 0; left--) {
+            LeasePoll wait = topic.waiting().remove();
+            String lane = wait.request().member().lane();
+            if (served.contains(lane)) {
+                topic.waiting().add(wait); // another request of this lane already found nothing
+                continue;
+            }
+            executor.accept(wait);
+            if (foundNothingInAnyQueue(wait)) {
+                served.add(lane);
+            }
+        }
+        return count;
+    }
+
+    private static boolean foundNothingInAnyQueue(LeasePoll wait) {
+        return wait.isWaiting()
+                && wait instanceof AcquireLeases
+                && wait.request().queueId() == LeasePoll.ANY_QUEUE;
+    }
+
+    /** Serves a request or parks it. */
+    void decide(LeasePoll wait, Decision decision) {
+        if (wait.isWaiting()) {
+            wait.endWaiting(decision.nowMs(), deadlines);
+            waitingCount--;
+            waitingBytes -= wait.heapBytes();
+        }
+        if (wait.isAbandoned()) {
+            return;
+        }
+        if (wait.rejectIfMissing(decision.state())) {
+            return;
+        }
+        if (!wait.join(lanes, decision.nowMs())) {
+            wait.end(LeasePoll.Result.TOO_MANY_WAIT);
+            return;
+        }
+        if (stopped || wait.hasLeft()) {
+            wait.end(LeasePoll.Result.NOTHING);
+            return;
+        }
+        if (!decision.admitsRecords(wait, Decision.RECORDS_BYTES)) {
+            return;
+        }
+        topics.admit(wait.request(), decision);
+        TopicLeases topic =
+                topics.getOrAdd(wait.request().group(), wait.request().topic());
+        topic.onRequest(decision.nowMs());
+        if (wait.tryReceive(topic, selector, decision)) {
+            wait.end(LeasePoll.Result.FOUND);
+        } else if (wait.mayWait(decision.nowMs())) {
+            await(wait, topic, decision);
+        }
+    }
+
+    private void await(LeasePoll wait, TopicLeases topic, Decision decision) {
+        if (waitingCount >= WAITING_MAX) {
+            wait.end(LeasePoll.Result.TOO_MANY_WAIT);
+            return;
+        }
+        if (!wait.hasWaited() && !decision.memory().hasCapacity(MemoryUse.WAITING, wait.heapBytes())) {
+            wait.reject(ErrorCode.BUSY, decision.memory().reportRejection(MemoryUse.WAITING));
+            return;
+        }
+        waitingCount++;
+        waitingBytes += wait.heapBytes();
+        wait.beginWaiting(deadlines);
+        topic.waiting().add(wait);
+        decision.postpone(wait);
+        if (hasUncommittedAppends || wait.isSearchIncomplete()) {
+            topic.signal(); // check again: this iteration's appends become visible only after it ends
+        }
+    }
+
+    /** Ends a wait that expired or whose topic or group was deleted. The request completes in the next iteration. */
+    void expire(LeasePoll wait) {
+        TopicLeases topic = topics.get(wait.request().group(), wait.request().topic());
+        if (topic != null) {
+            topic.waiting().remove(wait);
+        }
+        end(wait);
+    }
+
+    /** Ends the waits of clients that have gone, and returns their count. */
+    int endAbandoned() {
+        int before = waitingCount;
+        topics.forEach(topic -> {
+            for (int left = topic.waiting().size(); left > 0; left--) {
+                LeasePoll wait = topic.waiting().remove();
+                if (wait.isAbandoned()) {
+                    end(wait);
+                } else {
+                    topic.waiting().add(wait);
+                }
+            }
+        });
+        return before - waitingCount;
+    }
+
+    long waitingBytes() {
+        return waitingBytes;
+    }
+
+    private void end(LeasePoll wait) {
+        wait.endWaiting(wait.request().deadlineMs(), deadlines);
+        wait.expire();
+        waitingCount--;
+        waitingBytes -= wait.heapBytes();
+        expired.add(wait);
+    }
+
+    /** Removes and returns all waiting requests. */
+    List<Command> drainAll() {
+        List<Command> all = new ArrayList<>(expired);
+        expired.clear();
+        topics.forEach(topic -> {
+            all.addAll(topic.waiting());
+            topic.waiting().clear();
+        });
+        waitingCount = 0;
+        waitingBytes = 0;
+        return all;
+    }
+}

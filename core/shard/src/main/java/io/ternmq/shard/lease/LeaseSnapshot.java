@@ -1,0 +1,33 @@
+package io.ternmq.shard.lease;
+
+import io.ternmq.protocol.message.HostAddress;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An in-flight message, as shown to operators.
+ *
+ * @param attempts the delivery count
+ * @param sinceMs the last delivery time in epoch milliseconds; 0 if it preceded a restart
+ * @param untilMs when a held or delayed message becomes visible again
+ * @param holder the last consumer; null if the delivery preceded a restart
+ */
+public record LeaseSnapshot(
+        String topic,
+        int queueId,
+        long offset,
+        int attempts,
+        Status status,
+        long sinceMs,
+        long untilMs,
+        @Nullable HostAddress holder) {
+    public enum Status {
+        /** A consumer is processing the message. */
+        HELD,
+        /** The message failed or its lease was extended; it will be redelivered later. */
+        DELAYED,
+        /** Available for redelivery. */
+        READY,
+        /** About to be closed, either with earlier messages of its ordering key or as a dead letter. */
+        ENDING
+    }
+}

@@ -1,0 +1,353 @@
+package io.ternmq.shard.lease;
+
+import io.ternmq.shard.catalog.Names;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.claim.QueueClaim;
+import io.ternmq.shard.claim.QueueClaims;
+import io.ternmq.shard.command.Decision;
+import io.ternmq.shard.memory.MemoryUse;
+import io.ternmq.shard.record.CommittedOffset;
+import io.ternmq.shard.record.ControlRecord;
+import io.ternmq.shard.record.GroupDeleted;
+import io.ternmq.shard.record.LeasesForgotten;
+import io.ternmq.shard.record.OffsetsCommitted;
+import io.ternmq.shard.record.OffsetsDeleted;
+import io.ternmq.shard.record.QueueLeaseState;
+import io.ternmq.shard.record.TopicDeleted;
+import io.ternmq.shard.record.TopicPut;
+import io.ternmq.shard.state.PendingProgress;
+import io.ternmq.shard.state.Progress;
+import io.ternmq.shard.state.ShardState;
+import io.ternmq.log.CommitLog;
+import io.ternmq.log.index.IndexEntries;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.LongPredicate;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.agrona.collections.Int2ObjectHashMap;
+import org.jspecify.annotations.Nullable;
+
+/** Indexes the lease state by group, topic and queue. Shard thread only. */
+final class LeaseTopics {
+    /** The estimated heap size of one group's lease state in one queue, excluding in-flight messages. */
+    private static final int QUEUE_BYTES = 900;
+
+    /** Memory that new queues must leave free, so that active groups can still receive messages. */
+    private static final int IN_FLIGHT_RESERVE_BYTES = 256 * InFlightLimit.MESSAGE_BYTES;
+
+    private final Leases leases;
+    private final CommitLog log;
+    private final PendingProgress progress;
+    private final QueueClaims claims;
+    private final InFlightLimit inFlight;
+    private volatile LongPredicate recent = position -> true;
+    private final Map<String, Map<String, TopicLeases>> groups = new HashMap<>();
+    private final Int2ObjectHashMap<List<TopicLeases>> byQueueNo = new Int2ObjectHashMap<>();
+    private int queueCount;
+
+    LeaseTopics(
+            Leases leases, CommitLog log, PendingProgress progress, QueueClaims claims, InFlightLimit inFlight) {
+        this.inFlight = inFlight;
+        this.claims = claims;
+        this.leases = leases;
+        this.log = log;
+        this.progress = progress;
+    }
+
+    @Nullable
+    TopicLeases get(String group, String topic) {
+        return groups.getOrDefault(group, Map.of()).get(topic);
+    }
+
+    TopicLeases getOrAdd(String group, String topic) {
+        return groups.computeIfAbsent(group, name -> new HashMap<>())
+                .computeIfAbsent(topic, name -> new TopicLeases(leases, inFlight.of(group), group, name));
+    }
+
+    long heapBytes() {
+        return (long) QUEUE_BYTES * queueCount + (long) InFlightLimit.MESSAGE_BYTES * inFlight.count();
+    }
+
+    /**
+     * Checks the memory needed for queues that the group does not lease yet, and limits how much the request may
+     * receive.
+     *
+     * @throws io.ternmq.shard.command.RejectedException if the memory budget is exceeded
+     */
+    void admit(LeasePoll.Request request, Decision decision) {
+        TopicLeases known = get(request.group(), request.topic());
+        int wantedCount = Objects.requireNonNull(decision.state().topics().get(request.topic()))
+                .queueCount();
+        int missingCount = wantedCount - (known == null ? 0 : known.queueCount());
+        int lastQueueId = wantedCount - 1;
+        if (request.queueId() != LeasePoll.ANY_QUEUE) {
+            missingCount = known == null || known.queue(request.queueId()) == null ? 1 : 0;
+            lastQueueId = request.queueId();
+        }
+        if (missingCount > 0) {
+            long bytes = (long) QUEUE_BYTES * missingCount + QueueClaims.growthBytes(lastQueueId);
+            decision.requireMemory(MemoryUse.LEASES, bytes + IN_FLIGHT_RESERVE_BYTES);
+            decision.requireHeadroom(
+                    MemoryUse.METADATA,
+                    decision.state().progress().growthBytes(request.group(), request.topic(), lastQueueId));
+        }
+        inFlight.limitBy(decision.memory().availableWithHeadroom(MemoryUse.LEASES));
+    }
+
+    /** Returns the lease state of each group that consumes the queue. */
+    List<TopicLeases> ofQueue(int queueNo) {
+        return byQueueNo.getOrDefault(queueNo, List.of());
+    }
+
+    void forEach(Consumer<TopicLeases> action) {
+        groups.values().forEach(topics -> topics.values().forEach(action));
+    }
+
+    Stream<TopicLeases> ofGroup(String group) {
+        return groups.getOrDefault(group, Map.of()).values().stream();
+    }
+
+    void forEachQueue(Consumer<QueueLeases> action) {
+        forEach(topic -> topic.queues().forEach(action));
+    }
+
+    boolean contains(QueueLeases queue) {
+        return queue.topic().queue(queue.queueId()) == queue
+                && get(queue.topic().group(), queue.topic().name()) == queue.topic();
+    }
+
+    /**
+     * Claims the queue for leasing and returns the group's state in it, initializing the offset if there is none.
+     * Returns null if a pull consumer owns the queue.
+     */
+    @Nullable
+    QueueLeases queue(TopicLeases topicLeases, Topic topic, int queueId, boolean fromLatest, Decision decision) {
+        QueueClaim claim = claims.getOrAdd(topicLeases.group(), topic.name(), queueId);
+        if (!claim.lease(decision.nowMs())) {
+            topicLeases.scheduleRecheck(decision.nowMs());
+            return null;
+        }
+        QueueLeases known = topicLeases.queue(queueId);
+        if (known != null) {
+            return known;
+        }
+        int queueNo = topic.queueNo(queueId);
+        long committed = progress.get(topicLeases.group(), topic.name(), queueId);
+        if (committed == Progress.NONE) {
+            committed = firstOffset(queueNo, fromLatest);
+            CommittedOffset start = new CommittedOffset(topicLeases.group(), topic.name(), queueId, committed);
+            decision.append(new OffsetsCommitted(List.of(start)));
+        }
+        return add(topicLeases, queueId, queueNo, committed);
+    }
+
+    /** As in RocketMQ, a group starting from the latest offset begins with the last stored message, not after it. */
+    private long firstOffset(int queueNo, boolean fromLatest) {
+        long first = log.queues().minOffset(queueNo);
+        boolean isLate = first > 0 || !isFirstRecent(queueNo);
+        return fromLatest && isLate ? Math.max(first, log.queues().maxOffset(queueNo) - 1) : first;
+    }
+
+    private boolean isFirstRecent(int queueNo) {
+        IndexEntries entry = new IndexEntries(1);
+        return log.queues().copy(queueNo, 0, 1, entry) == 0 || recent.test(entry.position(0));
+    }
+
+    /** Sets the test of whether a log position is recent. By default, all are. */
+    void setRecencyTest(LongPredicate newRecent) {
+        recent = newRecent;
+    }
+
+    /** Restores a queue's persisted lease state. */
+    void restore(QueueLeaseState persisted, ShardState state, long nowMs) {
+        Topic topic = state.topics().get(persisted.topic());
+        if (topic != null && topic.hasQueue(persisted.queueId())) {
+            int queueNo = topic.queueNo(persisted.queueId());
+            boolean unused = claims.getOrAdd(persisted.group(), persisted.topic(), persisted.queueId())
+                    .lease(nowMs);
+            long committed = progress.get(persisted.group(), persisted.topic(), persisted.queueId());
+            TopicLeases topicLeases = getOrAdd(persisted.group(), persisted.topic());
+            add(topicLeases, persisted.queueId(), queueNo, Math.max(0, committed))
+                    .restore(persisted, log.queues().maxOffset(queueNo), nowMs);
+        }
+    }
+
+    private QueueLeases add(TopicLeases topic, int queueId, int queueNo, long floorOffset) {
+        QueueLeases queue = new QueueLeases(topic, queueId, queueNo, floorOffset);
+        topic.put(queue);
+        queueCount++;
+        byQueueNo.computeIfAbsent(queueNo, no -> new ArrayList<>(1)).add(topic);
+        progress.lease(topic.group(), topic.name(), queueId, queue);
+        return queue;
+    }
+
+    /** Ends orphaned leases and evicts idle queues. */
+    void sweep(ShardState state, long nowMs) {
+        List<QueueLeases> all = groups.values().stream()
+                .flatMap(topics -> topics.values().stream())
+                .flatMap(topic -> topic.queues().stream())
+                .toList();
+        for (QueueLeases queue : all) {
+            queue.sweep(log.queues(), name -> state.topics().get(name) != null);
+            dropIfIdle(queue, nowMs);
+        }
+        claims.sweep(nowMs);
+    }
+
+    /** Evicts a queue whose state equals its committed offset, unless a request waits on it. */
+    void dropIfIdle(QueueLeases queue, long nowMs) {
+        QueueClaim claim = claim(queue);
+        if (queue.isIdle() && (!claim.isLeased() || !isWaitedFor(queue.topic()))) {
+            claim.endLease(queue.acknowledged(), nowMs);
+            drop(queue);
+            dropIfEmpty(queue.topic());
+        }
+    }
+
+    private QueueClaim claim(QueueLeases queue) {
+        return claims.getOrAdd(queue.topic().group(), queue.topic().name(), queue.queueId());
+    }
+
+    /** Every waiting request of a group also waits on the group's retry topic. */
+    private boolean isWaitedFor(TopicLeases topic) {
+        return !topic.waiting().isEmpty()
+                || (Names.isRetryTopic(topic.name())
+                        && waitedFor(topic.group()).findAny().isPresent());
+    }
+
+    /** Returns the group's topics that have waiting requests. */
+    Stream<TopicLeases> waitedFor(String group) {
+        return groups.getOrDefault(group, Map.of()).values().stream()
+                .filter(topic -> !topic.waiting().isEmpty());
+    }
+
+    private void drop(QueueLeases queue) {
+        TopicLeases topic = queue.topic();
+        queue.clear();
+        topic.remove(queue);
+        queueCount--;
+        progress.endLease(topic.group(), topic.name(), queue.queueId());
+        List<TopicLeases> others = byQueueNo.get(queue.queueNo());
+        others.remove(topic);
+        if (others.isEmpty()) {
+            byQueueNo.remove(queue.queueNo());
+        }
+    }
+
+    private void dropIfEmpty(TopicLeases topic) {
+        if (topic.isEmpty()) {
+            groups.computeIfPresent(topic.group(), (group, topics) -> {
+                topics.remove(topic.name());
+                return topics.isEmpty() ? null : topics;
+            });
+            if (!groups.containsKey(topic.group())) {
+                inFlight.remove(topic.group());
+            }
+        }
+    }
+
+    /** Applies a control record, and returns the waiting requests whose topic or group state it deleted. */
+    List<LeasePoll> applied(ControlRecord record) {
+        if (record instanceof LeasesForgotten forgotten) {
+            TopicLeases topic = get(forgotten.group(), forgotten.topic());
+            QueueLeases queue = topic == null ? null : topic.queue(forgotten.queueId());
+            if (queue != null) {
+                queue.topic().onLeasesDiscarded(queue);
+                claim(queue).revoke();
+                drop(queue);
+                queue.topic().signal();
+            }
+        } else if (record instanceof TopicDeleted deleted) {
+            claims.removeTopic(deleted.topic());
+            return drop(topic -> topic.name().equals(deleted.topic()));
+        } else if (record instanceof GroupDeleted deleted) {
+            claims.removeGroup(deleted.group());
+            return drop(topic -> topic.group().equals(deleted.group()));
+        } else if (record instanceof OffsetsDeleted deleted) {
+            removeClaims(deleted);
+            return drop(topic -> topic.group().equals(deleted.group())
+                    && (deleted.topic().isEmpty() || topic.name().equals(deleted.topic())));
+        } else if (record instanceof TopicPut put) {
+            onTopicChanged(put.config().name());
+        }
+        return List.of();
+    }
+
+    private void removeClaims(OffsetsDeleted deleted) {
+        if (deleted.topic().isEmpty()) {
+            claims.removeGroup(deleted.group());
+        } else {
+            claims.removeTopic(deleted.group(), deleted.topic());
+        }
+    }
+
+    /** Wakes waiting requests, because the topic was created or may have new queues. */
+    private void onTopicChanged(String name) {
+        for (Map<String, TopicLeases> topics : groups.values()) {
+            TopicLeases topic = topics.get(name);
+            if (topic != null) {
+                topic.signal();
+            }
+        }
+        if (Names.isRetryTopic(name)) {
+            waitedFor(Names.groupOfRetryTopic(name)).forEach(TopicLeases::signal);
+        }
+    }
+
+    private List<LeasePoll> drop(Predicate<TopicLeases> condition) {
+        List<TopicLeases> removed = groups.values().stream()
+                .flatMap(topics -> topics.values().stream())
+                .filter(condition)
+                .toList();
+        List<LeasePoll> waiting = new ArrayList<>();
+        for (TopicLeases topic : removed) {
+            waiting.addAll(topic.waiting());
+            topic.waiting().clear();
+            topic.queues().forEach(this::drop);
+            dropIfEmpty(topic);
+        }
+        return waiting;
+    }
+
+    /**
+     * Applies the action to each lease of the handle. Returns {@link LeaseStatus#DONE} if all matched or were already
+     * acknowledged, otherwise a failure status.
+     */
+    LeaseStatus forEachLease(LeaseHandle handle, BiConsumer<QueueLeases, MessageLease> action) {
+        TopicLeases topic = get(handle.queue().group(), handle.queue().topic());
+        QueueLeases queue = topic == null ? null : topic.queue(handle.queue().queueId());
+        LeaseStatus status = LeaseStatus.DONE;
+        for (long offset : handle.offsets()) {
+            LeaseStatus leaseStatus = queue == null
+                    ? statusInIdleQueue(handle.queue(), offset)
+                    : ofQueue(queue, offset, handle.popTimeMs(), action);
+            status = leaseStatus == LeaseStatus.DONE ? status : leaseStatus;
+        }
+        return status;
+    }
+
+    private static LeaseStatus ofQueue(
+            QueueLeases queue, long offset, long popTimeMs, BiConsumer<QueueLeases, MessageLease> action) {
+        MessageLease messageLease = queue.lease(offset);
+        if (messageLease == null) {
+            return offset < queue.nextOffset() ? LeaseStatus.DONE : LeaseStatus.UNKNOWN;
+        }
+        if (!messageLease.matches(popTimeMs)) {
+            return LeaseStatus.TOO_LATE;
+        }
+        action.accept(queue, messageLease);
+        return LeaseStatus.DONE;
+    }
+
+    private LeaseStatus statusInIdleQueue(QueueRef queue, long offset) {
+        return offset < progress.get(queue.group(), queue.topic(), queue.queueId())
+                ? LeaseStatus.DONE
+                : LeaseStatus.UNKNOWN;
+    }
+}

@@ -1,0 +1,138 @@
+package io.ternmq.shard.lease;
+
+import io.ternmq.shard.retry.EarlierAttempts;
+import io.ternmq.log.LogReader;
+import io.ternmq.log.ReadLimits;
+import io.ternmq.log.ReadResult;
+import io.ternmq.log.ReadScratch;
+import io.ternmq.log.RecordSink;
+import io.ternmq.log.TagFilter;
+import io.ternmq.protocol.filter.RecordFilter;
+import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.message.PropertyNames;
+import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the leased messages of one queue and decides for each whether to send it to the consumer. Consecutive offsets
+ * are fetched in one read. Not thread-safe.
+ */
+public final class LeasedMessageReader implements RecordSink {
+    private final DeliveryPlan deliveryPlan;
+    private final long[] offsets;
+    private final Wanted wanted;
+    private final LeasedMessageSink sink;
+    private final int bytesMax;
+    private final boolean isOfRetryTopic;
+    private final MessageRecord record = new MessageRecord();
+    private int next;
+    private int runEnd;
+
+    /**
+     * The consumer's subscription.
+     *
+     * @param matcher the filter for the topic's messages, or null
+     * @param retryMax the retry limit for messages from the retry topic
+     */
+    public record Wanted(String topic, @Nullable RecordFilter matcher, int retryMax) {}
+
+    /**
+     * @param sink receives the messages to send
+     * @param bytesMax the read limit per response; ignored for the first message
+     */
+    public LeasedMessageReader(DeliveryPlan deliveryPlan, Wanted wanted, LeasedMessageSink sink, int bytesMax) {
+        this.deliveryPlan = deliveryPlan;
+        this.offsets = deliveryPlan.leased().offsets();
+        this.wanted = wanted;
+        this.sink = sink;
+        this.bytesMax = bytesMax;
+        this.isOfRetryTopic = !deliveryPlan.leased().topic().equals(wanted.topic());
+    }
+
+    /** @param minOffset the queue's first retained offset */
+    public void read(LogReader log, long minOffset, ReadScratch scratch) {
+        skipBefore(minOffset, offsets.length);
+        while (next < offsets.length) {
+            runEnd = endOfRun();
+            readRun(log, scratch);
+        }
+    }
+
+    @Override
+    public boolean accept(DirectBuffer buffer, int index, int length, long offset) {
+        skipBefore(offset, runEnd);
+        if (next == runEnd || !deliver(record.wrap(buffer, index, length), index, length)) {
+            return false;
+        }
+        next++;
+        return true;
+    }
+
+    private int endOfRun() {
+        int end = next + 1;
+        while (end < offsets.length && offsets[end] == offsets[end - 1] + 1) {
+            end++;
+        }
+        return end;
+    }
+
+    private void readRun(LogReader log, ReadScratch scratch) {
+        int count = runEnd - next;
+        int queueNo = deliveryPlan.leased().queueNo();
+        ReadLimits limits = new ReadLimits(count, bytesMax, count);
+        ReadResult result = log.read(queueNo, offsets[next], limits, TagFilter.ALL, this, scratch);
+        skipBefore(result.nextOffset(), runEnd);
+        while (next < runEnd) {
+            deliveryPlan.overflow().addLong(offsets[next++]);
+        }
+    }
+
+    /** Skips earlier offsets, which were deleted, or are corrupt and were reported. */
+    private void skipBefore(long beforeOffset, int end) {
+        while (next < end && offsets[next] < beforeOffset) {
+            deliveryPlan.skipped().addLong(offsets[next++]);
+        }
+    }
+
+    /** Returns false if the response is full. */
+    private boolean deliver(MessageRecord message, int index, int length) {
+        int reconsumeTimes = EarlierAttempts.of(message) + attempts() - 1;
+        if (isOfRetryTopic) {
+            String topic = message.property(PropertyNames.RETRY_TOPIC);
+            if (topic != null && !topic.equals(wanted.topic())) {
+                deliveryPlan.foreign().add(new DeliveryPlan.Foreign(offsets[next], topic));
+                return true;
+            }
+            if (reconsumeTimes > Math.max(wanted.retryMax(), RetryCopier.retryMax(message))) {
+                deliveryPlan.exhausted().addLong(offsets[next]); // clients would treat such a message as consumed
+                return true;
+            }
+        } else if (wanted.matcher() != null && !wanted.matcher().matches(message.buffer(), index, length)) {
+            deliveryPlan.skipped().addLong(offsets[next]);
+            return true;
+        }
+        LeasedMessageSink.Entry lease =
+                new LeasedMessageSink.Entry(deliveryPlan.leased(), offsets[next], index, length, attempts(), reconsumeTimes);
+        return switch (sink.accept(message, lease)) {
+            case TAKEN -> {
+                delivered();
+                yield true;
+            }
+            case UNWANTED -> {
+                deliveryPlan.skipped().addLong(offsets[next]);
+                yield true;
+            }
+            case UNFIT -> true;
+            case FULL -> false;
+        };
+    }
+
+    private void delivered() {
+        deliveryPlan.sent().addLong(offsets[next]);
+        deliveryPlan.attempts().addInt(attempts());
+    }
+
+    private int attempts() {
+        return deliveryPlan.leased().attempts()[next];
+    }
+}

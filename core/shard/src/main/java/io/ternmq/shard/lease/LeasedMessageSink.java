@@ -1,0 +1,31 @@
+package io.ternmq.shard.lease;
+
+import io.ternmq.protocol.message.MessageRecord;
+
+/** Receives leased messages to be written to the response. */
+@FunctionalInterface
+public interface LeasedMessageSink {
+    enum Result {
+        /** The message will be sent. */
+        TAKEN,
+        /** The message was filtered out and counts as acknowledged for the group. */
+        UNWANTED,
+        /** The response is full; the message is released immediately. */
+        FULL,
+        /** The protocol cannot encode the message. Its lease is left to expire, and it is eventually dead-lettered. */
+        UNFIT
+    }
+
+    /** @param record valid only during the call */
+    Result accept(MessageRecord record, Entry lease);
+
+    /**
+     * A leased message.
+     *
+     * @param from the leased messages of its queue
+     * @param index the start of the record in its buffer
+     * @param attempts the delivery count, including this delivery
+     * @param reconsumeTimes the number of earlier deliveries to the group; an expired lease counts like a nack
+     */
+    record Entry(LeasedMessages from, long offset, int index, int length, int attempts, int reconsumeTimes) {}
+}

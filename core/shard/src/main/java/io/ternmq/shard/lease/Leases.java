@@ -1,0 +1,494 @@
+package io.ternmq.shard.lease;
+
+import io.ternmq.shard.catalog.GroupConfig;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.claim.Connection;
+import io.ternmq.shard.claim.QueueClaims;
+import io.ternmq.shard.command.Command;
+import io.ternmq.shard.command.Decision;
+import io.ternmq.shard.command.InternalCommand;
+import io.ternmq.shard.command.Outcome;
+import io.ternmq.shard.command.StateCommand;
+import io.ternmq.shard.delivery.Deadlines;
+import io.ternmq.shard.record.CommittedOffset;
+import io.ternmq.shard.record.ControlRecord;
+import io.ternmq.shard.record.LeasesChanged;
+import io.ternmq.shard.state.PendingProgress;
+import io.ternmq.shard.state.ShardState;
+import io.ternmq.log.CommitLog;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
+
+/** All leases of a shard. Any thread may create the commands; everything else is for the shard thread only. */
+public final class Leases {
+    /** Idle queues are evicted at this interval. */
+    private static final long SWEEP_INTERVAL_MS = 60_000;
+
+    /** The maximum in-flight messages examined for a listing, which blocks the shard. */
+    private static final int LISTED_MAX = 20_000;
+
+    private final ShardState state;
+    private final boolean isReplicated;
+    private final Deadlines deadlines;
+    private final LeaseTopics topics;
+    private final ReceiveAttemptCache receiveAttemptCache = new ReceiveAttemptCache();
+    private final ReaderAdmission readers;
+    private final Lanes lanes;
+    private final InFlightLimit inFlight;
+    private final FailedMessages failedMessages;
+    private final InFlightOverflow overflow;
+    private final PendingProgress progress;
+    private final LeasePolls waits;
+    private List<QueueLeases> changed = new ArrayList<>();
+    private long sweepMs;
+
+    /**
+     * Starts empty until {@link #begin}.
+     *
+     * @param inFlightMax the in-flight message limit across all groups
+     * @param isReplicated whether another node takes over after a crash while consumers keep running; see
+     *     {@link LeaseJournal}
+     */
+    public Leases(
+            CommitLog log,
+            ShardState state,
+            PendingProgress progress,
+            QueueClaims claims,
+            int inFlightMax,
+            boolean isReplicated) {
+        this.isReplicated = isReplicated;
+        this.state = state;
+        this.progress = progress;
+        this.deadlines = new Deadlines();
+        this.inFlight = new InFlightLimit(inFlightMax);
+        this.topics = new LeaseTopics(this, log, progress, claims, inFlight);
+        this.readers = new ReaderAdmission(topics, claims);
+        this.lanes = new Lanes(deadlines, this::laneEnded);
+        this.waits = new LeasePolls(topics, lanes, deadlines, new MessageSelector(log, topics, receiveAttemptCache));
+        this.failedMessages = new FailedMessages(log, state);
+        this.overflow = new InFlightOverflow(log, state, inFlight);
+    }
+
+
+    /**
+     * Sets the test of whether a log position is recent. A group starting from the latest offset reads the whole queue
+     * if its first message is recent.
+     */
+    public void setRecencyTest(LongPredicate recent) {
+        topics.setRecencyTest(recent);
+    }
+
+    /** Acknowledges the messages still held under the handle. */
+    public Command acknowledge(LeaseHandle handle, Outcome<LeaseStatus> outcome) {
+        return new StateCommand<>(true, d -> acknowledge(handle, d), outcome);
+    }
+
+    /**
+     * Changes a lease's deadline, to extend processing or to schedule redelivery.
+     *
+     * @param invisibleMs from now; at least 1
+     * @param outcome receives the status and the new pop time, which invalidates earlier handles
+     */
+    public Command change(LeaseHandle handle, long invisibleMs, Outcome<ChangedLease> outcome) {
+        return new StateCommand<>(true, d -> change(handle, invisibleMs, d), outcome);
+    }
+
+    /**
+     * Nacks a message for retry after a delay. With a long delay, the message moves to disk and returns through the
+     * group's retry topic, and the handle becomes invalid.
+     *
+     * @param delayMs from now; at least 1
+     * @param retryMax the retry limit, if higher than the group's
+     * @param outcome as for {@link #change}
+     */
+    public Command nack(LeaseHandle handle, long delayMs, int retryMax, Outcome<ChangedLease> outcome) {
+        return new StateCommand<>(true, d -> nack(handle, delayMs, retryMax, d), outcome);
+    }
+
+    /**
+     * Releases messages that never reached the consumer. They are redelivered after the delay, and this delivery does
+     * not count as an attempt.
+     */
+    public Command revertDelivery(LeaseHandle handle, long delayMs, Outcome<LeaseStatus> outcome) {
+        return new StateCommand<>(
+                true, d -> settle(handle, d, (queue, messageLease) -> queue.revertDelivery(messageLease, d.nowMs() + delayMs)), outcome);
+    }
+
+    /**
+     * Reserves leased messages for the consumers of another topic, as needed for the group's shared retry topic. They
+     * become available immediately, and this delivery does not count as an attempt.
+     */
+    public Command reserveForTopic(LeaseHandle handle, String topic, Outcome<LeaseStatus> outcome) {
+        return new StateCommand<>(
+                true, d -> settle(handle, d, (queue, messageLease) -> queue.reserveForTopic(messageLease, topic, d.nowMs())), outcome);
+    }
+
+    /** Dead-letters leased messages without counting this delivery as an attempt. */
+    public Command deadLetterUndelivered(LeaseHandle handle, Outcome<LeaseStatus> outcome) {
+        return new StateCommand<>(
+                true, d -> settle(handle, d, (queue, messageLease) -> queue.deadLetterUndelivered(messageLease, d.nowMs())), outcome);
+    }
+
+    /**
+     * Dead-letters messages at their consumer's request, counting this attempt.
+     *
+     * @param failure a one-line reason, or empty
+     */
+    public Command deadLetter(LeaseHandle handle, String failure, Outcome<LeaseStatus> outcome) {
+        return new StateCommand<>(true, d -> settle(handle, d, (queue, messageLease) -> queue.deadLetter(messageLease, failure)), outcome);
+    }
+
+    /**
+     * Removes a member from all its lanes. Its leases remain valid until they end.
+     *
+     * @param member the {@link LaneMember#name} used in its requests
+     * @param outcome always receives true
+     */
+    public Command leave(String group, String member, Outcome<Boolean> outcome) {
+        return new StateCommand<>(
+                false,
+                d -> {
+                    lanes.leave(group, member);
+                    return true;
+                },
+                outcome);
+    }
+
+    /**
+     * Removes a member from one lane of one topic. Its leases remain valid until they end.
+     *
+     * @param outcome always receives true
+     */
+    public Command leaveLane(String group, String topic, LaneMember member, Outcome<Boolean> outcome) {
+        return new StateCommand<>(
+                false,
+                d -> {
+                    lanes.leave(group, topic, member);
+                    return true;
+                },
+                outcome);
+    }
+
+    /**
+     * Assigns a queue to a pull consumer. The queue is taken from another pull consumer immediately, and from lease
+     * consumers once they are inactive.
+     *
+     * @param outcome whether the member now owns the queue; if not, it may retry shortly
+     */
+    public Command assignToReader(QueueRef queue, Connection member, Outcome<Boolean> outcome) {
+        return new StateCommand<>(false, d -> readers.assign(queue, member, d), outcome);
+    }
+
+    /**
+     * Redelivers immediately the messages held when the shard shut down or crashed, for use when their consumers are
+     * known to be gone.
+     *
+     * @param outcome always receives true
+     */
+    public Command releaseHeld(Outcome<Boolean> outcome) {
+        return new StateCommand<>(
+                false,
+                d -> {
+                    topics.forEachQueue(QueueLeases::releaseHeld);
+                    return true;
+                },
+                outcome);
+    }
+
+    /**
+     * Stops delivery until the next start. Use before closing connections, when a lost response would hide its
+     * messages for a whole lease.
+     *
+     * @param outcome always receives true
+     */
+    public Command stopDelivery(Outcome<Boolean> outcome) {
+        return new StateCommand<>(
+                false,
+                d -> {
+                    waits.stop();
+                    return true;
+                },
+                outcome);
+    }
+
+    /** Lists up to {@code countMax} in-flight messages of a group across all topics, oldest delivery first. */
+    public Command list(String group, int countMax, Outcome<List<LeaseSnapshot>> outcome) {
+        return new StateCommand<>(
+                false,
+                d -> topics.ofGroup(group)
+                        .flatMap(topic -> topic.queues().stream())
+                        .flatMap(QueueLeases::open)
+                        .limit(LISTED_MAX)
+                        .sorted(Comparator.comparingLong(MessageLease::popTimeMs))
+                        .limit(countMax)
+                        .map(MessageLease::view)
+                        .toList(),
+                outcome);
+    }
+
+    /** Looks up a message's lease. The result is empty if the message is not in flight. */
+    public Command find(QueueRef queue, long offset, Outcome<Optional<LeaseSnapshot>> outcome) {
+        return new StateCommand<>(
+                false,
+                d -> {
+                    TopicLeases topic = topics.get(queue.group(), queue.topic());
+                    QueueLeases leases = topic == null ? null : topic.queue(queue.queueId());
+                    MessageLease messageLease = leases == null ? null : leases.lease(offset);
+                    return Optional.ofNullable(messageLease).map(MessageLease::view);
+                },
+                outcome);
+    }
+
+    /** Finds the first offset never delivered to the group; 0 if the group does not lease the queue. */
+    public Command deliveredUpTo(QueueRef queue, Outcome<Long> outcome) {
+        return new StateCommand<>(
+                false,
+                d -> {
+                    TopicLeases topic = topics.get(queue.group(), queue.topic());
+                    QueueLeases leases = topic == null ? null : topic.queue(queue.queueId());
+                    return leases == null ? 0L : leases.nextOffset();
+                },
+                outcome);
+    }
+
+    /** Counts the in-flight messages of all groups. */
+    public Command countInFlight(Outcome<Integer> outcome) {
+        return new StateCommand<>(false, d -> inFlight.count(), outcome);
+    }
+
+    /** Counts a group's waiting requests on a topic. */
+    public Command countWaiting(String group, String topic, Outcome<Integer> outcome) {
+        return new StateCommand<>(
+                false,
+                d -> {
+                    TopicLeases known = topics.get(group, topic);
+                    return known == null ? 0 : known.waiting().size();
+                },
+                outcome);
+    }
+
+
+    /**
+     * Moves in-flight messages to retry topics if the log has more than fit the heap. Call before {@link #begin}.
+     *
+     * @param hasMoved whether an earlier call moved any
+     * @return whether any were moved; if so, commit and call again
+     */
+    public boolean evictExcess(boolean hasMoved, Consumer<Command> executor) {
+        return overflow.moveSome(hasMoved, executor);
+    }
+
+    /** Restores the persisted state. Call before the first iteration. */
+    public void begin(long nowMs) {
+        lanes.restore(state.settings(), nowMs);
+        state.leases().forEach(persisted -> topics.restore(persisted, state, nowMs));
+    }
+
+    /** Schedules the queue's waiting requests to run after the appended message is committed. */
+    public void messageAppended(int queueNo) {
+        waits.messageAppended(queueNo);
+    }
+
+    /** Updates the leases and waiting requests that depend on an applied record. */
+    public void applied(ControlRecord record) {
+        topics.applied(record).forEach(waits::expire);
+    }
+
+    /** Handles expired deadlines and serves waiting requests. Returns the amount of work done. */
+    public int serve(long nowMs, Consumer<Command> executor) {
+        waits.appendsCommitted();
+        if (nowMs >= sweepMs) {
+            sweepMs = nowMs + SWEEP_INTERVAL_MS;
+            topics.sweep(state, nowMs);
+            receiveAttemptCache.evict(nowMs);
+        }
+        int count = deadlines.poll(nowMs) + waits.serve(executor);
+        return count + failedMessages.decide(nowMs, executor);
+    }
+
+    /** Removes and returns all waiting requests. */
+    public List<Command> drainWaiting() {
+        return waits.drainAll();
+    }
+
+    /** Returns when {@link #serve} is next due, in epoch milliseconds. */
+    public long nextMs(long nowMs) {
+        if (waits.hasWork() || !failedMessages.isEmpty()) {
+            return nowMs;
+        }
+        return deadlines.isEmpty() ? Long.MAX_VALUE : nowMs + Deadlines.TICK_MS;
+    }
+
+    /** Returns whether there are changes to persist. */
+    public boolean isChanged() {
+        return !changed.isEmpty() || lanes.isChanged();
+    }
+
+    /** Marks a clean shutdown, so that the next start need not hide messages that might have been delivered. */
+    public void end() {
+        topics.forEachQueue(QueueLeases::end);
+    }
+
+    /** Submits commands that persist the changes. */
+    public void persist(Consumer<Command> executor) {
+        if (lanes.isChanged()) {
+            executor.accept(new InternalCommand(decision -> {
+                if (decision.hasSpace(Decision.RECORDS_BYTES)) {
+                    lanes.persist(decision);
+                }
+            }));
+        }
+        List<QueueLeases> dirty = changed;
+        changed = new ArrayList<>();
+        for (QueueLeases queue : dirty) {
+            if (topics.contains(queue)) {
+                executor.accept(new InternalCommand(decision -> persist(queue, decision)));
+            }
+        }
+    }
+
+    private void persist(QueueLeases queue, Decision decision) {
+        if (!decision.hasSpace(queue.recordBytes())) {
+            changed.add(queue); // stays dirty until space is available
+            return;
+        }
+        TopicLeases topic = queue.topic();
+        progress.commit(new CommittedOffset(topic.group(), topic.name(), queue.queueId(), queue.floorOffset()));
+        LeasesChanged changes = queue.toRecord(decision.nowMs());
+        if (!changes.standing().isEmpty() || state.leases().contains(topic.group(), topic.name(), queue.queueId())) {
+            decision.append(changes);
+        }
+        if (queue.needsAnotherRecord()) {
+            queue.markDirty();
+        } else {
+            topics.dropIfIdle(queue, decision.nowMs());
+        }
+    }
+
+    /** Returns the estimated heap size of leased queues and in-flight messages. */
+    public long heapBytes() {
+        return topics.heapBytes();
+    }
+
+    /** Returns the estimated heap size of waiting requests. */
+    public long waitingBytes() {
+        return waits.waitingBytes();
+    }
+
+    /** Ends the waits of clients that have gone, and returns their count. */
+    public int endAbandonedWaits() {
+        return waits.endAbandoned();
+    }
+
+    LeasePolls waits() {
+        return waits;
+    }
+
+    @Nullable
+    TopicLeases topic(String group, String topic) {
+        return topics.get(group, topic);
+    }
+
+    Deadlines deadlines() {
+        return deadlines;
+    }
+
+    boolean isPrioritized(String topicName) {
+        Topic topic = state.topics().get(topicName);
+        return topic != null && topic.isPrioritized();
+    }
+
+    Lanes lanes() {
+        return lanes;
+    }
+
+    /** Wakes base consumers, which now receive the lane's messages. */
+    private void laneEnded(Lane.LaneKey lane) {
+        TopicLeases topic = topics.get(lane.group(), lane.topic());
+        if (topic != null) {
+            topic.signal();
+        }
+    }
+
+    int retryMax(String group) {
+        GroupConfig config = state.groups().get(group);
+        return config == null ? GroupConfig.RETRY_MAX_DEFAULT : config.retryMax();
+    }
+
+    void changed(QueueLeases queue) {
+        changed.add(queue);
+    }
+
+    void failed(MessageLease messageLease) {
+        failedMessages.add(messageLease);
+    }
+
+    boolean isReplicated() {
+        return isReplicated;
+    }
+
+    private LeaseStatus settle(LeaseHandle handle, Decision decision, BiConsumer<QueueLeases, MessageLease> action) {
+        if (!isReplicated) {
+            return topics.forEachLease(handle, action);
+        }
+        List<MessageLease> recorded = new ArrayList<>(0);
+        LeaseStatus status = topics.forEachLease(handle, (queue, messageLease) -> {
+            if (messageLease.hasPersistedDeadline()) {
+                recorded.add(messageLease);
+            }
+            action.accept(queue, messageLease);
+        });
+        if (!recorded.isEmpty()) {
+            QueueLeases queue = recorded.get(0).queue();
+            QueueRef ref = handle.queue();
+            long persistedNextOffset = state.leases().nextOffset(ref.group(), ref.topic(), ref.queueId());
+            if (persistedNextOffset >= 0 && decision.hasSpace(queue.recordBytes())) {
+                decision.append(queue.toPartialRecord(recorded, persistedNextOffset));
+            }
+        }
+        return status;
+    }
+
+    private LeaseStatus acknowledge(LeaseHandle handle, Decision decision) {
+        return settle(handle, decision, (queue, messageLease) -> {
+            messageLease.heartbeat(decision.nowMs());
+            queue.acknowledge(messageLease);
+        });
+    }
+
+    private ChangedLease change(LeaseHandle handle, long invisibleMs, Decision decision) {
+        return renew(handle, invisibleMs, decision, (queue, messageLease) -> {
+            if (messageLease.isKeptAlive()) {
+                queue.retryLater(messageLease, invisibleMs);
+            } else {
+                queue.markDirty();
+            }
+        });
+    }
+
+    private ChangedLease nack(LeaseHandle handle, long delayMs, int retryMax, Decision decision) {
+        return renew(handle, delayMs, decision, (queue, messageLease) -> {
+            messageLease.raiseRetryMax(retryMax);
+            queue.retryLater(messageLease, delayMs);
+        });
+    }
+
+    private ChangedLease renew(
+            LeaseHandle handle, long invisibleMs, Decision decision, BiConsumer<QueueLeases, MessageLease> then) {
+        @Nullable MessageLease[] changedLease = {null};
+        LeaseStatus status = settle(handle, decision, (queue, messageLease) -> {
+            messageLease.heartbeat(decision.nowMs());
+            messageLease.renew(decision.nowMs(), decision.nowMs() + invisibleMs, deadlines);
+            then.accept(queue, messageLease);
+            changedLease[0] = messageLease;
+        });
+        MessageLease messageLease = changedLease[0];
+        return messageLease == null ? new ChangedLease(status, 0) : new ChangedLease(status, messageLease.popTimeMs());
+    }
+}

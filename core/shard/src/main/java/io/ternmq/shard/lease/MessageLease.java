@@ -1,0 +1,324 @@
+package io.ternmq.shard.lease;
+
+import io.ternmq.shard.delivery.Deadlines;
+import io.ternmq.shard.record.InFlightMessage;
+import io.ternmq.protocol.message.HostAddress;
+import org.jspecify.annotations.Nullable;
+
+/** The state of an in-flight message: delivered to a group and not yet acknowledged. Shard thread only. */
+final class MessageLease implements Deadlines.Timed {
+    /** The pop time of a lease restored after a restart; matches any handle. */
+    static final long ANY_POP_TIME = 0;
+
+    /** An automatic renewal is persisted within this time. */
+    private static final long RENEWAL_PERSIST_MS = 2_000;
+
+    enum State {
+        /** A consumer is processing the message, until the deadline. */
+        HELD,
+        /** The consumer set a new deadline, to keep processing or to schedule a retry. */
+        DELAYED,
+        /** Available for delivery. */
+        READY,
+        /** Waiting for an earlier message with the same ordering key. */
+        BLOCKED,
+        /**
+         * Acknowledged before an earlier message with the same ordering key; closed or redelivered together with that
+         * message.
+         */
+        ACKNOWLEDGED,
+        /** Out of retries; to be dead-lettered. */
+        EXHAUSTED,
+        /** No longer in flight. */
+        CLOSED
+    }
+
+    private final QueueLeases queue;
+    private final long offset;
+    private int attempts;
+    private int retryMax;
+    private long popTimeMs;
+    private long deadlineMs;
+    private long timerId = Deadlines.NONE;
+    private State state = State.CLOSED;
+    private boolean restored;
+    private boolean inReadyList;
+    private boolean persisted;
+    private boolean deadlinePersisted;
+    private boolean dirty = true;
+    private long orderingKey;
+    private Audience audience = Audience.UNREAD;
+    private @Nullable LaneMembership holder;
+    private @Nullable HostAddress holderAddress;
+    private @Nullable Renewal renewal;
+    private long renewedMs;
+    private long renewUntilMs;
+    private String failure = "";
+
+    MessageLease(QueueLeases queue, long offset) {
+        this.queue = queue;
+        this.offset = offset;
+    }
+
+    QueueLeases queue() {
+        return queue;
+    }
+
+    long offset() {
+        return offset;
+    }
+
+    void setFailure(String reason) {
+        failure = reason;
+    }
+
+    /** Returns the consumer's reason for dead-lettering; empty if none was given. */
+    String failure() {
+        return failure;
+    }
+
+    /** Returns the delivery count. */
+    int attempts() {
+        return attempts;
+    }
+
+    /** Returns the retry limit requested by consumers, which applies if it exceeds the group's. */
+    int retryMax() {
+        return retryMax;
+    }
+
+    long popTimeMs() {
+        return popTimeMs;
+    }
+
+    /** Returns when a held or delayed message becomes visible again. */
+    long deadlineMs() {
+        return deadlineMs;
+    }
+
+    State state() {
+        return state;
+    }
+
+    /** Returns whether a handle with this pop time belongs to the current holder. */
+    boolean matches(long heldSinceMs) {
+        return popTimeMs == ANY_POP_TIME || popTimeMs == heldSinceMs;
+    }
+
+    /**
+     * Leases the message to a consumer.
+     *
+     * @param request the receive request
+     */
+    void deliver(long newPopTimeMs, long newDeadlineMs, AcquireLeases request, Deadlines deadlines) {
+        attempts++;
+        restored = false;
+        renewal = null;
+        popTimeMs = newPopTimeMs;
+        holder = request.membership();
+        holderAddress = request.options().holder();
+        enter(State.HELD, newDeadlineMs, deadlines);
+    }
+
+    /** Returns a snapshot for operators. */
+    LeaseSnapshot view() {
+        LeaseSnapshot.Status status = switch (state) {
+            case HELD -> LeaseSnapshot.Status.HELD;
+            case DELAYED -> LeaseSnapshot.Status.DELAYED;
+            case READY, BLOCKED -> LeaseSnapshot.Status.READY;
+            case ACKNOWLEDGED, EXHAUSTED, CLOSED -> LeaseSnapshot.Status.ENDING;
+        };
+        return new LeaseSnapshot(
+                queue.topic().name(),
+                queue.queueId(),
+                offset,
+                attempts,
+                status,
+                popTimeMs,
+                deadlineMs,
+                holderAddress);
+    }
+
+    /** Sets a new deadline and invalidates earlier handles. */
+    void renew(long nowMs, long newDeadlineMs, Deadlines deadlines) {
+        popTimeMs = Math.max(nowMs, popTimeMs + 1);
+        enter(State.DELAYED, newDeadlineMs, deadlines);
+    }
+
+    /** Raises the retry limit for this message, possibly above the group's. */
+    void raiseRetryMax(int newRetryMax) {
+        retryMax = Math.max(retryMax, newRetryMax);
+    }
+
+    /** Returns whether both the group's and the consumers' retry limits are exhausted. */
+    boolean isExhausted(int groupRetryMax) {
+        return attempts > Math.max(groupRetryMax, retryMax);
+    }
+
+    /**
+     * Restores the lease after a restart. A delayed message gets at least one more attempt, because the consumer's
+     * retry limit is not persisted.
+     *
+     * @param isPersisted whether the log lists this message individually, rather than as part of an offset range
+     */
+    void restore(InFlightMessage message, boolean isPersisted, long newDeadlineMs, Deadlines deadlines) {
+        attempts = message.attempts();
+        retryMax = message.isHeld() ? 0 : attempts;
+        popTimeMs = ANY_POP_TIME;
+        restored = true;
+        enter(message.isHeld() ? State.HELD : State.DELAYED, newDeadlineMs, deadlines);
+        persisted = isPersisted;
+        deadlinePersisted = isPersisted && message.visibleMs() != 0;
+        dirty = !isPersisted;
+    }
+
+    /** Changes the state and cancels the deadline. */
+    void moveTo(State newState, Deadlines deadlines) {
+        deadlines.cancel(timerId);
+        timerId = Deadlines.NONE;
+        state = newState;
+    }
+
+    /** Reverts a delivery that never reached the consumer, so that it does not count as an attempt. */
+    void revertDelivery(long visibleMs, Deadlines deadlines) {
+        attempts = Math.max(0, attempts - 1); // may be called twice for a restored lease
+        renew(popTimeMs, visibleMs, deadlines);
+    }
+
+    /** Excludes the last delivery from the attempt count. */
+    void decrementAttempts() {
+        attempts--;
+        dirty = true;
+    }
+
+    /** Refreshes the holder's lane membership. */
+    void heartbeat(long nowMs) {
+        if (holder != null) {
+            holder.heartbeat(nowMs);
+        }
+    }
+
+    void setAudience(Audience newAudience) {
+        audience = newAudience;
+    }
+
+    Audience audience() {
+        return audience;
+    }
+
+    void setOrderingKey(long key) {
+        orderingKey = key;
+    }
+
+    long orderingKey() {
+        return orderingKey;
+    }
+
+    /** Returns whether the message could be delivered if it were the first of its ordering key. */
+    boolean isVisible() {
+        return state == State.READY || state == State.BLOCKED;
+    }
+
+    /** Returns whether a consumer appears to be processing the message. */
+    boolean isBeingProcessed(long nowMs) {
+        boolean isRecent = popTimeMs == ANY_POP_TIME || nowMs - popTimeMs < ReaderAdmission.HELD_MS_MAX;
+        return state == State.HELD && (isRecent || (renewal != null && renewal.isWanted()));
+    }
+
+    /** Returns whether the last delivery preceded a restart, so it is unknown whether it was ordered. */
+    boolean isRestored() {
+        return restored;
+    }
+
+    /** Returns whether a consumer held the message when the shard shut down or crashed. */
+    boolean isHeldSinceRestart() {
+        return state == State.HELD && popTimeMs == ANY_POP_TIME;
+    }
+
+    /**
+     * Returns whether this delivery must be persisted now, because a crash would otherwise redeliver too early or with
+     * a wrong attempt count.
+     */
+    boolean needsImmediatePersist() {
+        return state == State.HELD && (persisted || attempts > 1);
+    }
+
+    /**
+     * Returns whether the lease is in the ready list, even if its state has since changed. It is listed at most once.
+     */
+    boolean isInReadyList() {
+        return inReadyList;
+    }
+
+    void inReadyList(boolean listed) {
+        inReadyList = listed;
+    }
+
+    /** Returns whether the log lists the message as in flight. */
+    boolean isPersisted() {
+        return persisted;
+    }
+
+    /** Returns whether the lease has unpersisted changes. */
+    boolean isDirty() {
+        return dirty;
+    }
+
+    /** Marks the lease as persisted and returns the entry to write. */
+    InFlightMessage toRecord() {
+        persisted = true;
+        deadlinePersisted = true;
+        dirty = false;
+        if (state != State.HELD) {
+            return new InFlightMessage(offset, attempts, Math.max(1, deadlineMs));
+        }
+        return InFlightMessage.held(offset, attempts, renewal == null ? deadlineMs : deadlineMs + RENEWAL_PERSIST_MS);
+    }
+
+    /** Returns a provisional entry without a deadline; a {@link #toRecord} must follow. */
+    InFlightMessage toProvisionalRecord() {
+        persisted = true;
+        deadlinePersisted = false;
+        return InFlightMessage.held(offset, attempts, 0);
+    }
+
+    /** Returns whether the log contains the deadline. */
+    boolean hasPersistedDeadline() {
+        return deadlinePersisted;
+    }
+
+    /** Returns whether the lease renews automatically. An explicit deadline change then means a retry. */
+    boolean isKeptAlive() {
+        return renewal != null;
+    }
+
+    /**
+     * Renews the lease automatically while its consumer is connected, until it is redelivered or its deadline is
+     * changed.
+     */
+    void keepAlive(Renewal newRenewal, long nowMs) {
+        renewal = newRenewal;
+        renewedMs = deadlineMs - nowMs;
+        renewUntilMs = nowMs + Renewal.MS_MAX;
+    }
+
+    @Override
+    public void due(long nowMs) {
+        timerId = Deadlines.NONE;
+        if (renewal != null && state == State.HELD && nowMs < renewUntilMs && renewal.isWanted()) {
+            heartbeat(nowMs);
+            enter(State.HELD, nowMs + renewedMs, queue.topic().deadlines());
+            queue.markDirty();
+        } else {
+            queue.expired(this);
+        }
+    }
+
+    private void enter(State newState, long newDeadlineMs, Deadlines deadlines) {
+        deadlines.cancel(timerId);
+        state = newState;
+        deadlineMs = newDeadlineMs;
+        timerId = deadlines.schedule(this, newDeadlineMs);
+        dirty = true;
+    }
+}

@@ -1,0 +1,259 @@
+package io.ternmq.shard.lease;
+
+import io.ternmq.shard.catalog.GroupConfig;
+import io.ternmq.shard.catalog.Names;
+import io.ternmq.shard.catalog.Priority;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.command.Decision;
+import io.ternmq.shard.lease.ReceiveAttemptCache.Attempt;
+import io.ternmq.shard.record.HandOutMarked;
+import io.ternmq.shard.record.QueueLeaseState;
+import io.ternmq.log.CommitLog;
+import io.ternmq.log.index.IndexEntries;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Selects the messages for a request: redeliveries before new messages, and queues round-robin or by priority. Shard
+ * thread only.
+ */
+final class MessageSelector {
+    /** The retry topic is served first on every n-th request, and otherwise fills the remaining capacity. */
+    private static final int RETRIES_FIRST_INTERVAL = 5;
+
+    private static final int ENTRY_BATCH_SIZE = 256;
+
+    private final CommitLog log;
+    private final LeaseTopics topics;
+    private final ReceiveAttemptCache receiveAttemptCache;
+    private final Search.Sources sources;
+    private int requestCounter;
+
+    MessageSelector(CommitLog log, LeaseTopics topics, ReceiveAttemptCache receiveAttemptCache) {
+        this.receiveAttemptCache = receiveAttemptCache;
+        this.log = log;
+        this.topics = topics;
+        this.sources = new Search.Sources(
+                log.queues(), new IndexEntries(ENTRY_BATCH_SIZE), new IndexEntries(1), new RoutingReader(log));
+    }
+
+    /** Returns whether any message was delivered. */
+    boolean receive(AcquireLeases command, TopicLeases topic, Decision decision) {
+        DeliveryBatch batch = new DeliveryBatch(command.options(), Math.max(decision.nowMs(), topic.popTimeMinMs()));
+        boolean completed = false;
+        try {
+            boolean isFound = receive(batch, command, topic, decision);
+            completed = true;
+            return isFound;
+        } finally {
+            if (!completed) { // the request failed: release the selected messages to other consumers
+                batch.leases().forEach(messageLease -> messageLease.queue().release(messageLease));
+            }
+        }
+    }
+
+    private boolean receive(DeliveryBatch batch, AcquireLeases command, TopicLeases topic, Decision decision) {
+        Attempt attempt = attempt(command, topic);
+        if (attempt != null) {
+            receiveAttemptCache.release(attempt, decision.nowMs());
+        }
+        requestCounter = (requestCounter + 1) % RETRIES_FIRST_INTERVAL;
+        if (requestCounter == 0) {
+            chooseRetries(batch, command, decision);
+        }
+        choose(batch, command.request(), topic, decision);
+        chooseRetries(batch, command, decision);
+        command.searched(batch.isComplete());
+        if (!batch.isComplete()) {
+            topic.signal();
+        }
+        if (batch.isEmpty()) {
+            return false;
+        }
+        deliver(batch, command, decision);
+        if (attempt != null) {
+            receiveAttemptCache.put(attempt, batch.leases(), batch.popTimeMs(), decision.nowMs());
+        }
+        return true;
+    }
+
+    private static @Nullable Attempt attempt(AcquireLeases command, TopicLeases topic) {
+        String id = command.options().attemptId();
+        return id == null ? null : new Attempt(topic.group(), topic.name(), id);
+    }
+
+    /** Returns whether any message is deliverable, ignoring tags. */
+    boolean hasDeliverable(AwaitLeasable command, TopicLeases topic, Decision decision) {
+        Search search = search(command.request(), tagHash -> true);
+        if (hasDeliverable(search, topic, command.request(), decision)) {
+            return true;
+        }
+        TopicLeases retries = retries(command.request(), decision);
+        return retries != null && hasDeliverable(search, retries, anyOf(retries, command.request()), decision);
+    }
+
+    private boolean hasDeliverable(Search search, TopicLeases topic, LeasePoll.Request from, Decision decision) {
+        return queues(topic, from, decision).stream()
+                .anyMatch(queue -> queue.selection().hasDeliverable(search));
+    }
+
+    private void chooseRetries(DeliveryBatch batch, AcquireLeases command, Decision decision) {
+        boolean isOneKeyOnly = command.request().ordered() && !batch.isEmpty();
+        if (isOneKeyOnly || batch.isFull()) {
+            return;
+        }
+        TopicLeases retries = retries(command.request(), decision);
+        if (retries != null) {
+            Search search = search(command.request(), tagHash -> true);
+            choose(batch, search, retries, queues(retries, anyOf(retries, command.request()), decision));
+        }
+    }
+
+    private Search search(LeasePoll.Request request, IntPredicate tagFilter) {
+        return new Search(request.topic(), request.member().lane(), tagFilter, sources);
+    }
+
+    /** Returns the state of the group's retry topic if the request includes retries, otherwise null. */
+    private @Nullable TopicLeases retries(LeasePoll.Request request, Decision decision) {
+        String retryTopic = Names.retryTopic(request.group());
+        boolean isWanted = request.withRetries() && !retryTopic.equals(request.topic());
+        return isWanted && decision.state().topics().get(retryTopic) != null
+                ? topics.getOrAdd(request.group(), retryTopic)
+                : null;
+    }
+
+    private static LeasePoll.Request anyOf(TopicLeases topic, LeasePoll.Request request) {
+        return new LeasePoll.Request(
+                topic.group(),
+                topic.name(),
+                LeasePoll.ANY_QUEUE,
+                false,
+                tagHash -> true,
+                false,
+                false,
+                0,
+                request.member());
+    }
+
+    private void choose(DeliveryBatch batch, LeasePoll.Request request, TopicLeases topic, Decision decision) {
+        Search search = search(request, request.tagFilter());
+        if (request.ordered()) {
+            chooseOrdered(batch, search, queues(topic, request, decision));
+        } else if (topic.isPrioritized() && topic.isPriorityTurn(priorityFactor(topic, decision))) {
+            queues(topic, 0, request, decision).stream()
+                    .sorted(Comparator.comparingInt(QueueLeases::queueId).reversed())
+                    .forEach(queue -> choose(batch, search, topic, List.of(queue)));
+        } else {
+            choose(batch, search, topic, queues(topic, request, decision));
+        }
+    }
+
+    private static int priorityFactor(TopicLeases topic, Decision decision) {
+        GroupConfig group = decision.state().groups().get(topic.group());
+        return group == null ? Priority.FACTOR_MAX : Priority.factor(group);
+    }
+
+    private static void choose(DeliveryBatch batch, Search search, TopicLeases topic, List<QueueLeases> queues) {
+        for (QueueLeases queue : queues) {
+            queue.selection().chooseReady(batch, search);
+        }
+        boolean byLane = topic.usesLanes();
+        for (QueueLeases queue : queues) {
+            boolean hasSeenAll = byLane
+                    ? queue.selection().chooseByLane(batch, search)
+                    : queue.selection().chooseNew(batch, search);
+            if (!hasSeenAll) {
+                batch.markIncomplete();
+            }
+        }
+    }
+
+    /** Selects one ordering key per request, so that a failure blocks no other key. */
+    private static void chooseOrdered(DeliveryBatch batch, Search search, List<QueueLeases> queues) {
+        for (QueueLeases queue : queues) {
+            if (!batch.isEmpty()) {
+                return;
+            }
+            if (!queue.selection().chooseOrdered(batch, search)) {
+                batch.markIncomplete();
+            }
+        }
+    }
+
+    /** Returns the queues in round-robin order. */
+    private List<QueueLeases> queues(TopicLeases topicLeases, LeasePoll.Request request, Decision decision) {
+        Topic topic = decision.state().topics().get(topicLeases.name());
+        int first = topic == null ? 0 : topicLeases.nextRotation(topic.queueCount());
+        return queues(topicLeases, first, request, decision);
+    }
+
+    private List<QueueLeases> queues(
+            TopicLeases topicLeases, int firstOfAny, LeasePoll.Request request, Decision decision) {
+        Topic topic = decision.state().topics().get(topicLeases.name());
+        if (topic == null) {
+            return List.of();
+        }
+        boolean isAny = request.queueId() == LeasePoll.ANY_QUEUE;
+        if (!isAny && !topic.hasQueue(request.queueId())) {
+            return List.of();
+        }
+        int count = isAny ? topic.queueCount() : 1;
+        int first = isAny ? firstOfAny : request.queueId();
+        List<QueueLeases> queues = new ArrayList<>(count);
+        for (int i = 0; i < count; i++) {
+            int queueId = (first + i) % topic.queueCount();
+            QueueLeases queue = topics.queue(topicLeases, topic, queueId, request.fromLatest(), decision);
+            if (queue != null) {
+                queues.add(queue);
+                if (request.member().isBase()) {
+                    queue.onRequest(decision.nowMs());
+                }
+            }
+        }
+        return queues;
+    }
+
+    private void deliver(DeliveryBatch batch, AcquireLeases command, Decision decision) {
+        long deadlineMs = decision.nowMs() + command.options().invisibleMs();
+        Map<QueueLeases, List<MessageLease>> byQueue = new LinkedHashMap<>();
+        for (MessageLease messageLease : batch.leases()) {
+            byQueue.computeIfAbsent(messageLease.queue(), queue -> new ArrayList<>()).add(messageLease);
+            messageLease.deliver(
+                    batch.popTimeMs(),
+                    deadlineMs,
+                    command,
+                    messageLease.queue().topic().deadlines());
+            if (command.options().renewal() != null) {
+                messageLease.keepAlive(command.options().renewal(), decision.nowMs());
+            }
+        }
+        List<LeasedMessages> leased = new ArrayList<>(byQueue.size());
+        long remaining = 0;
+        for (Map.Entry<QueueLeases, List<MessageLease>> entry : byQueue.entrySet()) {
+            QueueLeases queue = entry.getKey();
+            QueueLeaseState mark =
+                    queue.onDelivered(entry.getValue(), command.options().invisibleMs());
+            if (mark != null) {
+                decision.append(new HandOutMarked(mark));
+            }
+            leased.add(toLeasedMessages(queue, entry.getValue()));
+            remaining += log.queues().maxOffset(queue.queueNo()) - queue.nextOffset();
+        }
+        command.onDelivered(leased, batch.popTimeMs(), remaining);
+    }
+
+    private static LeasedMessages toLeasedMessages(QueueLeases queue, List<MessageLease> leases) {
+        leases.sort(Comparator.comparingLong(MessageLease::offset));
+        return new LeasedMessages(
+                queue.topic().name(),
+                queue.queueId(),
+                queue.queueNo(),
+                leases.stream().mapToLong(MessageLease::offset).toArray(),
+                leases.stream().mapToInt(MessageLease::attempts).toArray());
+    }
+}

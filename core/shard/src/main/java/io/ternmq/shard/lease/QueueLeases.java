@@ -1,0 +1,465 @@
+package io.ternmq.shard.lease;
+
+import io.ternmq.shard.claim.AcknowledgedOffsets;
+import io.ternmq.shard.record.LeasesChanged;
+import io.ternmq.shard.record.InFlightMessage;
+import io.ternmq.shard.record.QueueLeaseState;
+import io.ternmq.shard.state.LeasedQueue;
+import io.ternmq.log.index.QueueIndex;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.agrona.collections.Long2ObjectHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One group's leases in one queue: the in-flight messages and their state transitions. {@link QueueSelection} chooses
+ * which of them a consumer gets. Shard thread only.
+ */
+final class QueueLeases implements LeasedQueue {
+    /** The in-flight limit per queue; delivery of new messages pauses when it is reached. */
+    static final int IN_FLIGHT_MAX = 8_192;
+
+    private final TopicLeases topic;
+    private final int queueId;
+    private final int queueNo;
+    private final Long2ObjectHashMap<MessageLease> open = new Long2ObjectHashMap<>();
+    private final ReadyMessages ready = new ReadyMessages();
+    private final AudienceRules audiences;
+    private final QueueSelection selection;
+    private final LeaseJournal journal;
+    private @Nullable KeyChains chains;
+    private long floorOffset;
+    private long nextOffset;
+    private long lastRequestMs;
+    private long lastDeliveryMs;
+    private boolean changed;
+
+    /** @param floorOffset the committed offset */
+    QueueLeases(TopicLeases topic, int queueId, int queueNo, long floorOffset) {
+        this.topic = topic;
+        this.queueId = queueId;
+        this.queueNo = queueNo;
+        this.floorOffset = floorOffset;
+        this.nextOffset = floorOffset;
+        this.audiences = new AudienceRules(topic, queueNo, ready);
+        this.selection = new QueueSelection(this, ready, audiences);
+        this.journal = new LeaseJournal(this, floorOffset);
+    }
+
+    TopicLeases topic() {
+        return topic;
+    }
+
+    int queueId() {
+        return queueId;
+    }
+
+    int queueNo() {
+        return queueNo;
+    }
+
+    QueueSelection selection() {
+        return selection;
+    }
+
+    /** Records a base consumer's request. */
+    void onRequest(long nowMs) {
+        lastRequestMs = nowMs;
+    }
+
+    /** Returns the time of the last request by a base consumer. */
+    long lastRequestMs() {
+        return lastRequestMs;
+    }
+
+    /** Returns whether a consumer is processing any of the messages. */
+    boolean isBeingProcessed(long nowMs) {
+        return open.values().stream().anyMatch(messageLease -> messageLease.isBeingProcessed(nowMs));
+    }
+
+    /** Returns whether a message was delivered since the given time, or is delayed. */
+    boolean isActiveSince(long sinceMs) {
+        return lastDeliveryMs > sinceMs || open.values().stream().anyMatch(messageLease -> messageLease.state() == MessageLease.State.DELAYED);
+    }
+
+    @Override
+    public int heldCount() {
+        return (int) open.values().stream()
+                .filter(messageLease -> messageLease.state() == MessageLease.State.HELD)
+                .count();
+    }
+
+    /** Returns the in-flight messages, unordered. */
+    Stream<MessageLease> open() {
+        return open.values().stream();
+    }
+
+    /** Returns the acknowledged offsets, including messages about to be dead-lettered. */
+    AcknowledgedOffsets acknowledged() {
+        long[] unacknowledged = open.values().stream()
+                .filter(messageLease -> messageLease.state() != MessageLease.State.EXHAUSTED)
+                .mapToLong(MessageLease::offset)
+                .sorted()
+                .toArray();
+        return new AcknowledgedOffsets(nextOffset, unacknowledged);
+    }
+
+    /** Also closes the in-flight messages before the offset. */
+    @Override
+    public void advanceTo(long offset) {
+        open.values().stream().filter(messageLease -> messageLease.offset() < offset).toList().forEach(this::close);
+        if (offset > nextOffset) {
+            skipTo(offset);
+        }
+    }
+
+    /** Returns the committed offset: everything before it is acknowledged. */
+    long floorOffset() {
+        return floorOffset;
+    }
+
+    /** Returns the first offset that was never delivered. */
+    long nextOffset() {
+        return nextOffset;
+    }
+
+    long lastPopTimeMs() {
+        return open.values().stream().mapToLong(MessageLease::popTimeMs).max().orElse(0);
+    }
+
+    @Nullable
+    MessageLease lease(long offset) {
+        return open.get(offset);
+    }
+
+
+    /**
+     * Restores the persisted state. Messages that consumers may still be processing stay invisible until their leases
+     * expire.
+     */
+    void restore(QueueLeaseState persisted, long lastOffset, long nowMs) {
+        journal.restore(persisted);
+        nextOffset = Math.max(nextOffset, Math.min(persisted.nextOffset(), lastOffset));
+        persisted.open().forEach(message -> reopen(message, true, nowMs));
+        long deliveredEnd = Math.min(persisted.markOffset(), lastOffset);
+        while (nextOffset < deliveredEnd && hasCapacity()) {
+            if (!open.containsKey(nextOffset)) {
+                reopen(new InFlightMessage(nextOffset, 0, 0), false, nowMs); // may never have been delivered
+            }
+            nextOffset++;
+        }
+        advanceFloor();
+        markDirty();
+    }
+
+    private void reopen(InFlightMessage message, boolean isPersisted, long nowMs) {
+        if (message.offset() >= floorOffset) {
+            MessageLease messageLease = new MessageLease(this, message.offset());
+            long heldUntilMs = message.heldUntilMs() == 0 ? nowMs + journal.invisibleMs() : message.heldUntilMs();
+            messageLease.restore(message, isPersisted, message.isHeld() ? heldUntilMs : message.visibleMs(), topic.deadlines());
+            put(messageLease);
+        } else if (isPersisted) {
+            journal.closed(message.offset());
+        }
+    }
+
+    /** Expires the leases held since before the restart, whose consumers are gone. */
+    void releaseHeld() {
+        open.values().stream().filter(MessageLease::isHeldSinceRestart).toList().forEach(this::expired);
+    }
+
+
+    /** Returns whether one more message may be in flight. */
+    boolean hasCapacity() {
+        return open.size() < IN_FLIGHT_MAX && topic.inFlight().hasCapacity(topic);
+    }
+
+    /** Starts tracking a new message; skipped offsets before it count as acknowledged. */
+    MessageLease open(long offset) {
+        MessageLease messageLease = new MessageLease(this, offset);
+        put(messageLease);
+        nextOffset = offset + 1;
+        return messageLease;
+    }
+
+    private void put(MessageLease messageLease) {
+        MessageLease former = open.put(messageLease.offset(), messageLease);
+        if (former == null) {
+            topic.inFlight().opened();
+        }
+    }
+
+    /** Treats all messages from the next offset up to the given one as acknowledged. */
+    void skipTo(long offset) {
+        nextOffset = offset;
+        if (open.isEmpty()) {
+            floorOffset = offset;
+        }
+        markDirty();
+    }
+
+    /**
+     * Registers a delivery.
+     *
+     * @param leases already in the held state
+     * @return the state to persist before responding, or null
+     */
+    @Nullable
+    QueueLeaseState onDelivered(List<MessageLease> leases, long leaseMs) {
+        markDirty();
+        lastDeliveryMs = leases.get(0).popTimeMs();
+        return journal.onDelivered(leases, leaseMs);
+    }
+
+    // ---------------------------------------------------------------- state transitions
+
+    /** Acknowledges a message. In ordered mode, it is closed only after all earlier messages of its key. */
+    void acknowledge(MessageLease messageLease) {
+        if (chains == null || chains.isFirst(messageLease)) {
+            close(messageLease);
+        } else {
+            messageLease.moveTo(MessageLease.State.ACKNOWLEDGED, topic.deadlines());
+            markDirty();
+        }
+    }
+
+    /** Closes a lease and unblocks its successors. */
+    void close(MessageLease messageLease) {
+        MessageLease next = closeOne(messageLease);
+        while (next != null && next.state() == MessageLease.State.ACKNOWLEDGED) {
+            next = closeOne(next);
+        }
+        if (next != null && next.isVisible()) {
+            makeReady(next);
+        }
+    }
+
+    /** Returns the new head of the ordering key's chain if the lease was the head, otherwise null. */
+    private @Nullable MessageLease closeOne(MessageLease messageLease) {
+        messageLease.moveTo(MessageLease.State.CLOSED, topic.deadlines());
+        if (open.remove(messageLease.offset()) != null) {
+            topic.inFlight().closed(1);
+        }
+        if (messageLease.isPersisted()) {
+            journal.closed(messageLease.offset());
+        }
+        if (open.size() == IN_FLIGHT_MAX - 1) {
+            topic.signal(); // the queue is below its in-flight limit again
+        }
+        audiences.assign(messageLease, Audience.UNREAD);
+        if (messageLease.offset() == floorOffset) {
+            advanceFloor();
+        }
+        markDirty();
+        return chains == null ? null : chains.remove(messageLease);
+    }
+
+    void expired(MessageLease messageLease) {
+        if (messageLease.isExhausted(topic.retryMax())) {
+            exhaust(messageLease);
+        } else {
+            makeReady(messageLease);
+        }
+        markDirty();
+    }
+
+    /** Reverts a delivery that never reached the consumer, without counting an attempt. */
+    void revertDelivery(MessageLease messageLease, long visibleMs) {
+        messageLease.revertDelivery(visibleMs, topic.deadlines());
+        markDirty();
+    }
+
+    /** Reverts a delivery without counting an attempt, and makes the message available immediately. */
+    void revertAndRelease(MessageLease messageLease) {
+        messageLease.decrementAttempts();
+        makeReady(messageLease);
+        markDirty();
+    }
+
+    /** Releases a message selected for a request that then failed. */
+    void release(MessageLease messageLease) {
+        if (messageLease.state() == MessageLease.State.HELD) {
+            revertAndRelease(messageLease);
+        } else {
+            makeReady(messageLease);
+        }
+    }
+
+    /**
+     * Reserves a message for the consumers of another topic. If too many are already reserved, the message is requeued
+     * to the retry topic with a delay, or dead-lettered if that topic has no consumers.
+     */
+    void reserveForTopic(MessageLease messageLease, String toTopic, long nowMs) {
+        if (!audiences.isReservedFull()) {
+            audiences.assign(messageLease, messageLease.audience().ofTopic(toTopic));
+            revertDelivery(messageLease, nowMs);
+        } else if (topic.hasConsumersOf(toTopic, nowMs)) {
+            revertDelivery(messageLease, nowMs + FailedMessages.LONG_DELAY_MS);
+            topic.failed(messageLease);
+        } else {
+            deadLetterUndelivered(messageLease, nowMs);
+        }
+    }
+
+    /**
+     * Schedules a retry. With a long delay the message waits on disk, unless that would break its ordering or lose its
+     * priority.
+     */
+    void retryLater(MessageLease messageLease, long delayMs) {
+        boolean staysInQueue = chains != null || keepsPriority() || messageLease.isRestored();
+        if (delayMs >= FailedMessages.LONG_DELAY_MS && !staysInQueue) {
+            topic.failed(messageLease);
+        }
+        markDirty();
+    }
+
+    /**
+     * In the retry topic, a message would queue behind lower priorities. But too many kept here would block new
+     * messages.
+     */
+    private boolean keepsPriority() {
+        return topic.isPrioritized() && open.size() <= IN_FLIGHT_MAX / 2;
+    }
+
+    /** Dead-letters a message at its consumer's request. */
+    void deadLetter(MessageLease messageLease, String failure) {
+        messageLease.setFailure(failure);
+        exhaust(messageLease);
+        markDirty();
+    }
+
+    /** Dead-letters a message without counting this delivery as an attempt. */
+    void deadLetterUndelivered(MessageLease messageLease, long nowMs) {
+        revertDelivery(messageLease, nowMs);
+        exhaust(messageLease);
+    }
+
+    private void exhaust(MessageLease messageLease) {
+        messageLease.moveTo(MessageLease.State.EXHAUSTED, topic.deadlines());
+        topic.failed(messageLease);
+    }
+
+    /** Makes a message deliverable, or blocked if it is not the first of its ordering key. */
+    void makeReady(MessageLease messageLease) {
+        if (chains != null && !chains.isFirst(messageLease)) {
+            messageLease.moveTo(MessageLease.State.BLOCKED, topic.deadlines());
+            return;
+        }
+        messageLease.moveTo(MessageLease.State.READY, topic.deadlines());
+        ready.add(messageLease);
+        topic.signal();
+    }
+
+    /**
+     * Ends orphaned leases: closes messages deleted by retention, and dead-letters messages reserved for a deleted
+     * topic.
+     *
+     * @param isTopic tests whether a topic exists
+     */
+    void sweep(QueueIndex queues, Predicate<String> isTopic) {
+        long minOffset = queues.minOffset(queueNo);
+        if (floorOffset < minOffset) {
+            open.values().stream()
+                    .filter(messageLease -> messageLease.offset() < minOffset)
+                    .toList()
+                    .forEach(this::close);
+        }
+        for (String reservingTopic : ready.reservingTopics()) {
+            if (!isTopic.test(reservingTopic)) {
+                ready.removeWhile(audience -> reservingTopic.equals(audience.topic()), messageLease -> {
+                    exhaust(messageLease);
+                    return true;
+                });
+            }
+        }
+        ready.purge();
+    }
+
+
+    /** Returns the in-flight messages by ordering key; null until the first ordered request. */
+    @Nullable
+    KeyChains chains() {
+        return chains;
+    }
+
+    /** Switches the queue to ordered delivery. */
+    KeyChains beginOrder(RoutingReader routingReader) {
+        KeyChains ordered = new KeyChains();
+        chains = ordered;
+        open.values().stream().sorted(Comparator.comparingLong(MessageLease::offset)).forEach(messageLease -> {
+            int unused = routingReader.readKeys(queueNo, messageLease.offset(), 1);
+            ordered.add(messageLease, routingReader.isKnown(0) ? routingReader.key(0) : 0);
+        });
+        return ordered;
+    }
+
+    // ---------------------------------------------------------------- persistence
+
+    /** Marks the queue as having unpersisted changes. */
+    void markDirty() {
+        if (!changed) {
+            changed = true;
+            topic.changed(this);
+        }
+    }
+
+    /** Returns the maximum size of the change record. */
+    long recordBytes() {
+        return journal.recordBytes(open.size());
+    }
+
+    /** Returns the lease changes since the last record. */
+    LeasesChanged toRecord(long nowMs) {
+        changed = false;
+        return journal.toRecord(open.values(), nowMs);
+    }
+
+    /** Returns a record of the given leases and all closed ones, leaving other changes to the next {@link #toRecord}. */
+    LeasesChanged toPartialRecord(List<MessageLease> leases, long persistedNextOffset) {
+        return journal.toPartialRecord(leases, persistedNextOffset);
+    }
+
+    /** Marks a clean shutdown: nothing more will be delivered. */
+    void end() {
+        journal.end();
+        if (needsAnotherRecord()) {
+            markDirty();
+        }
+    }
+
+    /**
+     * Returns whether another record is needed, because a crash would hide undelivered messages or shorten a lease.
+     */
+    boolean needsAnotherRecord() {
+        return journal.markOffset() > nextOffset || journal.hasProvisional();
+    }
+
+    /** Returns whether the state can be rebuilt from the committed offset alone. */
+    boolean isIdle() {
+        return !changed && open.isEmpty() && journal.markOffset() <= nextOffset;
+    }
+
+    /** Ends all leases without notifying consumers. */
+    void clear() {
+        Collection<MessageLease> all = open.values();
+        all.forEach(messageLease -> messageLease.moveTo(MessageLease.State.CLOSED, topic.deadlines()));
+        topic.inFlight().closed(all.size());
+        open.clear();
+        ready.clear();
+        audiences.clear();
+        chains = null;
+    }
+
+    private void advanceFloor() {
+        if (open.isEmpty()) {
+            floorOffset = nextOffset;
+        } else {
+            while (floorOffset < nextOffset && !open.containsKey(floorOffset)) {
+                floorOffset++;
+            }
+        }
+    }
+}

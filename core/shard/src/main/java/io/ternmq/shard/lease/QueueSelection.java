@@ -1,0 +1,238 @@
+package io.ternmq.shard.lease;
+
+import io.ternmq.log.index.IndexEntries;
+import java.util.List;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+
+/** Selects the messages of one queue for a consumer. Shard thread only. */
+final class QueueSelection {
+    /** The maximum index entries scanned per request for a filter match. */
+    private static final int SCAN_MAX = 4_096;
+    /** The maximum batches of new messages read per request to find a deliverable one. */
+    private static final int ADMISSIONS_MAX = 16;
+
+    private final QueueLeases queue;
+    private final ReadyMessages ready;
+    private final AudienceRules audiences;
+
+    QueueSelection(QueueLeases queue, ReadyMessages ready, AudienceRules audiences) {
+        this.queue = queue;
+        this.ready = ready;
+        this.audiences = audiences;
+    }
+
+    /** Selects ready messages: redeliveries, and messages waiting for this consumer's audience. */
+    void chooseReady(DeliveryBatch batch, Search search) {
+        if (usesLanes() && !audiences.readAll(search.routing())) {
+            batch.markIncomplete();
+        }
+        ready.removeWhile(
+                audience -> audiences.isFor(audience, search),
+                messageLease -> !batch.isFull() && chooseIfPresent(messageLease, batch, search));
+    }
+
+    /** Returns false if the message exists but does not fit. */
+    private boolean chooseIfPresent(MessageLease messageLease, DeliveryBatch batch, Search search) {
+        IndexEntries entry = search.sources().one();
+        boolean exists = search.queues().copy(queue.queueNo(), messageLease.offset(), 1, entry) == 1
+                && entry.firstOffset() == messageLease.offset()
+                && !entry.isHole(0);
+        if (!exists || !search.tagFilter().test(entry.tagHash(0))) {
+            queue.close(messageLease);
+            return true;
+        }
+        if (!batch.fits(entry.size(0))) {
+            return false;
+        }
+        batch.add(messageLease, entry.size(0));
+        return true;
+    }
+
+    /**
+     * Selects messages that were never delivered; filtered-out messages count as acknowledged.
+     *
+     * @return false if the scan limit was reached, so more may be available
+     */
+    boolean chooseNew(DeliveryBatch batch, Search search) {
+        int scanned = 0;
+        while (!batch.isFull() && queue.hasCapacity()) {
+            if (scanned >= SCAN_MAX) {
+                return false;
+            }
+            IndexEntries entries = search.entries();
+            int count = search.queues().copy(queue.queueNo(), queue.nextOffset(), entries.capacity(), entries);
+            if (entries.firstOffset() > queue.nextOffset()) {
+                queue.skipTo(entries.firstOffset());
+            }
+            if (count == 0) {
+                return true;
+            }
+            scanned += count;
+            if (!chooseNew(batch, search.tagFilter(), entries)) {
+                return true;
+            }
+        }
+        return true;
+    }
+
+    /** Returns false if no more messages can be added. */
+    private boolean chooseNew(DeliveryBatch batch, IntPredicate tagFilter, IndexEntries entries) {
+        KeyChains chains = queue.chains();
+        for (int i = 0; i < entries.count(); i++) {
+            if (entries.isHole(i) || !tagFilter.test(entries.tagHash(i))) {
+                queue.skipTo(entries.offset(i) + 1);
+                continue;
+            }
+            if (batch.isFull() || !batch.fits(entries.size(i)) || !queue.hasCapacity()) {
+                return false;
+            }
+            MessageLease messageLease = queue.open(entries.offset(i));
+            batch.add(messageLease, entries.size(i));
+            if (chains != null) {
+                chains.add(messageLease, messageLease.offset()); // delivered unordered, so it gets a unique key
+            }
+        }
+        return true;
+    }
+
+    // ---------------------------------------------------------------- ordered delivery
+
+    /**
+     * Selects messages of the first deliverable ordering key.
+     *
+     * @return false if the search stopped early, so more may be available
+     */
+    boolean chooseOrdered(DeliveryBatch batch, Search search) {
+        KeyChains known = queue.chains();
+        KeyChains chains = known == null ? queue.beginOrder(search.routing()) : known;
+        boolean isRead = !usesLanes() || audiences.readAll(search.routing());
+        for (int admissions = 0; admissions <= ADMISSIONS_MAX; admissions++) {
+            MessageLease first = firstOfItsKey(chains, search);
+            if (first != null) {
+                chooseChain(List.copyOf(chains.of(first)), batch, search);
+                if (!batch.isEmpty()) {
+                    return true;
+                }
+            } else if (!admit(search)) {
+                return isRead;
+            }
+        }
+        return false;
+    }
+
+    /** Messages acknowledged before the head of their chain are redelivered with it. */
+    private void chooseChain(List<MessageLease> chain, DeliveryBatch batch, Search search) {
+        for (MessageLease messageLease : chain) {
+            boolean isFree = messageLease.isVisible() || messageLease.state() == MessageLease.State.ACKNOWLEDGED;
+            if (batch.isFull()
+                    || !isFree
+                    || !audiences.isFor(audiences.read(messageLease, search.routing()), search)
+                    || !chooseIfPresent(messageLease, batch, search)) {
+                return;
+            }
+        }
+    }
+
+    private @Nullable MessageLease firstOfItsKey(KeyChains chains, Search search) {
+        for (MessageLease messageLease = poll(search); messageLease != null; messageLease = poll(search)) {
+            if (chains.isFirst(messageLease)) {
+                return messageLease;
+            }
+            messageLease.moveTo(MessageLease.State.BLOCKED, queue.topic().deadlines());
+        }
+        return null;
+    }
+
+    private @Nullable MessageLease poll(Search search) {
+        return ready.poll(audience -> audiences.isFor(audience, search));
+    }
+
+
+    /**
+     * Selects new messages of the consumer's lane, leaving the others for their lanes.
+     *
+     * @return as for {@link #chooseNew}
+     */
+    boolean chooseByLane(DeliveryBatch batch, Search search) {
+        for (int admissions = 0; admissions < ADMISSIONS_MAX; admissions++) {
+            if (batch.isFull() || !admit(search)) {
+                return true;
+            }
+            chooseReady(batch, search);
+            if (ready.hasReady(audience -> audiences.isFor(audience, search))) {
+                return true; // the next message does not fit
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Reads some new messages and makes them ready for their audiences. Returns false if there were none or the
+     * in-flight limit is reached.
+     */
+    private boolean admit(Search search) {
+        if (!queue.hasCapacity()) {
+            return false;
+        }
+        IndexEntries entries = search.entries();
+        RoutingReader routingReader = search.routing();
+        boolean byLane = usesLanes();
+        int copied = search.queues().copy(queue.queueNo(), queue.nextOffset(), RoutingReader.COUNT_MAX, entries);
+        if (entries.firstOffset() > queue.nextOffset()) {
+            queue.skipTo(entries.firstOffset());
+        }
+        int count = copied == 0 ? 0 : read(routingReader, byLane, entries.firstOffset(), copied);
+        for (int i = 0; i < count; i++) {
+            Audience audience = byLane && routingReader.isKnown(i)
+                    ? audiences.audience(routingReader.lane(i), routingReader.originalTopic(i))
+                    : Audience.UNREAD;
+            boolean isFilteredOut = (!byLane || audiences.isFor(audience, search))
+                    && !search.tagFilter().test(entries.tagHash(i));
+            if (entries.isHole(i) || !routingReader.isKnown(i) || isFilteredOut) {
+                queue.skipTo(entries.offset(i) + 1);
+            } else {
+                admit(queue.open(entries.offset(i)), audience, routingReader.key(i));
+            }
+        }
+        return count > 0;
+    }
+
+    private int read(RoutingReader routingReader, boolean byLane, long fromOffset, int count) {
+        return byLane
+                ? routingReader.readAll(queue.queueNo(), fromOffset, count)
+                : routingReader.readKeys(queue.queueNo(), fromOffset, count);
+    }
+
+    private void admit(MessageLease messageLease, Audience audience, long key) {
+        audiences.assign(messageLease, audience);
+        KeyChains chains = queue.chains();
+        if (chains != null) {
+            chains.add(messageLease, key);
+        }
+        queue.makeReady(messageLease);
+        queue.markDirty();
+    }
+
+    /** Returns whether a message is deliverable to the requester, ignoring tags. */
+    boolean hasDeliverable(Search search) {
+        if (!usesLanes()) {
+            return (queue.hasCapacity() && queue.nextOffset() < search.queues().maxOffset(queue.queueNo()))
+                    || ready.hasReady(audience -> audiences.isFor(audience, search));
+        }
+        boolean isRead = audiences.readAll(search.routing());
+        for (int admissions = 0; admissions < ADMISSIONS_MAX; admissions++) {
+            if (ready.hasReady(audience -> audiences.isFor(audience, search))) {
+                return true;
+            }
+            if (!admit(search)) {
+                return !isRead;
+            }
+        }
+        return true; // search limit reached; assume so
+    }
+
+    private boolean usesLanes() {
+        return queue.topic().usesLanes();
+    }
+}

@@ -1,0 +1,68 @@
+package io.ternmq.shard.lease;
+
+import io.ternmq.shard.catalog.Names;
+import io.ternmq.shard.claim.Connection;
+import io.ternmq.shard.claim.QueueClaim;
+import io.ternmq.shard.claim.QueueClaims;
+import io.ternmq.shard.command.Decision;
+import io.ternmq.shard.memory.MemoryUse;
+import java.util.stream.Stream;
+
+/**
+ * Assigns queues to pull consumers once the lease consumers are inactive. Lease consumers count as active while one is
+ * processing a message, or while one requests messages and the queue has a delayed message or a delivery within the
+ * lock time. Shard thread only.
+ */
+final class ReaderAdmission {
+    /** A silent consumer is assumed to be processing a message for at most this long. */
+    static final long HELD_MS_MAX = 300_000;
+
+    private final LeaseTopics topics;
+    private final QueueClaims claims;
+
+    ReaderAdmission(LeaseTopics topics, QueueClaims claims) {
+        this.topics = topics;
+        this.claims = claims;
+    }
+
+    /** Returns whether the member now owns the queue; false while lease consumers use it. */
+    boolean assign(QueueRef ref, Connection member, Decision decision) {
+        long nowMs = decision.nowMs();
+        if (claims.find(ref.group(), ref.topic(), ref.queueId()) == null) {
+            decision.requireMemory(MemoryUse.LEASES, QueueClaims.growthBytes(ref.queueId()));
+        }
+        QueueClaim claim = claims.getOrAdd(ref.group(), ref.topic(), ref.queueId());
+        TopicLeases topic = topics.get(ref.group(), ref.topic());
+        QueueLeases queue = topic == null ? null : topic.queue(ref.queueId());
+        if (queue != null && claim.isLeased()) {
+            if (isInUse(queue, nowMs)) {
+                return false;
+            }
+            claim.endLease(queue.acknowledged(), nowMs);
+        }
+        claim.assign(member, nowMs);
+        return true;
+    }
+
+    private boolean isInUse(QueueLeases queue, long nowMs) {
+        return queue.isBeingProcessed(nowMs) || (isRequested(queue, nowMs) && queue.isActiveSince(nowMs - claims.lockMs()));
+    }
+
+    /**
+     * Requests made before a member left are ignored, because they may be that member's; remaining members will
+     * request again.
+     */
+    private boolean isRequested(QueueLeases queue, long nowMs) {
+        TopicLeases topic = queue.topic();
+        long sinceMs = Math.max(nowMs - claims.lockMs(), claims.leftMs(topic.group()));
+        return queue.lastRequestMs() > sinceMs
+                || waiting(topic).anyMatch(wait -> !wait.isAbandoned() && wait.covers(queue.queueId()));
+    }
+
+    /** Every waiting request of a group also waits on the group's retry topic. */
+    private Stream<LeasePoll> waiting(TopicLeases topic) {
+        return Names.isRetryTopic(topic.name())
+                ? topics.waitedFor(topic.group()).flatMap(each -> each.waiting().stream())
+                : topic.waiting().stream();
+    }
+}

@@ -1,0 +1,145 @@
+package io.ternmq.shard.lease;
+
+import io.ternmq.shard.catalog.GroupConfig;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.catalog.TopicConfig;
+import io.ternmq.shard.catalog.TopicTemplate;
+import io.ternmq.shard.command.AppendRule;
+import io.ternmq.shard.command.Decision;
+import io.ternmq.shard.command.EncodedMessage;
+import io.ternmq.shard.retry.EarlierAttempts;
+import io.ternmq.shard.retry.SendBackCopier;
+import io.ternmq.log.CommitLog;
+import io.ternmq.log.ReadLimits;
+import io.ternmq.log.ReadResult;
+import io.ternmq.log.ReadScratch;
+import io.ternmq.log.TagFilter;
+import io.ternmq.protocol.message.MalformedMessageException;
+import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.message.PropertyNames;
+import java.util.Objects;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Copies failed messages to the group's retry or dead-letter topic. Shard thread only. */
+final class RetryCopier {
+    /** A generous size estimate for the records written with a copy: lease changes and a new topic. */
+    static final int OVERHEAD_BYTES = 512 * 1024;
+
+    private static final ReadLimits ONE = new ReadLimits(1, 1, 1);
+
+    private final CommitLog log;
+    private final SendBackCopier sendBackCopier = new SendBackCopier();
+    private final ReadScratch scratch = new ReadScratch();
+    private long copiedBytes;
+
+    enum Result {
+        COPIED,
+        /** The message was deleted by retention, or is corrupt and was reported. */
+        GONE,
+        /** The disk is full. */
+        NO_ROOM,
+        /** The retry properties do not fit into the record. */
+        TOO_LARGE
+    }
+
+    /** A failed message's location, its delivery count in that queue, and the last failure reason. */
+    record Failed(int queueNo, long offset, int attempts, String failure) {}
+
+    RetryCopier(CommitLog log) {
+        this.log = log;
+    }
+
+    /** Copies a message to the dead-letter topic. */
+    Result copyToDeadLetters(Failed failed, GroupConfig group, Decision decision) {
+        return copy(failed, record -> deadLetter(record, failed, group, decision.nowMs()), decision);
+    }
+
+    /**
+     * Copies a message to the retry topic with a delay, or to the dead-letter topic if its retries are exhausted.
+     *
+     * @param retryMax the consumers' retry limit, if higher than the group's
+     * @param delayMs from now
+     */
+    Result retry(Failed failed, GroupConfig group, int retryMax, long delayMs, Decision decision) {
+        return copy(
+                failed,
+                record -> {
+                    int attempts = EarlierAttempts.of(record) + failed.attempts();
+                    int allowed = Math.max(retryMax, retryMax(record));
+                    return attempts > Math.max(group.retryMax(), allowed)
+                            ? deadLetter(record, failed, group, decision.nowMs())
+                            : sendBackCopier.retry(record, group, attempts, allowed, delayMs, decision.nowMs());
+                },
+                decision);
+    }
+
+    private SendBackCopier.Copy deadLetter(MessageRecord record, Failed failed, GroupConfig group, long nowMs) {
+        int reconsumeTimes = Math.max(0, EarlierAttempts.of(record) + failed.attempts() - 1);
+        EncodedMessage copy = sendBackCopier.deadLetter(record, group, reconsumeTimes, failed.failure(), nowMs);
+        TopicConfig destination = TopicTemplate.deadLetterTopic(group.name());
+        return new SendBackCopier.Copy(destination, destination.name(), 0, copy, AppendRule.NONE);
+    }
+
+    /** Returns the consumer's retry limit stored in the record, or 0 if there is none. */
+    static int retryMax(MessageRecord record) {
+        String requested = record.property(PropertyNames.MAX_RECONSUME_TIMES);
+        try {
+            return requested == null ? 0 : Integer.parseInt(requested);
+        } catch (NumberFormatException e) {
+            return 0; // invalid value set by a client
+        }
+    }
+
+    private Result copy(Failed failed, Function<MessageRecord, SendBackCopier.Copy> copying, Decision decision) {
+        SendBackCopier.Copy copy;
+        try {
+            copy = read(failed, copying);
+        } catch (MalformedMessageException e) {
+            return Result.TOO_LARGE;
+        }
+        if (copy == null) {
+            return Result.GONE;
+        }
+        if (!decision.hasSpace(OVERHEAD_BYTES + copy.message().logBytes())) {
+            return Result.NO_ROOM;
+        }
+        copiedBytes += copy.message().length();
+        Topic destination = topic(copy.destination(), decision);
+        Topic to = copy.topic().equals(destination.name())
+                ? destination
+                : decision.state().topics().get(copy.topic());
+        copy.rule().append(copy.message(), Objects.requireNonNull(to).queueNo(copy.queueId()), decision);
+        return Result.COPIED;
+    }
+
+    /** Returns the total size of all copies so far. */
+    long copiedBytes() {
+        return copiedBytes;
+    }
+
+    private SendBackCopier.@Nullable Copy read(Failed failed, Function<MessageRecord, SendBackCopier.Copy> copying) {
+        SendBackCopier.@Nullable Copy[] copy = {null};
+        ReadResult unused = log.reader()
+                .read(
+                        failed.queueNo(),
+                        failed.offset(),
+                        ONE,
+                        TagFilter.ALL,
+                        (buffer, index, length, offset) -> {
+                            if (offset == failed.offset()) {
+                                copy[0] = copying.apply(new MessageRecord().wrap(buffer, index, length));
+                            }
+                            return true;
+                        },
+                        scratch);
+        return copy[0];
+    }
+
+    private static Topic topic(TopicConfig config, Decision decision) {
+        if (decision.state().topics().get(config.name()) == null) {
+            decision.state().topics().decidePut(config).ifPresent(decision::append);
+        }
+        return Objects.requireNonNull(decision.state().topics().get(config.name()));
+    }
+}

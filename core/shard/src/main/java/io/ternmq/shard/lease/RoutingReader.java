@@ -1,0 +1,107 @@
+package io.ternmq.shard.lease;
+
+import io.ternmq.log.CommitLog;
+import io.ternmq.log.ReadLimits;
+import io.ternmq.log.ReadResult;
+import io.ternmq.log.ReadScratch;
+import io.ternmq.log.TagFilter;
+import io.ternmq.protocol.message.MessageProperties;
+import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.message.PropertyNames;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the properties that determine who receives a message and when: its ordering key (the sharding key; messages
+ * without one share the empty key), its lane and, for a retry, its original topic. Keys are compared by 64-bit hash; a
+ * collision only delays messages and never reorders them. Shard thread only.
+ */
+final class RoutingReader {
+    static final int COUNT_MAX = 32;
+
+    private static final int BYTES_MAX = 512 * 1024;
+
+    private final CommitLog log;
+    private final ReadScratch scratch = new ReadScratch();
+    private final MessageRecord record = new MessageRecord();
+    private final long[] keys = new long[COUNT_MAX];
+    private final String[] lanes = new String[COUNT_MAX];
+    private final @Nullable String[] originalTopics = new @Nullable String[COUNT_MAX];
+    private final boolean[] known = new boolean[COUNT_MAX];
+
+    RoutingReader(CommitLog log) {
+        this.log = log;
+    }
+
+    /** Reads the ordering keys of messages from an offset. Returns the number of offsets covered. */
+    int readKeys(int queueNo, long fromOffset, int count) {
+        return read(queueNo, fromOffset, count, false);
+    }
+
+    /** Like {@link #readKeys}, but also reads lanes and original topics. */
+    int readAll(int queueNo, long fromOffset, int count) {
+        return read(queueNo, fromOffset, count, true);
+    }
+
+    private int read(int queueNo, long fromOffset, int count, boolean withLanes) {
+        Arrays.fill(known, false);
+        ReadResult result = log.reader()
+                .read(
+                        queueNo,
+                        fromOffset,
+                        new ReadLimits(count, BYTES_MAX, count),
+                        TagFilter.ALL,
+                        (buffer, index, length, offset) -> {
+                            if (offset - fromOffset >= count) {
+                                return false; // a gap in the queue led past the requested range
+                            }
+                            keep((int) (offset - fromOffset), record.wrap(buffer, index, length), withLanes);
+                            return true;
+                        },
+                        scratch);
+        return (int) Math.min(count, result.nextOffset() - fromOffset);
+    }
+
+    private void keep(int i, MessageRecord message, boolean withLanes) {
+        keys[i] = keyOf(message);
+        if (withLanes) {
+            String lane = find(message, PropertyNames.LANE);
+            lanes[i] = lane == null ? "" : lane;
+            originalTopics[i] = find(message, PropertyNames.RETRY_TOPIC);
+        }
+        known[i] = true;
+    }
+
+    /** Returns whether the i-th message exists and is intact. */
+    boolean isKnown(int i) {
+        return known[i];
+    }
+
+    long key(int i) {
+        return keys[i];
+    }
+
+    /** Returns the i-th message's lane, or empty. Valid after {@link #readAll}. */
+    String lane(int i) {
+        return lanes[i];
+    }
+
+    /** Returns the i-th message's original topic, or null if it is not a retry. Valid after {@link #readAll}. */
+    @Nullable
+    String originalTopic(int i) {
+        return originalTopics[i];
+    }
+
+    private static long keyOf(MessageRecord record) {
+        String key = find(record, PropertyNames.SHARDING_KEY);
+        long hash = 1_125_899_906_842_597L;
+        for (int i = 0; key != null && i < key.length(); i++) {
+            hash = 31 * hash + key.charAt(i);
+        }
+        return hash;
+    }
+
+    private static @Nullable String find(MessageRecord record, String name) {
+        return MessageProperties.find(record.buffer(), record.propertiesIndex(), record.propertiesLength(), name);
+    }
+}

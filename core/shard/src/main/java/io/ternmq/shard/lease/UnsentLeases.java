@@ -1,0 +1,79 @@
+package io.ternmq.shard.lease;
+
+import io.ternmq.shard.command.Command;
+import io.ternmq.shard.command.Outcome;
+import io.ternmq.shard.command.ErrorCode;
+import java.util.List;
+import java.util.function.Consumer;
+import org.agrona.collections.LongArrayList;
+
+/**
+ * Returns leased messages that will not be sent to the client to the shard. If the shard is busy, their leases simply
+ * expire.
+ */
+public final class UnsentLeases {
+    private final Leases leases;
+    private final Consumer<Command> submit;
+    private final String group;
+    private final List<LeasedMessages> releaseAll;
+    private final long popTimeMs;
+
+    /**
+     * @param submit submits commands to the shard that owns the leases
+     * @param command the completed receive command
+     */
+    public UnsentLeases(Leases leases, Consumer<Command> submit, String group, AcquireLeases command) {
+        this.leases = leases;
+        this.submit = submit;
+        this.group = group;
+        this.releaseAll = command.leased();
+        this.popTimeMs = command.popTimeMs();
+    }
+
+    /** Releases all leased messages, to become visible after the delay. */
+    public void releaseAll(long delayMs) {
+        for (LeasedMessages leased : releaseAll) {
+            submit.accept(leases.revertDelivery(handle(leased, leased.offsets()), delayMs, new NoOpOutcome<>()));
+        }
+    }
+
+    /** Immediately releases the messages that were to be sent. */
+    public void releaseSent(DeliveryPlan deliveryPlan) {
+        release(deliveryPlan.leased(), deliveryPlan.sent());
+    }
+
+    /** Settles the messages that were not selected for sending. */
+    public void settleUnsent(DeliveryPlan deliveryPlan) {
+        LeasedMessages leased = deliveryPlan.leased();
+        release(leased, deliveryPlan.overflow());
+        if (!deliveryPlan.skipped().isEmpty()) {
+            submit.accept(leases.acknowledge(handle(leased, deliveryPlan.skipped().toLongArray()), new NoOpOutcome<>()));
+        }
+        if (!deliveryPlan.exhausted().isEmpty()) {
+            submit.accept(leases.deadLetterUndelivered(handle(leased, deliveryPlan.exhausted().toLongArray()), new NoOpOutcome<>()));
+        }
+        for (DeliveryPlan.Foreign foreign : deliveryPlan.foreign()) {
+            LeaseHandle handle = handle(leased, new long[] {foreign.offset()});
+            submit.accept(leases.reserveForTopic(handle, foreign.topic(), new NoOpOutcome<>()));
+        }
+    }
+
+    private void release(LeasedMessages leased, LongArrayList offsets) {
+        if (!offsets.isEmpty()) {
+            submit.accept(leases.revertDelivery(handle(leased, offsets.toLongArray()), 0, new NoOpOutcome<>()));
+        }
+    }
+
+    private LeaseHandle handle(LeasedMessages leased, long[] offsets) {
+        return new LeaseHandle(new QueueRef(group, leased.topic(), leased.queueId()), offsets, popTimeMs);
+    }
+
+    /** Ignores the result. */
+    private static final class NoOpOutcome<T> implements Outcome<T> {
+        @Override
+        public void onCommitted(T result) {}
+
+        @Override
+        public void onRejected(ErrorCode errorCode, String detail) {}
+    }
+}

@@ -1,0 +1,42 @@
+/**
+ * Consuming by lease (POP in RocketMQ): the shard delivers a message to one consumer of a group and hides it from the
+ * others until a deadline. Acknowledgements may arrive in any order. A message that is not acknowledged in time is
+ * redelivered, and is dead-lettered after the last attempt. No rebalance is needed when consumers join or leave.
+ * <pre>
+ *   offsets of a queue, as a group sees them:
+ *    acknowledged    floor                  next                    mark
+ *   ─────────────────┴──────────────────────┴───────────────────────┴──────────►
+ *                      acknowledged, except   never delivered, but assumed
+ *                      in-flight messages     to be in flight after a crash
+ *   in-flight message: HELD ──deadline──► READY ──redelivered──► HELD
+ *                       │ │                  │
+ *                       │ ├─last attempt─────┼──► EXHAUSTED ──► dead-letter topic
+ *                       │ ├─long retry delay─┼──► DELAYED ────► retry topic, via a timer
+ *                       └───acknowledged─────┴──► CLOSED
+ * </pre>
+ *
+ * <p><b>Memory.</b> In-flight messages use heap, so {@link io.ternmq.shard.lease.InFlightLimit} bounds them across
+ * all groups, and a message whose retry is at least a minute away moves to disk
+ * ({@link io.ternmq.shard.lease.FailedMessages}).
+ *
+ * <p><b>Order.</b> For ordered consumers, only the first in-flight message of an ordering key may be delivered,
+ * together with its direct successors ({@link io.ternmq.shard.lease.KeyChains}).
+ *
+ * <p><b>Lanes.</b> Lanes route canary traffic. A message's {@link io.ternmq.shard.lease.Audience} says which
+ * consumers may receive it. Without lanes, no message is read to determine this. While the topic has an active lane
+ * ({@link io.ternmq.shard.lease.Lanes}), new messages are read ({@link io.ternmq.shard.lease.RoutingReader}) and listed by
+ * audience ({@link io.ternmq.shard.lease.ReadyMessages}). A lane consumer receives its lane's messages. A base
+ * consumer, which has no lane, receives messages without a lane and those of lanes without consumers. No data moves
+ * when a lane opens or ends.
+ *
+ * <p><b>Restarts.</b> The floor is the group's committed offset, and the mark is the delivery high-water mark. Changes
+ * to in-flight messages are recorded once per second ({@link io.ternmq.shard.record.LeasesChanged}), and the mark is
+ * advanced before a delivery passes it ({@link io.ternmq.shard.record.HandOutMarked}). A crash therefore loses at
+ * most the last second of acknowledgements, and a message being processed is not redelivered before its lease expires.
+ *
+ * <p>Start at {@link io.ternmq.shard.lease.Leases}.
+ */
+@NullMarked
+package io.ternmq.shard.lease;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,118 @@
+package io.ternmq.shard.memory;
+
+import java.util.concurrent.atomic.AtomicLongArray;
+import org.agrona.concurrent.EpochClock;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+@SuppressWarnings("EnumOrdinal")
+public final class MemoryAccount implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(MemoryAccount.class);
+    private static final long LOG_INTERVAL_MS = 10_000;
+    private static final int KIB = 1024;
+
+    private final MemoryBudget budget;
+    private volatile int createdPartitionCount;
+    private final EpochClock clock;
+    private final AtomicLongArray charged = new AtomicLongArray(MemoryUse.values().length);
+    private final AtomicLongArray nextLogMs = new AtomicLongArray(MemoryUse.values().length);
+
+    MemoryAccount(MemoryBudget budget, EpochClock clock) {
+        this.budget = budget;
+        this.clock = clock;
+    }
+
+    /** Returns the budget shared by all shards of the process. */
+    public MemoryBudget budget() {
+        return budget;
+    }
+
+    /** Returns an empty charge, for an owner whose size changes. */
+    public Charge newCharge(MemoryUse use) {
+        return new Charge(this, use);
+    }
+
+    /** Returns whether that many more bytes fit; always true for 0 or less. */
+    public boolean hasCapacity(MemoryUse use, long bytes) {
+        return bytes <= 0 || budget.fits(use, bytes, false);
+    }
+
+    /**
+     * Returns whether that many more bytes fit including the headroom, which is reserved for serving existing clients.
+     */
+    public boolean hasHeadroom(MemoryUse use, long bytes) {
+        return bytes <= 0 || budget.fits(use, bytes, true);
+    }
+
+    /** Returns how many more bytes fit; 0 or more. */
+    public long availableBytes(MemoryUse use) {
+        return Math.max(0, budget.balance(use, false));
+    }
+
+    /** Returns how many more bytes fit including the headroom; 0 or more. */
+    public long availableWithHeadroom(MemoryUse use) {
+        return Math.max(0, budget.balance(use, true));
+    }
+
+    /** Charges the bytes if they fit, and returns whether they did. The caller must then {@link #release} them. */
+    public boolean tryCharge(MemoryUse use, long bytes) {
+        charge(use, bytes);
+        if (bytes <= 0 || budget.fits(use, 0, false)) {
+            return true;
+        }
+        release(use, bytes);
+        return false;
+    }
+
+    /** Unconditionally charges memory that is already in use. */
+    public void charge(MemoryUse use, long bytes) {
+        charged.addAndGet(use.ordinal(), bytes);
+    }
+
+    public void release(MemoryUse use, long bytes) {
+        charged.addAndGet(use.ordinal(), -bytes);
+    }
+
+    long ownBytes(MemoryUse use) {
+        return charged.get(use.ordinal());
+    }
+
+    /**
+     * Logs a rejection, at most every ten seconds per use. Returns the client's error message, which names the
+     * setting.
+     */
+    public String reportRejection(MemoryUse use) {
+        String reason = "memory budget exhausted: " + budget.usedBytes(use) / KIB + " KiB for " + use.description()
+                + " (expected: room in " + MemoryBudget.SETTING + ", " + budget.sizeBytes() / KIB
+                + " KiB; it follows the heap, TERN_HEAP)";
+        long nowMs = clock.time();
+        long dueMs = nextLogMs.get(use.ordinal());
+        if (nowMs >= dueMs && nextLogMs.compareAndSet(use.ordinal(), dueMs, nowMs + LOG_INTERVAL_MS)) {
+            LOG.warn("Rejecting requests: {}", reason);
+        }
+        return reason;
+    }
+
+    /** Releases everything; later charges have no effect. */
+    @Override
+    public void close() {
+        budget.close(this);
+    }
+
+    public void partitionsCreated(int count) {
+        if (createdPartitionCount != count) {
+            createdPartitionCount = count;
+        }
+    }
+
+    /** Returns an error message if that many more partitions would not fit into direct memory, otherwise null. */
+    public @Nullable String partitionsProblem(int addedCount) {
+        long count = (long) createdPartitionCount + addedCount;
+        long countMax = budget.createdPartitionsMax();
+        return addedCount <= 0 || count <= countMax
+                ? null
+                : "partitions ever created: " + count + " (expected: at most " + countMax
+                        + "; the limit follows the direct memory, TERN_DIRECT)";
+    }
+}

@@ -1,0 +1,95 @@
+package io.ternmq.shard.memory;
+
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.agrona.concurrent.EpochClock;
+
+public final class MemoryBudget {
+    public static final String SETTING = "memory.budget-size";
+
+    private static final int PERCENT = 100;
+    private static final int SHARED_PERCENT = 35;
+    private static final int HEADROOM_PERCENT = 5;
+
+    private static final int HEAP_PERCENT = 60;
+
+    private static final MemoryUse[] USES = MemoryUse.values();
+
+    private static final int INDEX_ROW_BYTES = 40;
+
+    private final long sizeBytes;
+    private final long directBytes;
+    private final List<MemoryAccount> accounts = new CopyOnWriteArrayList<>();
+
+    public MemoryBudget(long sizeBytes) {
+        this(sizeBytes, Runtime.getRuntime().maxMemory());
+    }
+
+    private MemoryBudget(long sizeBytes, long directBytes) {
+        this.directBytes = directBytes;
+        if (sizeBytes < PERCENT) {
+            throw new IllegalArgumentException("sizeBytes: " + sizeBytes + " (expected: at least " + PERCENT + ")");
+        }
+        this.sizeBytes = sizeBytes;
+    }
+
+    /** Returns a budget of the default size for this JVM's maximum heap. */
+    public static MemoryBudget ofHeap() {
+        return new MemoryBudget(Runtime.getRuntime().maxMemory() / PERCENT * HEAP_PERCENT);
+    }
+
+    /** Returns a budget of the same size, for a JVM whose direct memory limit differs from its maximum heap. */
+    public MemoryBudget withDirectMemory(long bytes) {
+        return new MemoryBudget(sizeBytes, bytes);
+    }
+
+    /**
+     * Returns how many partitions a shard may create in its lifetime. Their index rows get half of the direct memory.
+     */
+    long createdPartitionsMax() {
+        return directBytes / 2 / INDEX_ROW_BYTES / Math.max(1, accounts.size());
+    }
+
+    public MemoryAccount open(EpochClock clock) {
+        MemoryAccount account = new MemoryAccount(this, clock);
+        accounts.add(account);
+        return account;
+    }
+
+    void close(MemoryAccount account) {
+        accounts.remove(account);
+    }
+
+    public long sizeBytes() {
+        return sizeBytes;
+    }
+
+    /** Returns the bytes charged for the use by all open accounts. */
+    public long usedBytes(MemoryUse use) {
+        long bytes = 0;
+        for (MemoryAccount account : accounts) {
+            bytes += account.ownBytes(use);
+        }
+        return bytes;
+    }
+
+    /** Returns the bytes reserved exclusively for the use. */
+    public long reservedBytes(MemoryUse use) {
+        return sizeBytes / PERCENT * use.reservedPercent();
+    }
+
+    boolean fits(MemoryUse use, long bytes, boolean withHeadroom) {
+        return usedBytes(use) + bytes <= reservedBytes(use) || bytes <= balance(use, withHeadroom);
+    }
+
+    /** Returns the bytes still available to the use; negative if it is overdrawn. */
+    long balance(MemoryUse use, boolean withHeadroom) {
+        long sharedBytes = sizeBytes / PERCENT * (SHARED_PERCENT + (withHeadroom ? HEADROOM_PERCENT : 0));
+        for (MemoryUse other : USES) {
+            if (other != use) {
+                sharedBytes -= Math.max(0, usedBytes(other) - reservedBytes(other));
+            }
+        }
+        return reservedBytes(use) + Math.max(0, sharedBytes) - usedBytes(use);
+    }
+}

@@ -1,0 +1,33 @@
+package io.ternmq.shard.memory;
+
+public enum MemoryUse {
+    /** Persistent state, reloaded at every start. */
+    METADATA(12, "topics, groups, offsets, stored settings, persistent sessions and retained messages"),
+    /** Persistent producer state that expires. */
+    TRANSACTIONS(3, "pending transactions and deduplication ids"),
+    LEASES(5, "unacknowledged messages and partitions being consumed"),
+    CONNECTIONS(8, "connections"),
+    /** Non-persistent state registered by a connected client. */
+    SUBSCRIPTIONS(4, "subscriptions, group members and wills"),
+    WAITING(4, "waiting requests"),
+    /** Inbound bytes, until the response is sent. */
+    REQUESTS(14, "requests in progress"),
+    DELIVERIES(10, "messages being delivered");
+
+    private final int reservedPercent;
+    private final String description;
+
+    MemoryUse(int reservedPercent, String description) {
+        this.reservedPercent = reservedPercent;
+        this.description = description;
+    }
+
+    int reservedPercent() {
+        return reservedPercent;
+    }
+
+    /** Returns a description for errors and logs. */
+    public String description() {
+        return description;
+    }
+}

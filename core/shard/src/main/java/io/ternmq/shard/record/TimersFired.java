@@ -1,0 +1,44 @@
+package io.ternmq.shard.record;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The current second's timers were delivered in order by the same entry, up to and including the given one.
+ *
+ * @param dueMs the last timer's due time, in epoch milliseconds
+ * @param offset the last timer's offset in the second's queue
+ * @param topics the number of timers per destination topic
+ */
+public record TimersFired(long dueMs, long offset, List<TopicCount> topics) implements TimerRecord {
+    static final int KIND = 21;
+    private static final int COUNT_BYTES_MIN = 2 * Integer.BYTES;
+
+    public TimersFired {
+        topics = List.copyOf(topics);
+    }
+
+    public record TopicCount(String topic, int count) {}
+
+    @Override
+    public int kind() {
+        return KIND;
+    }
+
+    @Override
+    public void encode(RecordOutput out) {
+        out.longValue(dueMs).longValue(offset).intValue(topics.size());
+        topics.forEach(row -> out.string(row.topic()).intValue(row.count()));
+    }
+
+    public static TimersFired decode(RecordInput in) {
+        long dueMs = in.longValue();
+        long offset = in.longValue();
+        int count = in.count(COUNT_BYTES_MIN);
+        List<TopicCount> topics = new ArrayList<>(count);
+        for (int i = 0; i < count; i++) {
+            topics.add(new TopicCount(in.string(), in.intValue()));
+        }
+        return new TimersFired(dueMs, offset, topics);
+    }
+}

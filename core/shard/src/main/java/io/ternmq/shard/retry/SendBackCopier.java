@@ -1,0 +1,247 @@
+package io.ternmq.shard.retry;
+
+import io.ternmq.shard.catalog.GroupConfig;
+import io.ternmq.shard.catalog.Names;
+import io.ternmq.shard.catalog.TopicConfig;
+import io.ternmq.shard.catalog.TopicTemplate;
+import io.ternmq.shard.command.AppendRule;
+import io.ternmq.shard.command.EncodedMessage;
+import io.ternmq.shard.copy.MessageCopier;
+import io.ternmq.shard.delay.DelayLevels;
+import io.ternmq.shard.delay.DelayRule;
+import io.ternmq.shard.timer.PlaceTimer;
+import io.ternmq.shard.timer.TimerKey;
+import io.ternmq.shard.timer.TimerRule;
+import io.ternmq.protocol.message.MalformedMessageException;
+import io.ternmq.protocol.message.MessageProperties;
+import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.message.MessageRecordLayout;
+import io.ternmq.protocol.message.OffsetMessageId;
+import io.ternmq.protocol.message.PropertyNames;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+
+/** Copies messages that consumers sent back to the destination chosen by {@link RetryRule}. Not thread-safe. */
+public final class SendBackCopier {
+    private final MessageCopier copier = new MessageCopier();
+
+    /**
+     * The consumer's send-back options.
+     *
+     * @param delayLevel negative to dead-letter immediately, 0 to use the group's policy
+     * @param retryMax the retry limit; negative to use the group's
+     * @param failure a one-line reason, or empty
+     * @param retries the retry count for a dead letter, because lease redeliveries are not counted in the record
+     */
+    public record Options(int delayLevel, int retryMax, String failure, int retries) {
+        /** Longer reasons are truncated. */
+        private static final int FAILURE_CHARS_MAX = 300;
+
+        /** Truncates the reason and replaces control characters, so that it fits into a property. */
+        public Options {
+            failure = failure.codePoints()
+                    .limit(FAILURE_CHARS_MAX)
+                    .map(c -> Character.isISOControl(c) ? ' ' : c)
+                    .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
+                    .toString();
+        }
+
+        public Options(int delayLevel, int retryMax) {
+            this(delayLevel, retryMax, "", 0);
+        }
+    }
+
+    /**
+     * A copy to append.
+     *
+     * @param destination the retry or dead-letter topic, which must exist before the append
+     * @param topic the topic to append to: {@code home} or the schedule topic
+     * @param queueId the queue of {@code topic}
+     * @param message the copy, in its own buffer
+     * @param rule the append rule, which redirects a timed copy to the timer topic
+     */
+    public record Copy(TopicConfig destination, String topic, int queueId, EncodedMessage message, AppendRule rule) {}
+
+    /**
+     * Copies a message that a group member failed to process. If the retry properties do not fit into the record, the
+     * message is retried without delay and is still dead-lettered after its last attempt.
+     *
+     * @param nowMs the shard time
+     */
+    public Copy copy(MessageRecord record, GroupConfig group, Options options, long nowMs) {
+        RetryRule.Destination decided =
+                RetryRule.decide(group, record.reconsumeTimes(), options.delayLevel(), options.retryMax());
+        RetryRule.Destination to = decided.isDeadLetter()
+                ? new RetryRule.Destination(decided.topic(), 0, Math.max(decided.reconsumeTimes(), options.retries()))
+                : decided;
+        try {
+            return copy(record, group, to, options.failure(), nowMs);
+        } catch (MalformedMessageException e) {
+            TopicConfig destination =
+                    to.isDeadLetter() ? TopicTemplate.deadLetterTopic(group.name()) : TopicTemplate.retryTopic(group);
+            MessageCopier.Changes changes =
+                    new MessageCopier.Changes(destination.name(), 0, to.reconsumeTimes(), MessageCopier.properties(record));
+            return new Copy(destination, destination.name(), 0, copier.copyWithFallback(record, changes), AppendRule.NONE);
+        }
+    }
+
+    private Copy copy(MessageRecord record, GroupConfig group, RetryRule.Destination to, String failure, long nowMs) {
+        Map<String, String> properties = MessageCopier.properties(record);
+        setOriginalTopic(record, properties);
+        setFailure(properties, failure, nowMs);
+        if (to.isDeadLetter()) {
+            setDeadLetterOrigin(properties);
+            return immediately(record, TopicTemplate.deadLetterTopic(group.name()), 0, to, properties);
+        }
+        return toRetryTopic(record, group, to, properties, nowMs);
+    }
+
+    private Copy toRetryTopic(
+            MessageRecord record,
+            GroupConfig group,
+            RetryRule.Destination to,
+            Map<String, String> properties,
+            long nowMs) {
+        TopicConfig destination = TopicTemplate.retryTopic(group);
+        int queueId = ThreadLocalRandom.current().nextInt(group.retryQueues());
+        if (to.delayMs() == 0) {
+            return immediately(record, destination, queueId, to, properties);
+        }
+        return DelayLevels.levelOf(to.delayMs()) > 0
+                ? afterLevel(record, destination, queueId, to, properties)
+                : atTime(record, destination, queueId, to, properties, nowMs + to.delayMs());
+    }
+
+    /**
+     * Copies a lease consumer's failed message to the group's retry topic.
+     *
+     * @param reconsumeTimes the group's delivery count, including this delivery
+     * @param retryMax the retry limit, if higher than the group's
+     * @param nowMs the shard time
+     * @throws MalformedMessageException if the retry properties do not fit into the record
+     */
+    public Copy retry(
+            MessageRecord record, GroupConfig group, int reconsumeTimes, int retryMax, long delayMs, long nowMs) {
+        RetryRule.Destination to =
+                new RetryRule.Destination(Names.retryTopic(group.name()), Math.max(0, delayMs), reconsumeTimes);
+        Map<String, String> properties = MessageCopier.properties(record);
+        setOriginalTopic(record, properties);
+        if (retryMax > group.retryMax()) {
+            properties.put(PropertyNames.MAX_RECONSUME_TIMES, Integer.toString(retryMax));
+        }
+        return toRetryTopic(record, group, to, properties, nowMs);
+    }
+
+    /**
+     * Copies an undelivered message from another shard to the group's retry topic, without delay and without counting
+     * a retry. It is dead-lettered if the retry properties do not fit into the record.
+     *
+     * @param nowMs the shard time
+     */
+    public Copy forward(MessageRecord record, GroupConfig group, long nowMs) {
+        try {
+            return retry(record, group, 0, 0, 0, nowMs);
+        } catch (MalformedMessageException e) {
+            TopicConfig destination = TopicTemplate.deadLetterTopic(group.name());
+            String failure = "its properties are too long for the group's retry topic";
+            return new Copy(destination, destination.name(), 0, deadLetter(record, group, 0, failure, nowMs), AppendRule.NONE);
+        }
+    }
+
+    /**
+     * Copies a message for the group's dead-letter topic, adding its origin if the properties fit.
+     *
+     * @param reconsumeTimes the retry count
+     * @param failure the last consumer's reason, or empty
+     * @param nowMs the shard time
+     */
+    public EncodedMessage deadLetter(
+            MessageRecord record, GroupConfig group, int reconsumeTimes, String failure, long nowMs) {
+        Map<String, String> properties = MessageCopier.properties(record);
+        if (!failure.isBlank()) {
+            setFailure(properties, failure, nowMs);
+        }
+        setOriginalTopic(record, properties);
+        setDeadLetterOrigin(properties);
+        String topic = Names.deadLetterTopic(group.name());
+        return copier.copyWithFallback(record, new MessageCopier.Changes(topic, 0, reconsumeTimes, properties));
+    }
+
+    private static void setOriginalTopic(MessageRecord record, Map<String, String> properties) {
+        if (Names.isDeadLetterTopic(record.topic())) {
+            properties.put(PropertyNames.RETRY_TOPIC, record.topic()); // overwrite the other group's original topic
+        } else {
+            properties.putIfAbsent(PropertyNames.RETRY_TOPIC, record.topic());
+        }
+        properties.putIfAbsent(
+                PropertyNames.ORIGIN_MESSAGE_ID, new OffsetMessageId(record.storeHost(), record.position()).encode());
+        properties.remove(PropertyNames.DELAY_LEVEL);
+    }
+
+    /** Replaces any earlier failure reason. */
+    private static void setFailure(Map<String, String> properties, String failure, long nowMs) {
+        properties.remove(PropertyNames.FAILURE);
+        properties.remove(PropertyNames.FAILURE_MS);
+        if (!failure.isBlank()) {
+            properties.put(PropertyNames.FAILURE, failure);
+            properties.put(PropertyNames.FAILURE_MS, Long.toString(nowMs));
+            if (MessageProperties.format(properties).length > MessageRecordLayout.PROPERTIES_BYTES_MAX) {
+                properties.remove(PropertyNames.FAILURE);
+            }
+        }
+    }
+
+    private Copy immediately(
+            MessageRecord record,
+            TopicConfig destination,
+            int queueId,
+            RetryRule.Destination to,
+            Map<String, String> properties) {
+        return new Copy(
+                destination, destination.name(), queueId, copy(record, destination.name(), queueId, to, properties), AppendRule.NONE);
+    }
+
+    private Copy afterLevel(
+            MessageRecord record,
+            TopicConfig destination,
+            int queueId,
+            RetryRule.Destination to,
+            Map<String, String> properties) {
+        int level = DelayLevels.levelOf(to.delayMs());
+        DelayRule.delay(properties, destination.name(), queueId, level);
+        int waitingQueue = DelayLevels.queueId(level);
+        EncodedMessage message = copy(record, Names.SCHEDULE_TOPIC, waitingQueue, to, properties);
+        return new Copy(destination, Names.SCHEDULE_TOPIC, waitingQueue, message, AppendRule.NONE);
+    }
+
+    private Copy atTime(
+            MessageRecord record,
+            TopicConfig destination,
+            int queueId,
+            RetryRule.Destination to,
+            Map<String, String> properties,
+            long dueMs) {
+        TimerRule.addDestination(properties, destination.name(), queueId, dueMs);
+        String uniqueKey = properties.getOrDefault(PropertyNames.UNIQUE_KEY, "");
+        EncodedMessage message = copy(record, Names.TIMER_TOPIC, 0, to, properties);
+        return new Copy(
+                destination, destination.name(), queueId, message, new PlaceTimer(new TimerKey(destination.name(), uniqueKey, dueMs)));
+    }
+
+    private EncodedMessage copy(
+            MessageRecord record, String topic, int queueId, RetryRule.Destination to, Map<String, String> properties) {
+        return copier.copy(record, new MessageCopier.Changes(topic, queueId, to.reconsumeTimes(), properties));
+    }
+
+    private static void setDeadLetterOrigin(Map<String, String> properties) {
+        copyProperty(properties, PropertyNames.RETRY_TOPIC, PropertyNames.DEAD_LETTER_ORIGIN_TOPIC);
+        copyProperty(properties, PropertyNames.ORIGIN_MESSAGE_ID, PropertyNames.DEAD_LETTER_ORIGIN_MESSAGE_ID);
+    }
+
+    private static void copyProperty(Map<String, String> properties, String from, String to) {
+        String value = properties.get(from);
+        if (value != null) {
+            properties.put(to, value);
+        }
+    }
+}

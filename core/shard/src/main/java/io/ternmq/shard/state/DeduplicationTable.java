@@ -1,0 +1,138 @@
+package io.ternmq.shard.state;
+
+import io.ternmq.shard.record.DeduplicationEntry;
+import io.ternmq.shard.record.MessageId;
+import io.ternmq.shard.record.RecordInput;
+import io.ternmq.shard.record.RecordOutput;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Map;
+import java.util.function.ToLongFunction;
+import org.agrona.collections.Long2ObjectHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Maps the message ids of topics with a deduplication window to their first stored message. Each topic's ids are
+ * grouped in time slices, so that they expire in bulk. Shard thread only.
+ */
+public final class DeduplicationTable {
+    /** Slices per window; one more may be partly expired. */
+    private static final int SLICES = 4;
+
+    /** An id uses about a tenth of this; the rest is left for other uses of the heap. */
+    private static final int HEAP_BYTES_PER_ID = 1_024;
+
+    private final List<Map<String, Window>> partitions = Partitions.maps();
+    private int count;
+
+    private static final class Slice {
+        private final long beginMs;
+        private final Long2ObjectHashMap<DeduplicationEntry> sends = new Long2ObjectHashMap<>();
+        private long lastMs;
+
+        Slice(long beginMs) {
+            this.beginMs = beginMs;
+        }
+    }
+
+    /** A topic's slices, oldest first. */
+    private static final class Window {
+        private final ArrayDeque<Slice> slices = new ArrayDeque<>();
+    }
+
+    /** Returns the maximum number of ids across all topics for a heap of the given size. */
+    public static int countMax(long heapBytes) {
+        return (int) Math.min(Integer.MAX_VALUE, heapBytes / HEAP_BYTES_PER_ID);
+    }
+
+    /** Returns the first message with the id sent since the given time, or null. */
+    public @Nullable DeduplicationEntry get(String topic, MessageId id, long sinceMs) {
+        Window window = partition(topic).get(topic);
+        if (window != null) {
+            for (Slice slice : window.slices) {
+                DeduplicationEntry first = slice.sends.get(id.hash());
+                if (first != null && first.sentMs() >= sinceMs && first.id().equals(id)) {
+                    return first;
+                }
+            }
+        }
+        return null;
+    }
+
+    /** Returns the number of ids, including expired ones not yet dropped. */
+    public int count() {
+        return count;
+    }
+
+    /**
+     * Drops expired ids, which are otherwise dropped only by their topic's next message.
+     *
+     * @param windowMs returns a topic's window
+     */
+    public void expire(ToLongFunction<String> windowMs, long nowMs) {
+        for (Map<String, Window> windows : partitions) {
+            windows.forEach((topic, window) -> expire(window, nowMs - windowMs.applyAsLong(topic)));
+            windows.values().removeIf(window -> window.slices.isEmpty());
+        }
+    }
+
+    private void expire(Window window, long sinceMs) {
+        while (!window.slices.isEmpty() && window.slices.getFirst().lastMs < sinceMs) {
+            count -= window.slices.removeFirst().sends.size();
+        }
+    }
+
+    void add(String topic, DeduplicationEntry first, long windowMs) {
+        Window window = partition(topic).computeIfAbsent(topic, name -> new Window());
+        expire(window, first.sentMs() - windowMs);
+        Slice last = window.slices.peekLast();
+        if (last == null || first.sentMs() - last.beginMs > windowMs / SLICES) {
+            last = new Slice(first.sentMs());
+            window.slices.addLast(last);
+        }
+        last.lastMs = Math.max(last.lastMs, first.sentMs());
+        count += last.sends.put(first.id().hash(), first) == null ? 1 : 0;
+    }
+
+    void remove(String topic, MessageId id) {
+        Window window = partition(topic).get(topic);
+        if (window != null) {
+            for (Slice slice : window.slices) {
+                count -= slice.sends.remove(id.hash()) == null ? 0 : 1;
+            }
+        }
+    }
+
+    void remove(String topic) {
+        Window window = partition(topic).remove(topic);
+        if (window != null) {
+            expire(window, Long.MAX_VALUE);
+        }
+    }
+
+    void write(int partition, RecordOutput out) {
+        Map<String, Window> windows = partitions.get(partition);
+        out.intValue(windows.size());
+        windows.forEach((topic, window) -> {
+            int ids =
+                    window.slices.stream().mapToInt(slice -> slice.sends.size()).sum();
+            out.string(topic).intValue(ids);
+            window.slices.forEach(slice -> slice.sends.values().forEach(first -> first.encode(out)));
+        });
+    }
+
+    void restore(RecordInput in, ToLongFunction<String> windowMs) {
+        int topics = in.count(2 * Integer.BYTES);
+        for (int i = 0; i < topics; i++) {
+            String topic = in.string();
+            int ids = in.count(DeduplicationEntry.BYTES);
+            for (int k = 0; k < ids; k++) {
+                add(topic, DeduplicationEntry.decode(in), windowMs.applyAsLong(topic));
+            }
+        }
+    }
+
+    private Map<String, Window> partition(String topic) {
+        return partitions.get(Partitions.of(topic));
+    }
+}

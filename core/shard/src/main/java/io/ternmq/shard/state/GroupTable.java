@@ -1,0 +1,66 @@
+package io.ternmq.shard.state;
+
+import io.ternmq.shard.catalog.GroupConfig;
+import io.ternmq.shard.record.GroupDeleted;
+import io.ternmq.shard.record.GroupPut;
+import io.ternmq.shard.record.RecordInput;
+import io.ternmq.shard.record.RecordOutput;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The consumer groups' configurations. Shard thread only. */
+public final class GroupTable {
+    private final List<Map<String, GroupConfig>> partitions = Partitions.maps();
+    private long heapBytes;
+
+    public @Nullable GroupConfig get(String name) {
+        return partition(name).get(name);
+    }
+
+    /** Returns the record to append, or empty if nothing would change. */
+    public Optional<GroupPut> decidePut(GroupConfig config) {
+        return config.equals(get(config.name())) ? Optional.empty() : Optional.of(new GroupPut(config));
+    }
+
+    /** Returns the record to append, or empty if the group does not exist. */
+    public Optional<GroupDeleted> decideDelete(String name) {
+        return get(name) == null ? Optional.empty() : Optional.of(new GroupDeleted(name));
+    }
+
+    long heapBytes() {
+        return heapBytes;
+    }
+
+    void apply(GroupPut put) {
+        GroupConfig config = put.config();
+        heapBytes +=
+                HeapBytes.of(config) - HeapBytes.of(partition(config.name()).put(config.name(), config));
+    }
+
+    void apply(GroupDeleted deleted) {
+        heapBytes -= HeapBytes.of(partition(deleted.group()).remove(deleted.group()));
+    }
+
+    void write(int partition, RecordOutput out) {
+        out.intValue(partitions.get(partition).size());
+        partitions.get(partition).values().forEach(config -> new GroupPut(config).encode(out));
+    }
+
+    void restore(RecordInput in) {
+        int count = in.count(1);
+        for (int i = 0; i < count; i++) {
+            apply(GroupPut.decode(in));
+        }
+    }
+
+    void forEach(Consumer<GroupConfig> action) {
+        partitions.forEach(groups -> groups.values().forEach(action));
+    }
+
+    private Map<String, GroupConfig> partition(String name) {
+        return partitions.get(Partitions.of(name));
+    }
+}

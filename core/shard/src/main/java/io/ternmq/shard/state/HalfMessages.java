@@ -1,0 +1,157 @@
+package io.ternmq.shard.state;
+
+import io.ternmq.shard.record.HalfCarried;
+import io.ternmq.shard.record.HalfCheck;
+import io.ternmq.shard.record.HalfChecked;
+import io.ternmq.shard.record.HalfDecided;
+import io.ternmq.shard.record.HalfMessage;
+import io.ternmq.shard.record.HalfMessageChange;
+import io.ternmq.shard.record.HalfPrepared;
+import io.ternmq.shard.record.RecordInput;
+import io.ternmq.shard.record.RecordOutput;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.function.LongPredicate;
+import java.util.stream.Stream;
+import org.agrona.collections.Long2ObjectHashMap;
+import org.agrona.collections.LongArrayList;
+import org.jspecify.annotations.Nullable;
+
+/** The pending half messages, by id and by next check time, plus recent transaction outcomes. Shard thread only. */
+public final class HalfMessages {
+    /** Returned by {@link #nextCheckMs} when nothing is pending. */
+    public static final long NEVER = Long.MAX_VALUE;
+
+    private static final int INTERNED_GROUPS_MAX = 4_096;
+
+    private final List<Long2ObjectHashMap<HalfMessage>> partitions = Stream.generate(
+                    Long2ObjectHashMap<HalfMessage>::new)
+            .limit(Partitions.COUNT)
+            .toList();
+    private final List<RecentTransactionOutcomes> decided =
+            Stream.generate(RecentTransactionOutcomes::new).limit(Partitions.COUNT).toList();
+    private final TreeSet<HalfMessage> byNextCheck =
+            new TreeSet<>(Comparator.comparingLong(HalfMessage::nextCheckMs).thenComparingLong(HalfMessage::id));
+    /** Interns group names, which many half messages share. */
+    private final Map<String, String> groups = new HashMap<>();
+
+    /** Returns the pending half message with the id, or null. */
+    public @Nullable HalfMessage get(long id) {
+        return partition(id).get(id);
+    }
+
+    /**
+     * Returns a transaction's outcome; null if it is pending, never existed, or {@link RecentTransactionOutcomes#COUNT_MAX} others
+     * in its partition have ended since.
+     */
+    public HalfDecided.@Nullable Fate outcome(long id) {
+        return decided.get(Partitions.of(id)).get(id);
+    }
+
+    public int count() {
+        return byNextCheck.size();
+    }
+
+    /** Returns when the next check is due, in epoch milliseconds, or {@link #NEVER}. */
+    public long nextCheckMs() {
+        return byNextCheck.isEmpty() ? NEVER : byNextCheck.first().nextCheckMs();
+    }
+
+    /** Returns up to {@code countMax} half messages due for a check, most overdue first. */
+    public List<HalfMessage> due(long nowMs, int countMax) {
+        List<HalfMessage> due = new ArrayList<>();
+        for (HalfMessage half : byNextCheck) {
+            if (half.nextCheckMs() > nowMs || due.size() >= countMax) {
+                break;
+            }
+            due.add(half);
+        }
+        return due;
+    }
+
+    /** Returns the ids of half messages stored before the position. Scans all of them. */
+    public LongArrayList idsBefore(long position) {
+        LongArrayList ids = new LongArrayList();
+        for (HalfMessage half : byNextCheck) {
+            if (half.position() < position) {
+                ids.addLong(half.id());
+            }
+        }
+        return ids;
+    }
+
+    /** @param isUnapplied tests whether the change is not yet reflected for a given id */
+    void apply(HalfMessageChange change, LongPredicate isUnapplied) {
+        if (change instanceof HalfPrepared prepared) {
+            if (isUnapplied.test(prepared.message().id())) {
+                put(withSharedName(prepared.message()));
+            }
+        } else if (change instanceof HalfChecked checked) {
+            checked.checks().stream().filter(row -> isUnapplied.test(row.id())).forEach(this::apply);
+        } else if (change instanceof HalfCarried carried) {
+            HalfMessage half = get(carried.id());
+            if (half != null && isUnapplied.test(carried.id())) {
+                put(half.movedTo(carried.position()));
+            }
+        } else if (change instanceof HalfDecided decision && isUnapplied.test(decision.id())) {
+            remove(decision.id());
+            decided.get(Partitions.of(decision.id())).add(decision);
+        }
+    }
+
+    void write(int partition, RecordOutput out) {
+        out.intValue(partitions.get(partition).size());
+        partitions.get(partition).values().forEach(half -> new HalfPrepared(half).encode(out));
+        decided.get(partition).write(out);
+    }
+
+    void restore(int partition, RecordInput in) {
+        int count = in.count(1);
+        for (int i = 0; i < count; i++) {
+            put(withSharedName(HalfPrepared.decode(in).message()));
+        }
+        if (!in.isAtEnd()) { // version 0.1 checkpoints end here
+            decided.get(partition).restore(in);
+        }
+    }
+
+    private void apply(HalfCheck row) {
+        HalfMessage half = get(row.id());
+        if (half != null) {
+            put(half.checked(row.checks(), row.nextCheckMs()));
+        }
+    }
+
+    private void put(HalfMessage half) {
+        HalfMessage old = partition(half.id()).put(half.id(), half);
+        if (old != null) {
+            byNextCheck.remove(old);
+        }
+        byNextCheck.add(half);
+    }
+
+    private void remove(long id) {
+        HalfMessage old = partition(id).remove(id);
+        if (old != null) {
+            byNextCheck.remove(old);
+        }
+    }
+
+    private HalfMessage withSharedName(HalfMessage half) {
+        if (groups.size() >= INTERNED_GROUPS_MAX) {
+            groups.clear();
+        }
+        String known = groups.putIfAbsent(half.producerGroup(), half.producerGroup());
+        return known == null
+                ? half
+                : new HalfMessage(half.id(), half.offset(), half.position(), known, half.checks(), half.nextCheckMs());
+    }
+
+    private Long2ObjectHashMap<HalfMessage> partition(long id) {
+        return partitions.get(Partitions.of(id));
+    }
+}

@@ -1,0 +1,94 @@
+package io.ternmq.shard.state;
+
+import io.ternmq.shard.catalog.GroupConfig;
+import io.ternmq.shard.catalog.Names;
+import io.ternmq.shard.catalog.RetryPolicy;
+import io.ternmq.shard.catalog.SettingKey;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.catalog.TopicConfig;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Heap size estimates for stored state, in bytes, including derived data and checkpoint buffers. They depend only on
+ * stored values, so the total is the same after a restart.
+ */
+public final class HeapBytes {
+    public static final int HALF_MESSAGE = 128;
+
+    /** A deduplication entry. */
+    public static final int DEDUPLICATION_ID = 128;
+
+    private static final int TOPIC = 350;
+
+    /** Wildcard subscription state per application topic, charged when the topic is created. */
+    private static final int SUBSCRIBED_TOPIC = 350;
+
+    private static final int PARTITION = 48;
+
+    /** Includes the retry and dead-letter topics, which the shard creates without a budget check. */
+    private static final int GROUP = 1_000;
+
+    private static final int MAP_ENTRY = 128;
+    private static final int SETTING = 200;
+
+    private static final int SETTING_COPIES = 4;
+
+    private static final int ONE_BYTE_CHARS = 0x80;
+    private static final int UTF8_BYTES_MAX = 3;
+
+    private HeapBytes() {}
+
+    public static long ofTopic(TopicConfig config, int queueCount) {
+        int fixed = Names.isInternalTopic(config.name()) ? TOPIC : TOPIC + SUBSCRIBED_TOPIC;
+        return fixed + 2L * config.name().length() + (long) PARTITION * queueCount + of(config.attributes());
+    }
+
+    public static long of(@Nullable Topic topic) {
+        return topic == null ? 0 : ofTopic(topic.config(), topic.queueCount());
+    }
+
+    public static long of(@Nullable GroupConfig group) {
+        if (group == null) {
+            return 0;
+        }
+        int delays = group.retryPolicy() instanceof RetryPolicy.Custom custom
+                ? custom.delaysMs().size()
+                : 0;
+        // Internal groups are few and must be available even when the budget is exhausted.
+        boolean isInternal = Names.isSystemGroup(group.name()) || group.name().equals(SettingKey.MQTT);
+        return (isInternal ? 0 : GROUP + 4L * group.name().length()) + of(group.attributes()) + 4L * Long.BYTES * delays;
+    }
+
+    public static long ofSetting(SettingKey key, @Nullable String value) {
+        return value == null ? 0 : SETTING + SETTING_COPIES * storedBytes(key, value);
+    }
+
+    /** Returns an upper bound of the setting's size in a checkpoint; 0 if the value is null. */
+    static long storedBytes(SettingKey key, @Nullable String value) {
+        return value == null ? 0 : 3L * Integer.BYTES + ofText(key.namespace()) + ofText(key.key()) + ofText(value);
+    }
+
+    /** Returns the estimate for a group's entry in the offset table, or for a topic's entry within a group. */
+    static long ofOffsets(String name, int queueCount) {
+        return MAP_ENTRY + name.length() + 2L * Long.BYTES * queueCount;
+    }
+
+    private static long of(Map<String, String> attributes) {
+        long bytes = 0;
+        for (Map.Entry<String, String> attribute : attributes.entrySet()) {
+            bytes += MAP_ENTRY
+                    + 2L * (attribute.getKey().length() + attribute.getValue().length());
+        }
+        return bytes;
+    }
+
+    private static long ofText(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (text.charAt(i) >= ONE_BYTE_CHARS) {
+                return (long) UTF8_BYTES_MAX * text.length();
+            }
+        }
+        return text.length();
+    }
+}

@@ -1,0 +1,154 @@
+package io.ternmq.shard.state;
+
+import io.ternmq.shard.record.CommittedOffset;
+import io.ternmq.shard.record.OffsetsCommitted;
+import io.ternmq.shard.record.OffsetsDeleted;
+import io.ternmq.shard.record.RecordInput;
+import io.ternmq.shard.record.RecordOutput;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The persisted consumer offsets of all groups. Shard thread only. */
+public final class Progress {
+    /** The group has no committed offset for the queue. */
+    public static final long NONE = -1;
+
+    /** The number of parts for iterating over all groups. */
+    public static final int PARTS = Partitions.COUNT;
+
+    private static final long[] NO_OFFSETS = new long[0];
+
+    private final List<Map<String, Map<String, long[]>>> partitions = Partitions.maps();
+    private long heapBytes;
+
+    /** Returns the next offset that the group will consume, or {@link #NONE}. */
+    public long get(String group, String topic, int queueId) {
+        long[] offsets = ofGroup(group).getOrDefault(topic, NO_OFFSETS);
+        return queueId < offsets.length ? offsets[queueId] : NONE;
+    }
+
+    public Set<String> topics(String group) {
+        return Set.copyOf(ofGroup(group).keySet());
+    }
+
+    /** Returns a copy of the offsets, by group, topic and queue, in one of the {@link #PARTS} parts. */
+    Map<String, Map<String, long[]>> part(int part) {
+        Map<String, Map<String, long[]>> copy = new HashMap<>();
+        partitions.get(part).forEach((group, topics) -> {
+            Map<String, long[]> offsets = new HashMap<>();
+            topics.forEach((topic, known) -> offsets.put(topic, known.clone()));
+            copy.put(group, offsets);
+        });
+        return copy;
+    }
+
+    /** Returns the groups with offsets on the topic, sorted. */
+    public List<String> groups(String topic) {
+        return partitions.stream()
+                .flatMap(groups -> groups.entrySet().stream())
+                .filter(group -> group.getValue().containsKey(topic))
+                .map(Map.Entry::getKey)
+                .sorted()
+                .toList();
+    }
+
+    /**
+     * Returns the record to append, or empty if there is nothing to delete.
+     *
+     * @param topic a topic, or empty for all
+     */
+    public Optional<OffsetsDeleted> decideDelete(String group, String topic) {
+        Map<String, long[]> topics = ofGroup(group);
+        boolean known = topic.isEmpty() ? !topics.isEmpty() : topics.containsKey(topic);
+        return known ? Optional.of(new OffsetsDeleted(group, topic)) : Optional.empty();
+    }
+
+    /** Returns the heap growth from storing that offset; 0 if its partition already has a slot. */
+    public long growthBytes(String group, String topic, int queueId) {
+        Map<String, long[]> topics = ofGroup(group);
+        long[] offsets = topics.get(topic);
+        if (offsets != null && queueId < offsets.length) {
+            return 0;
+        }
+        return (topics.isEmpty() ? HeapBytes.ofOffsets(group, 0) : 0)
+                + HeapBytes.ofOffsets(topic, queueId + 1)
+                - heapBytes(topic, offsets);
+    }
+
+    long heapBytes() {
+        return heapBytes;
+    }
+
+    private static long heapBytes(String topic, long @Nullable [] offsets) {
+        return offsets == null ? 0 : HeapBytes.ofOffsets(topic, offsets.length);
+    }
+
+    void apply(CommittedOffset row) {
+        heapBytes += growthBytes(row.group(), row.topic(), row.queueId());
+        Map<String, long[]> topics =
+                partitions.get(Partitions.of(row.group())).computeIfAbsent(row.group(), g -> new HashMap<>());
+        long[] offsets = topics.getOrDefault(row.topic(), NO_OFFSETS);
+        if (row.queueId() >= offsets.length) {
+            int known = offsets.length;
+            offsets = Arrays.copyOf(offsets, row.queueId() + 1);
+            Arrays.fill(offsets, known, offsets.length, NONE);
+            topics.put(row.topic(), offsets);
+        }
+        offsets[row.queueId()] = row.offset();
+    }
+
+    void apply(OffsetsDeleted deleted) {
+        Map<String, Map<String, long[]>> groups = partitions.get(Partitions.of(deleted.group()));
+        Map<String, long[]> topics = groups.get(deleted.group());
+        if (topics != null) {
+            for (String topic : deleted.topic().isEmpty() ? List.copyOf(topics.keySet()) : List.of(deleted.topic())) {
+                if (remove(deleted.group(), topics, topic)) {
+                    groups.remove(deleted.group());
+                }
+            }
+        }
+    }
+
+    /** Returns whether it was the group's last topic, in which case the caller must remove the group. */
+    private boolean remove(String group, Map<String, long[]> topics, String topic) {
+        heapBytes -= heapBytes(topic, topics.remove(topic));
+        if (topics.isEmpty()) {
+            heapBytes -= HeapBytes.ofOffsets(group, 0);
+        }
+        return topics.isEmpty();
+    }
+
+    /** Drops the offsets of a deleted topic, so that a recreated topic starts without any. */
+    void removeTopic(int partition, String topic) {
+        partitions.get(partition).entrySet().removeIf(group -> remove(group.getKey(), group.getValue(), topic));
+    }
+
+    void write(int partition, RecordOutput out) {
+        List<CommittedOffset> rows = partitions.get(partition).entrySet().stream()
+                .flatMap(group -> rows(group.getKey(), group.getValue()))
+                .toList();
+        new OffsetsCommitted(rows).encode(out);
+    }
+
+    void restore(RecordInput in) {
+        OffsetsCommitted.decode(in).offsets().forEach(this::apply);
+    }
+
+    private static Stream<CommittedOffset> rows(String group, Map<String, long[]> topics) {
+        return topics.entrySet().stream()
+                .flatMap(topic -> java.util.stream.IntStream.range(0, topic.getValue().length)
+                        .filter(queueId -> topic.getValue()[queueId] != NONE)
+                        .mapToObj(queueId ->
+                                new CommittedOffset(group, topic.getKey(), queueId, topic.getValue()[queueId])));
+    }
+
+    private Map<String, long[]> ofGroup(String group) {
+        return partitions.get(Partitions.of(group)).getOrDefault(group, Map.of());
+    }
+}

@@ -1,0 +1,98 @@
+package io.ternmq.shard.state;
+
+import io.ternmq.shard.catalog.SettingKey;
+import io.ternmq.shard.record.RecordInput;
+import io.ternmq.shard.record.RecordOutput;
+import io.ternmq.shard.record.SettingDeleted;
+import io.ternmq.shard.record.SettingPut;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** Key-value settings that clients and tools store in the broker. Shard thread only. */
+public final class Settings {
+    /** The maximum number of settings across all namespaces. */
+    public static final int COUNT_MAX = 200_000;
+
+    /** No setting is added beyond this total size. All settings share one checkpoint slice, which holds 64 MiB. */
+    public static final long BYTES_MAX = 32L * 1024 * 1024;
+
+    private static final int SMALL_GROWTH_BYTES = 64;
+
+    private final Map<SettingKey, String> values = new HashMap<>();
+    private long heapBytes;
+    private long storedBytes;
+
+    public @Nullable String get(SettingKey key) {
+        return values.get(key);
+    }
+
+    /** Returns whether no more keys can be added. */
+    public boolean isFull() {
+        return values.size() >= COUNT_MAX || storedBytes >= BYTES_MAX;
+    }
+
+    /**
+     * Returns an error message if the value exceeds the settings' limits, otherwise null. Ignores the memory budget.
+     */
+    public @Nullable String problem(SettingKey key, String value) {
+        String known = values.get(key);
+        boolean isRejected = known == null
+                ? isFull()
+                : storedBytes >= BYTES_MAX && value.length() > known.length() + SMALL_GROWTH_BYTES;
+        return isRejected
+                ? "settings: full (expected: at most " + COUNT_MAX + ", of " + BYTES_MAX + " bytes together)"
+                : null;
+    }
+
+    /** Returns the heap growth from storing the value; negative if it shrinks. */
+    public long growthBytes(SettingKey key, String value) {
+        return HeapBytes.ofSetting(key, value) - HeapBytes.ofSetting(key, values.get(key));
+    }
+
+    long heapBytes() {
+        return heapBytes;
+    }
+
+    /** Returns the record to append, or empty if nothing would change. */
+    public Optional<SettingPut> decidePut(SettingKey key, String value) {
+        return value.equals(values.get(key)) ? Optional.empty() : Optional.of(new SettingPut(key, value));
+    }
+
+    /** Returns the record to append, or empty if the key is not set. */
+    public Optional<SettingDeleted> decideDelete(SettingKey key) {
+        return values.containsKey(key) ? Optional.of(new SettingDeleted(key)) : Optional.empty();
+    }
+
+    void apply(SettingPut put) {
+        changed(put.key(), values.put(put.key(), put.value()), put.value());
+    }
+
+    void apply(SettingDeleted deleted) {
+        changed(deleted.key(), values.remove(deleted.key()), null);
+    }
+
+    private void changed(SettingKey key, @Nullable String before, @Nullable String now) {
+        heapBytes += HeapBytes.ofSetting(key, now) - HeapBytes.ofSetting(key, before);
+        storedBytes += HeapBytes.storedBytes(key, now) - HeapBytes.storedBytes(key, before);
+    }
+
+    void write(RecordOutput out) {
+        out.intValue(values.size());
+        values.forEach((key, value) -> new SettingPut(key, value).encode(out));
+    }
+
+    void restore(RecordInput in) {
+        int count = in.count(1);
+        for (int i = 0; i < count; i++) {
+            String namespace = in.string().intern();
+            apply(new SettingPut(new SettingKey(namespace, in.string()), in.string()));
+        }
+    }
+
+    public void forEach(BiConsumer<SettingKey, String> action) {
+        values.forEach(action);
+    }
+}

@@ -1,0 +1,328 @@
+package io.ternmq.shard.state;
+
+import io.ternmq.shard.catalog.Catalog;
+import io.ternmq.shard.catalog.SettingKey;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.record.ControlRecord;
+import io.ternmq.shard.record.DelayCursorMoved;
+import io.ternmq.shard.record.FirstSendChange;
+import io.ternmq.shard.record.FirstSendForgotten;
+import io.ternmq.shard.record.FirstSendNoted;
+import io.ternmq.shard.record.GroupDeleted;
+import io.ternmq.shard.record.GroupPut;
+import io.ternmq.shard.record.HalfMessageChange;
+import io.ternmq.shard.record.LeaseRecord;
+import io.ternmq.shard.record.LogTrimmed;
+import io.ternmq.shard.record.OffsetsCommitted;
+import io.ternmq.shard.record.OffsetsDeleted;
+import io.ternmq.shard.record.RecordInput;
+import io.ternmq.shard.record.RecordOutput;
+import io.ternmq.shard.record.SettingDeleted;
+import io.ternmq.shard.record.SettingPut;
+import io.ternmq.shard.record.TimerRecord;
+import io.ternmq.shard.record.TopicDeleted;
+import io.ternmq.shard.record.TopicPut;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.IntToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All of a shard's state except the queues. It changes only through {@link #apply}, identically on the leader, on
+ * followers and during replay. Checkpoints store it in slices, each stamped with the log position at which it was
+ * written; a replayed record changes only slices that do not include it yet. Shard thread only.
+ */
+public final class ShardState {
+    private static final int TOPIC_SLICES = 0;
+    private static final int GROUP_SLICES = TOPIC_SLICES + Partitions.COUNT;
+    private static final int PROGRESS_SLICES = GROUP_SLICES + Partitions.COUNT;
+    private static final int CURSOR_SLICE = PROGRESS_SLICES + Partitions.COUNT;
+    private static final int SETTING_SLICE = CURSOR_SLICE + 1;
+    private static final int HALF_SLICES = SETTING_SLICE + 1;
+    private static final int LEASE_SLICES = HALF_SLICES + Partitions.COUNT;
+    private static final int TIMER_SLICES = LEASE_SLICES + Partitions.COUNT;
+
+    /** The number of checkpoint slices; fixed by the checkpoint format. */
+    public static final int SLICE_COUNT = TIMER_SLICES + Timers.SLICE_COUNT;
+
+    private final TopicTable topics = new TopicTable();
+    private final GroupTable groups = new GroupTable();
+    private final Progress progress = new Progress();
+    private final DelayCursors delayCursors = new DelayCursors();
+    private final Settings settings = new Settings();
+    private final HalfMessages halfMessages = new HalfMessages();
+    private final LeaseTable leases = new LeaseTable();
+    private final Timers timers = new Timers();
+    private final DeduplicationTable deduplication = new DeduplicationTable();
+    private final long[] stamps = new long[SLICE_COUNT];
+    private final Set<String> changedTopics = new HashSet<>();
+    private final Set<String> changedGroups = new HashSet<>();
+    private final Set<SettingKey> changedSettings = new HashSet<>();
+    private final Map<String, Long> deletedTopics = new LinkedHashMap<>();
+    private final Map<String, Long> deletedGroups = new LinkedHashMap<>();
+    private final StateEffects effects;
+
+    /** @param effects receives the changes that affect the log */
+    public ShardState(StateEffects effects) {
+        this.effects = effects;
+    }
+
+    public TopicTable topics() {
+        return topics;
+    }
+
+    public GroupTable groups() {
+        return groups;
+    }
+
+    public Progress progress() {
+        return progress;
+    }
+
+    public DelayCursors delayCursors() {
+        return delayCursors;
+    }
+
+    public Settings settings() {
+        return settings;
+    }
+
+    public HalfMessages halfMessages() {
+        return halfMessages;
+    }
+
+    /** Returns the persisted lease state. */
+    public LeaseTable leases() {
+        return leases;
+    }
+
+    public Timers timers() {
+        return timers;
+    }
+
+    public DeduplicationTable deduplication() {
+        return deduplication;
+    }
+
+    /**
+     * Computes a digest that is equal on nodes that applied the same records.
+     *
+     * @param partition the state partition, 0 to {@link Progress#PARTS}-1
+     * @param nextOffset returns a queue's next offset by queue number
+     */
+    public long digest(int partition, IntToLongFunction nextOffset) {
+        return new StateDigest(nextOffset).of(partition, topics, progress);
+    }
+
+    /** Returns the estimated heap size of topics, groups, offsets and settings. */
+    public long metadataBytes() {
+        return topics.heapBytes() + groups.heapBytes() + progress.heapBytes() + settings.heapBytes();
+    }
+
+    /** Returns the estimated heap size of pending transactions and deduplication ids. */
+    public long transactionBytes() {
+        return (long) HeapBytes.HALF_MESSAGE * halfMessages.count()
+                + (long) HeapBytes.DEDUPLICATION_ID * deduplication.count();
+    }
+
+    /** Drops expired deduplication ids, which cannot affect any command's result. */
+    public void expireDeduplicationIds(long nowMs) {
+        deduplication.expire(this::deduplicationMs, nowMs);
+    }
+
+    private long deduplicationMs(String topicName) {
+        Topic topic = topics.get(topicName);
+        return topic == null ? 0 : topic.deduplicationMs();
+    }
+
+    /** Applies the record stored at the given log position. */
+    public void apply(ControlRecord record, long position) {
+        if (record instanceof TopicPut put) {
+            apply(put, position);
+        } else if (record instanceof TopicDeleted deleted) {
+            apply(deleted, position);
+        } else if (record instanceof GroupPut put) {
+            if (isUnapplied(GROUP_SLICES, put.config().name(), position)) {
+                groups.apply(put);
+                changedGroups.add(put.config().name());
+            }
+        } else if (record instanceof GroupDeleted deleted) {
+            if (isUnapplied(GROUP_SLICES, deleted.group(), position)) {
+                groups.apply(deleted);
+                changedGroups.add(deleted.group());
+                deletedGroups.put(deleted.group(), position);
+            }
+            if (isUnapplied(LEASE_SLICES, deleted.group(), position)) {
+                leases.apply(deleted);
+            }
+        } else if (record instanceof OffsetsCommitted committed) {
+            committed.offsets().stream()
+                    .filter(row -> isUnapplied(PROGRESS_SLICES, row.group(), position))
+                    .forEach(progress::apply);
+        } else if (record instanceof OffsetsDeleted deleted) {
+            if (isUnapplied(PROGRESS_SLICES, deleted.group(), position)) {
+                progress.apply(deleted);
+            }
+            if (isUnapplied(LEASE_SLICES, deleted.group(), position)) {
+                leases.apply(deleted);
+            }
+        } else if (record instanceof LeaseRecord lease) {
+            if (isUnapplied(LEASE_SLICES, lease.group(), position)) {
+                leases.apply(lease);
+            }
+        } else if (record instanceof HalfMessageChange change) {
+            halfMessages.apply(change, id -> position >= stamps[HALF_SLICES + Partitions.of(id)]);
+        } else if (record instanceof TimerRecord timer) {
+            timers.apply(timer, position);
+        } else if (record instanceof FirstSendChange change) {
+            if (isUnapplied(TOPIC_SLICES, change.topic(), position)) {
+                apply(change);
+            }
+        } else {
+            applySingleSlice(record, position);
+        }
+    }
+
+    private void apply(FirstSendChange change) {
+        if (change instanceof FirstSendNoted noted) {
+            deduplication.add(noted.topic(), noted.first(), deduplicationMs(noted.topic()));
+        } else if (change instanceof FirstSendForgotten forgotten) {
+            deduplication.remove(forgotten.topic(), forgotten.id());
+        }
+    }
+
+    /**
+     * Rolls back the topic change of a failed command, which wrote nothing to the log.
+     *
+     * @param before the previous topic, or null if there was none
+     */
+    public void rollBack(TopicPut put, @Nullable Topic before) {
+        topics.rollBack(put, before);
+    }
+
+    /** Publishes the changes since the last call to the catalog. Call after they are committed. */
+    public void publish(Catalog catalog) {
+        if (!changedTopics.isEmpty()) {
+            deletedTopics.forEach(catalog::topicDeleted);
+            deletedTopics.clear();
+            changedTopics.forEach(name -> catalog.publishTopic(name, topics.get(name)));
+            changedTopics.clear();
+        }
+        if (!changedGroups.isEmpty()) {
+            deletedGroups.forEach(catalog::groupDeleted);
+            deletedGroups.clear();
+            changedGroups.forEach(name -> catalog.publishGroup(name, groups.get(name)));
+            changedGroups.clear();
+        }
+        if (!changedSettings.isEmpty()) {
+            changedSettings.forEach(key -> catalog.publishSetting(key, settings.get(key)));
+            changedSettings.clear();
+        }
+    }
+
+    public void writeSlice(int slice, RecordOutput out) {
+        if (slice < GROUP_SLICES) {
+            topics.write(slice - TOPIC_SLICES, out);
+            deduplication.write(slice - TOPIC_SLICES, out);
+        } else if (slice < PROGRESS_SLICES) {
+            groups.write(slice - GROUP_SLICES, out);
+        } else if (slice < CURSOR_SLICE) {
+            progress.write(slice - PROGRESS_SLICES, out);
+        } else if (slice == CURSOR_SLICE) {
+            delayCursors.write(out);
+        } else if (slice == SETTING_SLICE) {
+            settings.write(out);
+        } else if (slice < LEASE_SLICES) {
+            halfMessages.write(slice - HALF_SLICES, out);
+        } else if (slice < TIMER_SLICES) {
+            leases.write(slice - LEASE_SLICES, out);
+        } else {
+            timers.write(slice - TIMER_SLICES, out);
+        }
+    }
+
+    /** Restores one slice into a fresh state. The slice already includes all records before {@code stamp}. */
+    public void restoreSlice(int slice, RecordInput in, long stamp) {
+        stamps[slice] = stamp;
+        if (slice < GROUP_SLICES) {
+            topics.restore(in);
+            if (!in.isAtEnd()) {
+                deduplication.restore(in, this::deduplicationMs);
+            }
+        } else if (slice < PROGRESS_SLICES) {
+            groups.restore(in);
+        } else if (slice < CURSOR_SLICE) {
+            progress.restore(in);
+        } else if (slice == CURSOR_SLICE) {
+            delayCursors.restore(in);
+        } else if (slice == SETTING_SLICE) {
+            settings.restore(in);
+        } else if (slice < LEASE_SLICES) {
+            halfMessages.restore(slice - HALF_SLICES, in);
+        } else if (slice < TIMER_SLICES) {
+            leases.restore(in);
+        } else {
+            timers.restore(slice - TIMER_SLICES, in, stamp);
+        }
+    }
+
+    /** Makes the next {@link #publish} include everything, as needed after a restore. */
+    public void markAllChanged() {
+        topics.forEach(topic -> changedTopics.add(topic.name()));
+        groups.forEach(group -> changedGroups.add(group.name()));
+        settings.forEach((key, value) -> changedSettings.add(key));
+    }
+
+    private void apply(TopicPut put, long position) {
+        topics.reserveQueueNumbers(put.queueNos());
+        if (isUnapplied(TOPIC_SLICES, put.config().name(), position)) {
+            topics.apply(put);
+            if (deduplicationMs(put.config().name()) == 0) {
+                deduplication.remove(put.config().name());
+            }
+            changedTopics.add(put.config().name());
+        }
+    }
+
+    private void apply(TopicDeleted deleted, long position) {
+        if (isUnapplied(TOPIC_SLICES, deleted.topic(), position)) {
+            topics.apply(deleted);
+            deduplication.remove(deleted.topic());
+            changedTopics.add(deleted.topic());
+            deletedTopics.put(deleted.topic(), position);
+        }
+        effects.dropQueues(deleted.queueNos(), position);
+        for (int partition = 0; partition < Partitions.COUNT; partition++) {
+            if (position >= stamps[PROGRESS_SLICES + partition]) {
+                progress.removeTopic(partition, deleted.topic());
+            }
+            if (position >= stamps[LEASE_SLICES + partition]) {
+                leases.removeTopic(partition, deleted.topic());
+            }
+        }
+    }
+
+    private void applySingleSlice(ControlRecord record, long position) {
+        if (record instanceof LogTrimmed trimmed) {
+            effects.trim(trimmed.position());
+        } else if (record instanceof DelayCursorMoved moved) {
+            if (position >= stamps[CURSOR_SLICE]) {
+                delayCursors.apply(moved);
+            }
+        } else if (position >= stamps[SETTING_SLICE]) {
+            if (record instanceof SettingPut put) {
+                settings.apply(put);
+                changedSettings.add(put.key());
+            } else if (record instanceof SettingDeleted deleted) {
+                settings.apply(deleted);
+                changedSettings.add(deleted.key());
+            }
+        }
+    }
+
+    private boolean isUnapplied(int firstSlice, String name, long position) {
+        return position >= stamps[firstSlice + Partitions.of(name)];
+    }
+}

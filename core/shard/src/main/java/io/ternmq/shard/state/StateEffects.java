@@ -1,0 +1,10 @@
+package io.ternmq.shard.state;
+
+/** The side effects of state changes on the log. Called from {@code apply}, on the shard thread. */
+public interface StateEffects {
+    /** Frees the index blocks of queues deleted by the record at the given position. */
+    void dropQueues(int[] queueNos, long position);
+
+    /** Advances the start of the log. */
+    void trim(long position);
+}

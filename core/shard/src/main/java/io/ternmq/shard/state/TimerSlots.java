@@ -1,0 +1,84 @@
+package io.ternmq.shard.state;
+
+/**
+ * Maps timers to queues of the timer topic: a hierarchical timing wheel with three levels, each 1,024 times coarser
+ * than the one before. The <em>hand</em> is the wheel's cursor, the second being delivered.
+ * <pre>
+ *   level   slot width     slots   queues          holds timers due
+ *   0       1 s            2,048   0 .. 2,047      until the end of the next 1,024 s
+ *   1       1,024 s        2,048   2,048 .. 4,095  until the end of the next 12 days
+ *   2       12.1 days        512   4,096 .. 4,607  after that, up to 16 years
+ * </pre>
+ * Each level spans two slots of the next coarser level: the current one and the next. The next coarse slot is spilled
+ * (cascaded) into finer slots while the hand crosses the current one, and the hand enters it only afterwards.
+ */
+public final class TimerSlots {
+    /** The number of queues in the timer topic; fixed by the log format. */
+    public static final int COUNT = 4_608;
+
+    /** The slot width of the finest level. */
+    public static final long SECOND_MS = 1_000;
+
+    /** Level 0 is the finest. */
+    public static final int LEVELS = 3;
+
+    private static final int SHIFT = 10;
+    private static final int[] FIRST = {0, 2_048, 4_096};
+    private static final int[] RING = {2_048, 2_048, 512};
+
+    private TimerSlots() {}
+
+    /** Returns the number of the level's slot that contains the second. */
+    public static long slotOf(int level, long second) {
+        return second >> (SHIFT * level);
+    }
+
+    public static long firstSecond(int level, long slot) {
+        return slot << (SHIFT * level);
+    }
+
+    public static int queueId(int level, long slot) {
+        return FIRST[level] + (int) (slot & (RING[level] - 1));
+    }
+
+    /** Returns the level's first slot that has no queue yet. */
+    public static long windowEnd(int level, long hand) {
+        if (level == LEVELS - 1) {
+            return slotOf(level, hand) + RING[level];
+        }
+        return (slotOf(level + 1, hand) + 2) << SHIFT;
+    }
+
+    /** Returns whether the level can hold a timer due in the given second, for the given hand. */
+    public static boolean holds(int level, long hand, long second) {
+        long slot = slotOf(level, second);
+        return slot >= slotOf(level, hand) && slot < windowEnd(level, hand);
+    }
+
+    /**
+     * Returns a timer's queue in the finest level that covers it. A timer beyond the last slot goes into that slot and
+     * is placed again when the slot is spilled.
+     *
+     * @param second the due time; not before {@code hand}
+     */
+    public static int place(long hand, long second) {
+        for (int level = 0; level < LEVELS - 1; level++) {
+            long slot = slotOf(level, second);
+            if (slot < windowEnd(level, hand)) {
+                return queueId(level, slot);
+            }
+        }
+        int last = LEVELS - 1;
+        return queueId(last, Math.min(slotOf(last, second), windowEnd(last, hand) - 1));
+    }
+
+    /** Returns the first second of the next coarse slot, which the hand may enter once that slot is spilled. */
+    public static long nextPeriod(long hand) {
+        return (slotOf(1, hand) + 1) << SHIFT;
+    }
+
+    /** Returns the queue to spill now in level 1 or 2: that of the slot after the hand's. */
+    public static int spilling(int level, long hand) {
+        return queueId(level, slotOf(level, hand) + 1);
+    }
+}

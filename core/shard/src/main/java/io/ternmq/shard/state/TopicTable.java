@@ -1,0 +1,140 @@
+package io.ternmq.shard.state;
+
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.catalog.TopicConfig;
+import io.ternmq.shard.record.RecordInput;
+import io.ternmq.shard.record.RecordOutput;
+import io.ternmq.shard.record.TopicDeleted;
+import io.ternmq.shard.record.TopicPut;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A shard's topics and their queue numbers. Numbers are assigned sequentially and never reused, so a deleted queue's
+ * records and index blocks cannot be mistaken for another queue's. Shard thread only.
+ */
+public final class TopicTable {
+    private final List<Map<String, Topic>> partitions = Partitions.maps();
+    private final BitSet liveQueues = new BitSet();
+    private final BitSet compactedQueues = new BitSet();
+    private int nextQueueNo;
+    private long heapBytes;
+
+    public @Nullable Topic get(String name) {
+        return partition(name).get(name);
+    }
+
+    /** Returns whether the queue belongs to an existing topic. */
+    public boolean isLive(int queueNo) {
+        return liveQueues.get(queueNo);
+    }
+
+    public boolean isCompacted(int queueNo) {
+        return compactedQueues.get(queueNo);
+    }
+
+    /** Returns the queue numbers of all compacted topics, ascending, in a new array. */
+    public int[] compactedQueues() {
+        return compactedQueues.stream().toArray();
+    }
+
+    /** Returns how many queues were ever created, including those of deleted topics. */
+    public int createdQueueCount() {
+        return nextQueueNo;
+    }
+
+    public int count() {
+        return partitions.stream().mapToInt(Map::size).sum();
+    }
+
+    /**
+     * Returns the record to append, or empty if nothing would change. The configuration is not validated. Queues are
+     * only ever added, so a shrinking topic keeps its messages.
+     */
+    public Optional<TopicPut> decidePut(TopicConfig config) {
+        Topic known = get(config.name());
+        if (known != null && known.config().equals(config)) {
+            return Optional.empty();
+        }
+        int knownCount = known == null ? 0 : known.queueCount();
+        int[] queueNos = known == null ? new int[0] : known.queueNos();
+        queueNos = Arrays.copyOf(queueNos, Math.max(knownCount, config.queueCount()));
+        for (int i = knownCount; i < queueNos.length; i++) {
+            queueNos[i] = Math.addExact(nextQueueNo, i - knownCount);
+        }
+        return Optional.of(new TopicPut(config, queueNos));
+    }
+
+    /** Returns the record to append, or empty if the topic does not exist. */
+    public Optional<TopicDeleted> decideDelete(String name) {
+        Topic topic = get(name);
+        return topic == null ? Optional.empty() : Optional.of(new TopicDeleted(name, topic.queueNos()));
+    }
+
+    long heapBytes() {
+        return heapBytes;
+    }
+
+    void apply(TopicPut put) {
+        Topic topic = new Topic(put.config(), put.queueNos());
+        heapBytes += HeapBytes.of(topic) - HeapBytes.of(partition(topic.name()).put(topic.name(), topic));
+        reserveQueueNumbers(put.queueNos());
+        for (int queueNo : put.queueNos()) {
+            liveQueues.set(queueNo);
+            compactedQueues.set(queueNo, put.config().isCompacted());
+        }
+    }
+
+    /** The queue numbers stay allocated; gaps are harmless. */
+    void rollBack(TopicPut put, @Nullable Topic before) {
+        apply(new TopicDeleted(put.config().name(), put.queueNos()));
+        if (before != null) {
+            apply(new TopicPut(before.config(), before.queueNos()));
+        }
+    }
+
+    void apply(TopicDeleted deleted) {
+        heapBytes -= HeapBytes.of(partition(deleted.topic()).remove(deleted.topic()));
+        for (int queueNo : deleted.queueNos()) {
+            liveQueues.clear(queueNo);
+            compactedQueues.clear(queueNo);
+        }
+    }
+
+    void write(int partition, RecordOutput out) {
+        out.intValue(nextQueueNo).intValue(partitions.get(partition).size());
+        partitions.get(partition).values().forEach(topic -> new TopicPut(topic.config(), topic.queueNos()).encode(out));
+    }
+
+    void restore(RecordInput in) {
+        nextQueueNo = Math.max(nextQueueNo, in.intValue());
+        int count = in.count(1);
+        for (int i = 0; i < count; i++) {
+            apply(TopicPut.decode(in));
+        }
+    }
+
+    void forEach(int partition, Consumer<Topic> action) {
+        partitions.get(partition).values().forEach(action);
+    }
+
+    void forEach(Consumer<Topic> action) {
+        partitions.forEach(topics -> topics.values().forEach(action));
+    }
+
+    /** Also counts deleted topics, because during replay the topic's slice may be newer than this record. */
+    void reserveQueueNumbers(int[] queueNos) {
+        for (int queueNo : queueNos) {
+            nextQueueNo = Math.max(nextQueueNo, queueNo + 1);
+        }
+    }
+
+    private Map<String, Topic> partition(String name) {
+        return partitions.get(Partitions.of(name));
+    }
+}

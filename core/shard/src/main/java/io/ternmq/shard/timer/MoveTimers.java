@@ -1,0 +1,70 @@
+package io.ternmq.shard.timer;
+
+import io.ternmq.shard.command.Command;
+import io.ternmq.shard.command.Decision;
+import io.ternmq.shard.command.EncodedMessage;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.record.TimerCancelled;
+import io.ternmq.shard.record.TimersMoved;
+import io.ternmq.shard.state.Timers;
+import io.ternmq.protocol.message.MessageRecord;
+import org.agrona.DirectBuffer;
+
+/**
+ * Atomically copies a slot's first timers to the slots where they now belong and advances its cursor. Timers move from
+ * a coarse slot to finer ones, or to the end of their own slot when copied ahead of retention. Cancelled timers are
+ * dropped.
+ */
+final class MoveTimers extends Command {
+    private final TimedDelivery delivery;
+    private final int slot;
+    private final MessageRecord record = new MessageRecord();
+    private boolean isPlaced;
+
+    MoveTimers(TimedDelivery delivery, int slot) {
+        this.delivery = delivery;
+        this.slot = slot;
+    }
+
+    @Override
+    public void decide(Decision decision) {
+        long from = decision.state().timers().cursor(slot);
+        boolean isHand = slot == delivery.handSlot();
+        long to = delivery.messages().readSome(delivery.queueNo(slot), from, (buffer, index, length, offset) -> {
+            boolean isPending = !decision.state().timers().isCancelled(slot, offset)
+                    && !(isHand && hasFired(decision.state().timers(), offset));
+            if (isPending) {
+                move(decision, buffer, index, length, offset);
+            }
+            return true;
+        });
+        if (to > from) {
+            decision.append(new TimersMoved(slot, from, to));
+        }
+    }
+
+    /** A timer that cannot be copied, for example after the size limit was lowered, is set aside for operators. */
+    private void move(Decision decision, DirectBuffer buffer, int index, int length, long offset) {
+        record.wrap(buffer, index, length);
+        TimerKey key = TimerKey.of(record);
+        isPlaced = false;
+        delivery.undelivered().deliver(record, delivery.queueNo(slot), offset, decision, () -> {
+            EncodedMessage unused = PlaceTimer.place(decision, new EncodedMessage(buffer, index, length, 0), key);
+            isPlaced = true;
+        });
+        if (!isPlaced) {
+            decision.append(new TimerCancelled(slot, offset, key.topic()));
+        }
+    }
+
+    private boolean hasFired(Timers timers, long offset) {
+        return timers.hasFired(delivery.placedMs(offset), offset);
+    }
+
+    @Override
+    protected void onCommitted() {}
+
+    /** Nothing to undo: the timer state is unchanged. */
+    @Override
+    protected void onRejected(ErrorCode reason, String detail) {}
+}

@@ -1,0 +1,281 @@
+package io.ternmq.shard.timer;
+
+import io.ternmq.shard.catalog.Names;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.command.Command;
+import io.ternmq.shard.command.Decision;
+import io.ternmq.shard.command.Outcome;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.delay.DelayLevels;
+import io.ternmq.shard.state.TimerSlots;
+import io.ternmq.shard.state.Timers;
+import io.ternmq.log.LogReader;
+import io.ternmq.log.ReadLimits;
+import io.ternmq.log.ReadResult;
+import io.ternmq.log.ReadScratch;
+import io.ternmq.log.TagFilter;
+import io.ternmq.log.index.IndexEntries;
+import io.ternmq.log.index.QueueIndex;
+import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.message.OffsetMessageId;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeSet;
+
+/**
+ * Lists the timed and delay-level messages that are due next. Scans the slots from the hand on, finest level first,
+ * until no later slot can hold an earlier timer. Restarts if a slot is spilled during the scan.
+ */
+public final class NextTimers extends Command {
+    /** The maximum number of results per query. */
+    public static final int COUNT_MAX = 1_000;
+
+    /** The read limit per query; the result is incomplete once it is reached. */
+    static final int READS_MAX = 50_000;
+
+    /** The same limit as for a spill, because the reads may hit the disk. */
+    private static final int READS_PER_ITERATION = SlotMessages.COUNT_MAX;
+
+    private static final int ENTRIES_PER_ITERATION = 16_384;
+    private static final int RESTARTS_MAX = 8;
+    private static final int COPIED_COUNT = 1_024;
+    private static final ReadLimits ONE = new ReadLimits(1, 1, 1);
+    private static final ReadLimits SOME = new ReadLimits(READS_PER_ITERATION, 4 << 20, READS_PER_ITERATION);
+
+    private final LogReader reader;
+    private final QueueIndex queues;
+    private final Wanted query;
+    private final Outcome<Found> outcome;
+    private final IndexEntries entries = new IndexEntries(COPIED_COUNT);
+    private final MessageRecord record = new MessageRecord();
+    private final TreeSet<PendingTimer> nearest = new TreeSet<>(Comparator.comparingLong(PendingTimer::dueMs)
+            .thenComparing(timer -> timer.key().topic())
+            .thenComparing(timer -> timer.key().uniqueKey())
+            .thenComparing(timer -> timer.key().uniqueKey().isEmpty() ? timer.offsetId() : ""));
+    private int level;
+    private long slotNumber;
+    private long offset;
+    private long spilledTo = -1;
+    private int restarts;
+    private int reads;
+    private boolean complete = true;
+    private int delayLevel;
+    private long delayOffset;
+
+    /**
+     * Selects timers.
+     *
+     * @param topic the destination topic; empty for any
+     * @param uniqueKey a message's unique key, used together with the topic; empty for any
+     * @param countMax 1 to {@link #COUNT_MAX}
+     */
+    public record Wanted(String topic, String uniqueKey, int countMax) {}
+
+    /**
+     * A pending timer.
+     *
+     * @param offsetId the offset message id of its current position
+     * @param bytes the record size
+     * @param isTimer false for a delay-level message, which cannot be recalled
+     */
+    public record PendingTimer(TimerKey key, String offsetId, int bytes, boolean isTimer) {
+        long dueMs() {
+            return key.dueMs();
+        }
+    }
+
+    /**
+     * The query result.
+     *
+     * @param timers in due order
+     * @param complete false if the scan stopped at a limit
+     */
+    public record Found(List<PendingTimer> timers, boolean complete) {}
+
+    public NextTimers(LogReader reader, QueueIndex queues, Wanted query, Outcome<Found> outcome) {
+        this.reader = reader;
+        this.queues = queues;
+        this.query = query;
+        this.outcome = outcome;
+    }
+
+    @Override
+    public boolean isChange() {
+        return false;
+    }
+
+    @Override
+    public void decide(Decision decision) {
+        Timers timers = decision.state().timers();
+        restartIfSpilled(timers);
+        int readsBefore = reads;
+        int scanned = 0;
+        try (ReadScratch scratch = new ReadScratch()) {
+            while (!isDone(timers)) {
+                if (reads - readsBefore >= READS_PER_ITERATION || scanned >= ENTRIES_PER_ITERATION) {
+                    decision.continueLater(this);
+                    return;
+                }
+                scanned += scanSlot(decision, timers, scratch);
+            }
+            while (delayLevel <= DelayLevels.LEVEL_MAX && complete) {
+                if (reads - readsBefore >= READS_PER_ITERATION) {
+                    decision.continueLater(this);
+                    return;
+                }
+                scanDelayLevel(decision, scratch);
+            }
+        }
+    }
+
+    /** Restarts the scan after a spill, which could make it miss a timer or see one twice. */
+    private void restartIfSpilled(Timers timers) {
+        long now = 0;
+        for (int slot = TimerSlots.queueId(1, 0); slot < TimerSlots.COUNT; slot++) {
+            now += timers.cursor(slot);
+        }
+        if (now == spilledTo) {
+            return;
+        }
+        if (restarts == RESTARTS_MAX) {
+            complete = false;
+            return;
+        }
+        restarts++;
+        spilledTo = now;
+        nearest.clear();
+        delayLevel = 1;
+        delayOffset = 0;
+        level = 0;
+        enter(timers, TimerSlots.slotOf(0, timers.hand()));
+    }
+
+    private void enter(Timers timers, long number) {
+        slotNumber = number;
+        offset = timers.cursor(TimerSlots.queueId(level, number));
+    }
+
+    private boolean isDone(Timers timers) {
+        if (reads >= READS_MAX) {
+            complete = false;
+            return true;
+        }
+        boolean isFull = nearest.size() >= query.countMax();
+        while (level < TimerSlots.LEVELS) {
+            boolean isOver = slotNumber >= TimerSlots.windowEnd(level, timers.hand())
+                    || (isFull
+                            && TimerSlots.firstSecond(level, slotNumber) * TimerSlots.SECOND_MS
+                                    > nearest.last().dueMs());
+            if (!isOver) {
+                return false;
+            }
+            level++;
+            if (level < TimerSlots.LEVELS) {
+                enter(timers, TimerSlots.slotOf(level, timers.hand()));
+            }
+        }
+        return true;
+    }
+
+    /** Scans the slot's next entries or moves to the next slot. Returns the number of entries scanned. */
+    private int scanSlot(Decision decision, Timers timers, ReadScratch scratch) {
+        int slot = TimerSlots.queueId(level, slotNumber);
+        int queueNo = PlaceTimer.topic(decision).queueNo(slot);
+        // a key filter avoids reading almost all messages
+        int countMax = query.uniqueKey().isEmpty() ? READS_PER_ITERATION : COPIED_COUNT;
+        int count = queues.copy(queueNo, offset, countMax, entries);
+        if (count == 0) {
+            enter(timers, slotNumber + 1);
+            return 1;
+        }
+        int keyTagHash = new TimerKey(query.topic(), query.uniqueKey(), 0).tagHash(0);
+        for (int i = 0; i < entries.count(); i++) {
+            boolean mayMatch = query.uniqueKey().isEmpty() || TimerKey.isSameKey(entries.tagHash(i), keyTagHash);
+            if (mayMatch && isPending(timers, slot, i)) {
+                read(queueNo, entries.offset(i), scratch);
+            }
+        }
+        offset = entries.firstOffset() + entries.count();
+        return entries.count();
+    }
+
+    private boolean isPending(Timers timers, int slot, int i) {
+        if (entries.isHole(i) || timers.isCancelled(slot, entries.offset(i))) {
+            return false;
+        }
+        boolean isHand = slot == TimerSlots.queueId(0, timers.hand());
+        long placedMs = timers.hand() * TimerSlots.SECOND_MS + TimerKey.millisOf(entries.tagHash(i));
+        return !isHand || !timers.hasFired(placedMs, entries.offset(i));
+    }
+
+    private void read(int queueNo, long at, ReadScratch scratch) {
+        reads++;
+        ReadResult unused = reader.read(
+                queueNo,
+                at,
+                ONE,
+                TagFilter.ALL,
+                (buffer, index, length, found) -> {
+                    if (found == at) {
+                        record.wrap(buffer, index, length);
+                        add(record, length, TimerKey.of(record), true);
+                    }
+                    return true;
+                },
+                scratch);
+    }
+
+    /** A level's messages are due in store order. */
+    private void scanDelayLevel(Decision decision, ReadScratch scratch) {
+        Topic levels = Objects.requireNonNull(decision.state().topics().get(Names.SCHEDULE_TOPIC));
+        long from = Math.max(delayOffset, decision.state().delayCursors().next(delayLevel));
+        long delayMs = DelayLevels.delayMs(delayLevel);
+        boolean[] isLater = {false};
+        ReadResult result = reader.read(
+                levels.queueNo(DelayLevels.queueId(delayLevel)),
+                from,
+                SOME,
+                TagFilter.ALL,
+                (buffer, index, length, offset) -> {
+                    record.wrap(buffer, index, length);
+                    TimerKey key = TimerKey.of(record).due(record.storeTimestamp() + delayMs);
+                    isLater[0] = nearest.size() >= query.countMax()
+                            && key.dueMs() > nearest.last().dueMs();
+                    if (!isLater[0]) {
+                        reads++;
+                        add(record, length, key, false);
+                    }
+                    return !isLater[0];
+                },
+                scratch);
+        delayOffset = result.nextOffset();
+        if (isLater[0] || result.end() != ReadResult.End.LIMIT) {
+            delayLevel++;
+            delayOffset = 0;
+        }
+        complete = reads < READS_MAX;
+    }
+
+    private void add(MessageRecord timer, int bytes, TimerKey key, boolean isTimer) {
+        boolean matches = (query.topic().isEmpty() || query.topic().equals(key.topic()))
+                && (query.uniqueKey().isEmpty() || query.uniqueKey().equals(key.uniqueKey()));
+        if (matches) {
+            String offsetId = new OffsetMessageId(timer.storeHost(), timer.position()).encode();
+            nearest.add(new PendingTimer(key, offsetId, bytes, isTimer));
+            if (nearest.size() > query.countMax()) {
+                nearest.pollLast();
+            }
+        }
+    }
+
+    @Override
+    protected void onCommitted() {
+        outcome.onCommitted(new Found(List.copyOf(nearest), complete));
+    }
+
+    @Override
+    protected void onRejected(ErrorCode reason, String detail) {
+        outcome.onRejected(reason, detail);
+    }
+}

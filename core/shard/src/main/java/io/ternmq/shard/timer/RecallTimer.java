@@ -1,0 +1,157 @@
+package io.ternmq.shard.timer;
+
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.command.Command;
+import io.ternmq.shard.command.Decision;
+import io.ternmq.shard.command.Outcome;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.record.FirstSendForgotten;
+import io.ternmq.shard.record.MessageId;
+import io.ternmq.shard.record.TimerCancelled;
+import io.ternmq.shard.state.TimerSlots;
+import io.ternmq.shard.state.Timers;
+import io.ternmq.log.LogReader;
+import io.ternmq.log.ReadLimits;
+import io.ternmq.log.ReadResult;
+import io.ternmq.log.ReadScratch;
+import io.ternmq.log.TagFilter;
+import io.ternmq.log.index.IndexEntries;
+import io.ternmq.log.index.QueueIndex;
+import io.ternmq.protocol.message.MessageRecord;
+
+/**
+ * Cancels all timers with a given key. Searches the slots that cover their due time, matching a partial key hash in
+ * the index first so that few messages are read. The result is the number of cancelled timers, including those
+ * cancelled earlier and not yet due.
+ */
+public final class RecallTimer extends Command {
+    /** The index entries scanned per iteration before yielding. */
+    static final int SCAN_COUNT_MAX = 16_384;
+
+    private static final int COPIED_COUNT = 1_024;
+    private static final ReadLimits ONE = new ReadLimits(1, 1, 1);
+
+    private final LogReader reader;
+    private final QueueIndex queues;
+    private final TimerKey key;
+    private final int keyTagHash;
+    private final Outcome<Integer> outcome;
+    private final IndexEntries entries = new IndexEntries(COPIED_COUNT);
+    private final MessageRecord record = new MessageRecord();
+    private int level = TimerSlots.LEVELS - 1;
+    private long scannedOffset;
+    private int cancelledCount;
+
+    /** @param outcome receives the count; 0 if the message was already delivered or never sent */
+    public RecallTimer(LogReader reader, QueueIndex queues, TimerKey key, Outcome<Integer> outcome) {
+        this.reader = reader;
+        this.queues = queues;
+        this.key = key;
+        this.keyTagHash = key.tagHash(0);
+        this.outcome = outcome;
+    }
+
+    @Override
+    public void decide(Decision decision) {
+        if (!decision.admitsRecords(this, Decision.RECORDS_BYTES)) {
+            return;
+        }
+        try (ReadScratch scratch = new ReadScratch()) {
+            if (!scan(decision, scratch)) {
+                decision.continueLater(this);
+            }
+        }
+    }
+
+    /** Returns whether the scan is complete. Scans from coarse to fine slots, the direction in which timers move. */
+    private boolean scan(Decision decision, ReadScratch scratch) {
+        Timers timers = decision.state().timers();
+        long second = key.dueMs() / TimerSlots.SECOND_MS;
+        int left = SCAN_COUNT_MAX;
+        for (; level >= 0 && key.dueMs() >= timers.firedMs(); level--) {
+            if (TimerSlots.holds(level, timers.hand(), second)) {
+                int slot = TimerSlots.queueId(level, TimerSlots.slotOf(level, second));
+                left -= cancelIn(decision, slot, left, scratch);
+            }
+            if (left <= 0) {
+                return false;
+            }
+            scannedOffset = 0;
+        }
+        if (key.dueMs() < timers.firedMs()) { // a timer that was overdue when sent is in the current slot
+            scannedOffset = 0;
+            int unused = cancelIn(decision, TimerSlots.queueId(0, timers.hand()), Integer.MAX_VALUE, scratch);
+        }
+        return true;
+    }
+
+    /** Returns the number of entries scanned; at least {@code countMax} if more may remain. */
+    private int cancelIn(Decision decision, int slot, int countMax, ReadScratch scratch) {
+        int queueNo = PlaceTimer.topic(decision).queueNo(slot);
+        long offset = Math.max(scannedOffset, decision.state().timers().cursor(slot));
+        int scanned = 0;
+        while (scanned < countMax && queues.copy(queueNo, offset, COPIED_COUNT, entries) > 0) {
+            for (int i = 0; i < entries.count(); i++) {
+                if (TimerKey.isSameKey(entries.tagHash(i), keyTagHash)
+                        && isPending(decision.state().timers(), slot, i)) {
+                    cancel(decision, slot, queueNo, entries.offset(i), scratch);
+                }
+            }
+            scanned += entries.count();
+            offset = entries.firstOffset() + entries.count();
+        }
+        scannedOffset = offset;
+        return scanned;
+    }
+
+    private boolean isPending(Timers timers, int slot, int i) {
+        if (entries.isHole(i)) {
+            return false;
+        }
+        boolean isHand = slot == TimerSlots.queueId(0, timers.hand());
+        long placedMs = timers.hand() * TimerSlots.SECOND_MS + TimerKey.millisOf(entries.tagHash(i));
+        return !isHand || !timers.hasFired(placedMs, entries.offset(i));
+    }
+
+    private void cancel(Decision decision, int slot, int queueNo, long offset, ReadScratch scratch) {
+        ReadResult unused = reader.read(
+                queueNo,
+                offset,
+                ONE,
+                TagFilter.ALL,
+                (buffer, index, length, at) -> {
+                    boolean matches =
+                            TimerKey.of(record.wrap(buffer, index, length)).equals(key);
+                    if (matches && !decision.state().timers().isCancelled(slot, offset)) {
+                        decision.append(new TimerCancelled(slot, offset, key.topic()));
+                        removeDeduplicationEntry(decision);
+                    }
+                    cancelledCount += matches ? 1 : 0;
+                    return true;
+                },
+                scratch);
+    }
+
+    /** Removes the deduplication entry, so that a recalled message may be sent again. */
+    private void removeDeduplicationEntry(Decision decision) {
+        Topic topic = decision.state().topics().get(key.topic());
+        if (topic != null && topic.deduplicationMs() > 0) {
+            decision.append(new FirstSendForgotten(key.topic(), MessageId.of(key.topic(), key.uniqueKey())));
+        }
+    }
+
+    @Override
+    protected void onCommitted() {
+        outcome.onCommitted(cancelledCount);
+    }
+
+    @Override
+    protected void onRejected(ErrorCode reason, String detail) {
+        outcome.onRejected(reason, detail);
+    }
+
+    @Override
+    protected void onUnknown(String detail) {
+        outcome.onUnknown(detail);
+    }
+}

@@ -1,0 +1,54 @@
+package io.ternmq.shard.timer;
+
+import io.ternmq.shard.state.TimerSlots;
+import io.ternmq.protocol.message.KeyHash;
+import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.message.PropertyNames;
+import java.util.Objects;
+
+/**
+ * Identifies a timer to its producer.
+ *
+ * @param topic the destination topic
+ * @param uniqueKey assigned by the producer; empty if there is none
+ * @param dueMs in epoch milliseconds
+ */
+public record TimerKey(String topic, String uniqueKey, long dueMs) {
+    /**
+     * The queue index stores 32 bits per message. For a timer, 10 hold the millisecond within its second and the rest
+     * a key hash.
+     */
+    private static final int HASH_BITS = 22;
+
+    private static final int HASH_MASK = (1 << HASH_BITS) - 1;
+
+    static TimerKey of(MessageRecord record) {
+        return new TimerKey(
+                Objects.requireNonNullElse(record.property(PropertyNames.REAL_TOPIC), ""),
+                Objects.requireNonNullElse(record.property(PropertyNames.UNIQUE_KEY), ""),
+                TimerRule.parseStored(record.property(PropertyNames.TIMER_OUT_MS), 0));
+    }
+
+    TimerKey due(long newDueMs) {
+        return new TimerKey(topic, uniqueKey, newDueMs);
+    }
+
+    /** Returns the 32 bits stored in the queue index. */
+    int tagHash(long placedMs) {
+        return (int) (placedMs % TimerSlots.SECOND_MS) << HASH_BITS | hash();
+    }
+
+    /** Returns whether the key hashes match, ignoring the milliseconds. */
+    static boolean isSameKey(int tagHash, int otherTagHash) {
+        return ((tagHash ^ otherTagHash) & HASH_MASK) == 0;
+    }
+
+    /** Returns the millisecond within the second. */
+    static int millisOf(int tagHash) {
+        return tagHash >>> HASH_BITS;
+    }
+
+    private int hash() {
+        return (int) KeyHash.of(topic, uniqueKey) & HASH_MASK;
+    }
+}

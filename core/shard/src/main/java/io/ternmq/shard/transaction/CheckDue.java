@@ -1,0 +1,54 @@
+package io.ternmq.shard.transaction;
+
+import io.ternmq.shard.command.Command;
+import io.ternmq.shard.command.Decision;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.record.HalfCheck;
+import io.ternmq.shard.record.HalfChecked;
+import io.ternmq.shard.record.HalfMessage;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Sends the transaction checks that are due, and discards half messages that reached the check limit. A check is
+ * counted before it is sent, so a crash in between looks like a check without a response.
+ */
+final class CheckDue extends Command {
+    private final TransactionSettings settings;
+    private final HalfMessageDiscarder discarder;
+    private final TransactionCheckHook checker;
+    private final List<HalfMessage> toCheck = new ArrayList<>();
+
+    CheckDue(TransactionSettings settings, HalfMessageDiscarder discarder, TransactionCheckHook checker) {
+        this.settings = settings;
+        this.discarder = discarder;
+        this.checker = checker;
+    }
+
+    @Override
+    public void decide(Decision decision) {
+        long nextCheckMs = decision.nowMs() + settings.checkIntervalMs();
+        List<HalfCheck> rows = new ArrayList<>();
+        discarder.begin();
+        for (HalfMessage half : decision.state().halfMessages().due(decision.nowMs(), TransactionCheckScheduler.COUNT_MAX)) {
+            if (half.checks() < settings.checksMax()) {
+                toCheck.add(half.checked(half.checks() + 1, nextCheckMs));
+                rows.add(new HalfCheck(half.id(), half.checks() + 1, nextCheckMs));
+            } else if (!discarder.discard(half, decision)) {
+                rows.add(new HalfCheck(half.id(), half.checks(), nextCheckMs));
+            }
+        }
+        if (!rows.isEmpty()) {
+            decision.append(new HalfChecked(rows));
+        }
+    }
+
+    @Override
+    protected void onCommitted() {
+        toCheck.forEach(checker::send);
+    }
+
+    /** Nothing to undo: the checks remain due. */
+    @Override
+    protected void onRejected(ErrorCode reason, String detail) {}
+}

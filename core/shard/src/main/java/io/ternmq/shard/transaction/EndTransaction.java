@@ -1,0 +1,137 @@
+package io.ternmq.shard.transaction;
+
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.command.Command;
+import io.ternmq.shard.command.Decision;
+import io.ternmq.shard.command.EncodedMessage;
+import io.ternmq.shard.command.DeduplicationRule;
+import io.ternmq.shard.command.Outcome;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.record.HalfCheck;
+import io.ternmq.shard.record.HalfChecked;
+import io.ternmq.shard.record.HalfDecided;
+import io.ternmq.shard.record.HalfMessage;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Commits or rolls back a transaction; the first decision wins. Repeating it, for example after a lost response or a
+ * concurrent check, succeeds without effect. A conflicting decision is rejected with the original outcome.
+ */
+final class EndTransaction extends Command {
+    private final TransactionEnd end;
+    private final @Nullable Predicate<String> mayDecide;
+    private final HalfMessageCopier copier;
+    private final long checkIntervalMs;
+    private final Outcome<TransactionEnd> outcome;
+
+    EndTransaction(
+            TransactionEnd end,
+            @Nullable Predicate<String> mayDecide,
+            HalfMessageCopier copier,
+            long checkIntervalMs,
+            Outcome<TransactionEnd> outcome) {
+        this.end = end;
+        this.mayDecide = mayDecide;
+        this.copier = copier;
+        this.checkIntervalMs = checkIntervalMs;
+        this.outcome = outcome;
+    }
+
+    @Override
+    public void decide(Decision decision) {
+        HalfMessage half = half(decision);
+        if (half == null) {
+            checkDecided(decision.state().halfMessages().outcome(end.id()));
+        } else if (isForbidden(half)) {
+            reject(ErrorCode.NOT_PERMITTED, "transaction: the user may not send to its topic");
+        } else if (end.verdict() == TransactionEnd.Verdict.COMMIT) {
+            commit(half, decision);
+        } else if (decision.admitsRecords(this, Decision.RECORDS_BYTES)) {
+            decision.append(
+                    end.verdict() == TransactionEnd.Verdict.ROLL_BACK
+                            ? new HalfDecided(half.id(), HalfDecided.Fate.ROLLED_BACK)
+                            : new HalfChecked(
+                                    List.of(new HalfCheck(half.id(), 0, decision.nowMs() + checkIntervalMs))));
+        }
+    }
+
+    private boolean isForbidden(HalfMessage half) {
+        HalfMessageCopier.Copy copy = mayDecide == null ? null : copier.committed(half);
+        return mayDecide != null && copy != null && !mayDecide.test(copy.topic());
+    }
+
+    /** Checks a request for a transaction that is not pending against the recorded outcome. */
+    private void checkDecided(HalfDecided.@Nullable Fate fate) {
+        HalfDecided.Fate meant = switch (end.verdict()) {
+            case COMMIT -> HalfDecided.Fate.COMMITTED;
+            case ROLL_BACK -> HalfDecided.Fate.ROLLED_BACK;
+            case WORKING -> fate; // a producer that is still working learns the outcome when it commits or rolls back
+        };
+        if (fate == null) {
+            reject(
+                    ErrorCode.UNKNOWN_TRANSACTION,
+                    "transaction: position " + end.id() + ", offset " + end.offset() + " of group '"
+                            + end.producerGroup() + "' (expected: a pending half message)");
+        } else if (fate != meant) {
+            reject(
+                    ErrorCode.DECIDED_OTHERWISE,
+                    "transaction: " + describe(fate) + " (expected: a pending transaction)");
+        }
+    }
+
+    private static String describe(HalfDecided.Fate fate) {
+        return switch (fate) {
+            case COMMITTED -> "committed before";
+            case ROLLED_BACK -> "rolled back before";
+            case GIVEN_UP -> "discarded after the last transaction check got no decision";
+            case LOST -> "lost, because its message was no longer readable";
+        };
+    }
+
+    @Override
+    protected void onCommitted() {
+        outcome.onCommitted(end);
+    }
+
+    @Override
+    protected void onRejected(ErrorCode reason, String detail) {
+        outcome.onRejected(reason, detail);
+    }
+
+    @Override
+    protected void onUnknown(String detail) {
+        outcome.onUnknown(detail);
+    }
+
+    private @Nullable HalfMessage half(Decision decision) {
+        HalfMessage half = decision.state().halfMessages().get(end.id());
+        boolean meant = half != null
+                && (end.offset() < 0 || half.offset() == end.offset())
+                && half.producerGroup().equals(end.producerGroup());
+        return meant ? half : null;
+    }
+
+    /** If the commit is not possible now, the transaction stays pending and is checked again. */
+    private void commit(HalfMessage half, Decision decision) {
+        HalfMessageCopier.Copy copy = copier.committed(half);
+        if (copy == null) {
+            reject(ErrorCode.BUSY, "half message: position " + half.position() + " (expected: one that can be read)");
+            return;
+        }
+        Topic topic = decision.state().topics().get(copy.topic());
+        EncodedMessage message = copy.message();
+        if (topic == null || !topic.hasQueue(copy.queueId())) {
+            reject(
+                    ErrorCode.UNKNOWN_TOPIC,
+                    "topic: '" + copy.topic() + "', queue " + copy.queueId() + " (expected: one that exists)");
+            return;
+        }
+        int queueNo = topic.queueNo(copy.queueId());
+        if (decision.admitsWrite(this, topic.isCompacted() ? message.logBytesIn(queueNo) : message.logBytes())) {
+            DeduplicationRule.of(topic, copy.queueId(), message).append(message, queueNo, decision);
+            decision.append(new HalfDecided(half.id(), HalfDecided.Fate.COMMITTED));
+        }
+    }
+}

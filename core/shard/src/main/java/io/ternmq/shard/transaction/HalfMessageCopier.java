@@ -1,0 +1,143 @@
+package io.ternmq.shard.transaction;
+
+import io.ternmq.shard.catalog.Names;
+import io.ternmq.shard.command.EncodedMessage;
+import io.ternmq.shard.copy.MessageCopier;
+import io.ternmq.shard.record.HalfMessage;
+import io.ternmq.log.LogReader;
+import io.ternmq.log.LogReader.ReadStatus;
+import io.ternmq.log.ReadScratch;
+import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.message.MessageRecordPlaceholders;
+import io.ternmq.protocol.message.PropertyNames;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.IntSupplier;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** Reads half messages and creates their committed, discarded, relocated and check copies. Not thread-safe. */
+public final class HalfMessageCopier {
+    private final LogReader reader;
+    private final IntSupplier queueNo;
+    private final ReadScratch scratch;
+    private final MessageRecord record = new MessageRecord();
+    private final MessageCopier copier = new MessageCopier();
+    private boolean unreadable;
+
+    /**
+     * A copy and its destination.
+     *
+     * @param topic empty if the half message names none
+     * @param queueId -1 if the half message names none
+     * @param message the copy, in its own buffer
+     */
+    record Copy(String topic, int queueId, EncodedMessage message) {}
+
+    /**
+     * The content of a transaction check.
+     *
+     * @param message the whole record
+     * @param preparedBy the client id of the original producer; empty if unknown
+     */
+    public record CheckRequest(MessageRecord message, String preparedBy) {
+        /** Returns exactly the record's bytes. Do not modify the array. */
+        public byte[] bytes() {
+            return message.buffer().byteArray();
+        }
+    }
+
+    /** @param scratch the read buffer, owned by the caller */
+    public HalfMessageCopier(LogReader reader, ReadScratch scratch) {
+        this(reader, () -> -1, scratch);
+    }
+
+    /** @param queueNo supplies the half message queue's number, which speeds up reads; -1 while unknown */
+    HalfMessageCopier(LogReader reader, IntSupplier queueNo, ReadScratch scratch) {
+        this.reader = reader;
+        this.queueNo = queueNo;
+        this.scratch = scratch;
+    }
+
+    /**
+     * Returns the message for a transaction check, with its real topic and original id, or null if it is unreadable.
+     */
+    public @Nullable CheckRequest checkRequest(HalfMessage half) {
+        return read(half, source -> {
+            Map<String, String> properties = MessageCopier.properties(source);
+            MessageCopier.Changes destination = destination(source, properties);
+            properties.remove(PropertyNames.REAL_TOPIC);
+            properties.remove(PropertyNames.REAL_QUEUE_ID);
+            String preparedBy = properties.remove(PropertyNames.PREPARED_BY);
+            properties.put(PropertyNames.TRANSACTION_CHECK_TIMES, Integer.toString(half.checks()));
+            EncodedMessage copy = copier.copyWithFallback(source, destination);
+            byte[] bytes = new byte[copy.length()];
+            copy.buffer().getBytes(copy.index(), bytes);
+            MessageRecordPlaceholders.fill(new UnsafeBuffer(bytes), 0, half.offset(), half.id(), source.storeTimestamp());
+            return new CheckRequest(
+                    new MessageRecord().wrap(new UnsafeBuffer(bytes), 0, bytes.length),
+                    preparedBy == null ? "" : preparedBy);
+        });
+    }
+
+    /** Returns the committed copy, or null if the message is unreadable. */
+    @Nullable
+    Copy committed(HalfMessage half) {
+        return read(half, source -> {
+            Map<String, String> properties = MessageCopier.properties(source);
+            MessageCopier.Changes destination = destination(source, properties);
+            HalfRule.commit(properties);
+            return new Copy(destination.topic(), destination.queueId(), copier.commit(source, destination, half.id()));
+        });
+    }
+
+    /** Returns the copy for operators, with all properties, or null if the message is unreadable. */
+    @Nullable
+    EncodedMessage discarded(HalfMessage half) {
+        return as(Names.DISCARDED_HALF_TOPIC, half);
+    }
+
+    /** Returns a copy for relocation, or null if the message is unreadable. */
+    @Nullable
+    EncodedMessage relocated(HalfMessage half) {
+        return as(Names.HALF_TOPIC, half);
+    }
+
+    private @Nullable EncodedMessage as(String topic, HalfMessage half) {
+        return read(
+                half,
+                source -> copier.copyWithFallback(
+                        source,
+                        new MessageCopier.Changes(
+                                topic, 0, source.reconsumeTimes(), MessageCopier.properties(source))));
+    }
+
+    /** Returns the destination. The result shares the properties map. */
+    private static MessageCopier.Changes destination(MessageRecord source, Map<String, String> properties) {
+        String topic = properties.getOrDefault(PropertyNames.REAL_TOPIC, "");
+        return new MessageCopier.Changes(topic, HalfRule.queueId(properties), source.reconsumeTimes(), properties);
+    }
+
+    /** Returns whether the last read hit an I/O error, in which case the message may still exist. */
+    boolean isUnreadable() {
+        return unreadable;
+    }
+
+    private <T> @Nullable T read(HalfMessage half, Function<MessageRecord, T> use) {
+        Found<T> found = new Found<>();
+        ReadStatus readStatus = reader.tryReadAt(
+                queueNo.getAsInt(),
+                half.position(),
+                (buffer, index, length, offset) -> {
+                    found.result = use.apply(record.wrap(buffer, index, length));
+                    return true;
+                },
+                scratch);
+        unreadable = readStatus == ReadStatus.UNREADABLE;
+        return found.result;
+    }
+
+    private static final class Found<T> {
+        private @Nullable T result;
+    }
+}

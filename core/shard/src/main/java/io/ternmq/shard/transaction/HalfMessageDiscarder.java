@@ -1,0 +1,93 @@
+package io.ternmq.shard.transaction;
+
+import io.ternmq.shard.catalog.Names;
+import io.ternmq.shard.catalog.Permission;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.catalog.TopicConfig;
+import io.ternmq.shard.command.Decision;
+import io.ternmq.shard.command.EncodedMessage;
+import io.ternmq.shard.record.HalfDecided;
+import io.ternmq.shard.record.HalfMessage;
+import io.ternmq.log.CommitLog;
+import io.ternmq.log.LogFailedException;
+import java.io.UncheckedIOException;
+import java.util.Map;
+import java.util.Objects;
+import org.agrona.collections.LongHashSet;
+
+/** Moves half messages that reached the check limit to a topic for operators. Shard thread only. */
+final class HalfMessageDiscarder {
+    /** The byte limit per command; the last copy may exceed it. */
+    private static final long COPIED_BYTES_MAX = 256 * 1024;
+
+    private static final int UNCOPIED_MAX = 4_096;
+
+    private static final TopicConfig TOPIC =
+            new TopicConfig(Names.DISCARDED_HALF_TOPIC, 1, 1, Permission.READ, false, Map.of());
+
+    private final CommitLog log;
+    private final HalfMessageCopier copier;
+    /** A bounded set of the ids that could not be copied. */
+    private final LongHashSet uncopied = new LongHashSet();
+
+    private long copiedBytes;
+
+    HalfMessageDiscarder(CommitLog log, HalfMessageCopier copier) {
+        this.log = log;
+        this.copier = copier;
+    }
+
+    /** Returns whether there is disk space for a command's control records. */
+    boolean hasSpace() {
+        return log.hasSpace(Decision.RECORDS_BYTES, true);
+    }
+
+    /** Resets the byte count for a new command. */
+    void begin() {
+        copiedBytes = 0;
+    }
+
+    /**
+     * Discards one half message. If copying throws, the command writes nothing; later runs leave that message pending,
+     * so it blocks no others.
+     *
+     * @return false to retry later: the byte limit is reached, the disk is full, or the message cannot be read or
+     *     copied
+     */
+    boolean discard(HalfMessage half, Decision decision) {
+        if (uncopied.contains(half.id())) {
+            return false;
+        }
+        try {
+            return copy(half, decision);
+        } catch (LogFailedException | UncheckedIOException e) {
+            throw e; // not caused by the message
+        } catch (RuntimeException e) {
+            if (uncopied.size() >= UNCOPIED_MAX) {
+                uncopied.clear();
+            }
+            uncopied.add(half.id());
+            throw e;
+        }
+    }
+
+    private boolean copy(HalfMessage half, Decision decision) {
+        EncodedMessage copy = copiedBytes < COPIED_BYTES_MAX ? copier.discarded(half) : null;
+        if (copy == null || !log.hasSpace(copy.logBytes() + Decision.RECORDS_BYTES, true)) {
+            return false;
+        }
+        copiedBytes += copy.length();
+        decision.append(copy, topic(decision).queueNo(0));
+        decision.append(new HalfDecided(half.id(), HalfDecided.Fate.GIVEN_UP));
+        return true;
+    }
+
+    private static Topic topic(Decision decision) {
+        Topic known = decision.state().topics().get(TOPIC.name());
+        if (known != null) {
+            return known;
+        }
+        decision.state().topics().decidePut(TOPIC).ifPresent(decision::append);
+        return Objects.requireNonNull(decision.state().topics().get(TOPIC.name()));
+    }
+}

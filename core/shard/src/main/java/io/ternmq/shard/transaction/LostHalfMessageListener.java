@@ -1,0 +1,7 @@
+package io.ternmq.shard.transaction;
+
+/** Notified when a pending half message is lost because it is no longer readable. */
+@FunctionalInterface
+public interface LostHalfMessageListener {
+    void lost(long position, String producerGroup);
+}

@@ -1,0 +1,16 @@
+package io.ternmq.shard.transaction;
+
+import io.ternmq.shard.record.HalfMessage;
+
+/** Sends transaction checks to producers, which respond, if at all, by ending the transaction. */
+@FunctionalInterface
+public interface TransactionCheckHook {
+    /** Sends nothing. The check still counts, and the next follows after the interval. */
+    TransactionCheckHook NO_OP = half -> {};
+
+    /**
+     * Sends a check to one producer of the half message's group, rotating among them. Called on the shard thread; must
+     * not block or throw.
+     */
+    void send(HalfMessage half);
+}

@@ -1,0 +1,31 @@
+package io.ternmq.shard.transaction;
+
+/**
+ * Transaction settings; all values are 1 or more.
+ *
+ * @param timeoutMs a half message's age at its first check, unless it requests a later one
+ * @param checkIntervalMs the interval between checks
+ * @param checksMax the maximum number of checks
+ * @param undecidedMax the maximum number of pending half messages
+ */
+public record TransactionSettings(long timeoutMs, long checkIntervalMs, int checksMax, int undecidedMax) {
+    /** RocketMQ's defaults, plus a pending limit that corresponds to about 25 MB of heap. */
+    public static final TransactionSettings DEFAULT = new TransactionSettings(6_000, 30_000, 15, 200_000);
+
+    public TransactionSettings {
+        check("timeoutMs", timeoutMs);
+        check("checkIntervalMs", checkIntervalMs);
+        check("checksMax", checksMax);
+        check("undecidedMax", undecidedMax);
+    }
+
+    public TransactionSettings withTimeout(long newTimeoutMs) {
+        return new TransactionSettings(newTimeoutMs, checkIntervalMs, checksMax, undecidedMax);
+    }
+
+    private static void check(String name, long value) {
+        if (value < 1) {
+            throw new IllegalArgumentException(name + ": " + value + " (expected: 1 or more)");
+        }
+    }
+}

@@ -1,0 +1,88 @@
+package io.ternmq.shard.transaction;
+
+import io.ternmq.shard.catalog.Names;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.command.AppendRule;
+import io.ternmq.shard.command.Command;
+import io.ternmq.shard.command.Outcome;
+import io.ternmq.shard.copy.Relocator;
+import io.ternmq.shard.state.ShardState;
+import io.ternmq.log.CommitLog;
+import io.ternmq.log.ReadScratch;
+import io.ternmq.protocol.message.PropertyNames;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** A shard's transactions. Shard thread only, except for methods marked thread-safe. */
+public final class Transactions {
+    private final TransactionSettings settings;
+    private final HalfMessageCopier copier;
+    private final TransactionCheckScheduler transactionCheckScheduler;
+    private final Relocator relocator;
+    private volatile TransactionCheckHook checker = TransactionCheckHook.NO_OP;
+
+    /**
+     * @param lost notified of half messages that are no longer readable
+     * @param startedMs the startup time, in epoch milliseconds
+     */
+    public Transactions(
+            TransactionSettings settings, CommitLog log, ShardState state, LostHalfMessageListener lost, long startedMs) {
+        this.settings = settings;
+        this.copier = new HalfMessageCopier(log.reader(), () -> queueNo(state), new ReadScratch());
+        this.transactionCheckScheduler =
+                new TransactionCheckScheduler(settings, state, new HalfMessageDiscarder(log, copier), half -> checker.send(half), startedMs);
+        this.relocator = new HalfMessageRelocator(state, copier, lost);
+    }
+
+    private static int queueNo(ShardState state) {
+        Topic topic = state.topics().get(Names.HALF_TOPIC);
+        return topic == null ? -1 : topic.queueNo(0);
+    }
+
+    /**
+     * Returns the rule for appending a half message to {@link Names#HALF_TOPIC}. Thread-safe.
+     *
+     * @param properties the message's {@link HalfRule#prepare prepared} properties
+     */
+    public AppendRule prepare(Map<String, String> properties) {
+        return new PrepareRule(
+                properties.getOrDefault(PropertyNames.PRODUCER_GROUP, ""),
+                HalfRule.immunityMs(properties, settings.timeoutMs()),
+                settings.undecidedMax());
+    }
+
+    /** Returns a command that ends a transaction. Thread-safe. */
+    public Command end(TransactionEnd end, Outcome<TransactionEnd> outcome) {
+        return end(end, null, outcome);
+    }
+
+    /**
+     * Returns a command that ends a transaction after an authorization check. Thread-safe.
+     *
+     * @param mayDecide tests the message's destination topic; null to allow all
+     */
+    public Command end(TransactionEnd end, @Nullable Predicate<String> mayDecide, Outcome<TransactionEnd> outcome) {
+        return new EndTransaction(end, mayDecide, copier, settings.checkIntervalMs(), outcome);
+    }
+
+    /** Sets how checks are sent to producers. Thread-safe. */
+    public void setCheckHook(TransactionCheckHook newChecker) {
+        checker = newChecker;
+    }
+
+    /** Returns when the next check is due, in epoch milliseconds, or {@link Long#MAX_VALUE} if none is. */
+    public long nextDueMs() {
+        return transactionCheckScheduler.nextDueMs();
+    }
+
+    /** Submits a command for the checks that are due, and returns the number of commands. */
+    public int check(long nowMs, Consumer<Command> executor) {
+        return transactionCheckScheduler.check(nowMs, executor);
+    }
+
+    public Relocator relocator() {
+        return relocator;
+    }
+}

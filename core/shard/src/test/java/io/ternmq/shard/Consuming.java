@@ -1,0 +1,230 @@
+package io.ternmq.shard;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ternmq.shard.catalog.GroupConfig;
+import io.ternmq.shard.command.Command;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.StateCommands;
+import io.ternmq.shard.lease.AwaitLeasable;
+import io.ternmq.shard.lease.ChangedLease;
+import io.ternmq.shard.lease.LaneMember;
+import io.ternmq.shard.lease.LeaseStatus;
+import io.ternmq.shard.lease.LeaseHandle;
+import io.ternmq.shard.lease.LeasePoll;
+import io.ternmq.shard.lease.QueueRef;
+import io.ternmq.shard.lease.AcquireLeases;
+import io.ternmq.shard.lease.LeasedMessages;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+
+/** A group that takes messages by lease from a shard that the test turns. */
+final class Consuming {
+    static final long INVISIBLE_MS = 30_000;
+
+    private final ShardFixture fixture;
+    private final String group;
+    private final String topic;
+    IntPredicate tagFilter = tagHash -> true;
+    boolean fromLatest;
+    boolean ordered;
+    boolean withRetries = true;
+    LaneMember member = LaneMember.BASE;
+    int queueId = LeasePoll.ANY_QUEUE;
+
+    Consuming(ShardFixture fixture, String group, String topic) {
+        this.fixture = fixture;
+        this.group = group;
+        this.topic = topic;
+    }
+
+    static Consuming of(ShardFixture fixture, GroupConfig config, String topic) {
+        fixture.<GroupConfig>ask(outcome -> StateCommands.putGroup(config, outcome));
+        return new Consuming(fixture, config.name(), topic);
+    }
+
+    /** What a group holds of one message. */
+    record Held(String topic, int queueId, long offset, int attempts, long popTimeMs, String body) {}
+
+    /** Takes at most so many, and does not wait. */
+    List<Held> take(int countMax) {
+        Take take = ask(countMax, INVISIBLE_MS, 0);
+        fixture.work();
+        return take.held();
+    }
+
+    /** Takes, or waits so long. */
+    Take ask(int countMax, long invisibleMs, long waitMs) {
+        Take take = new Take(request(waitMs), new AcquireLeases.Options(countMax, 1 << 20, invisibleMs));
+        assertThat(fixture.shard().submit(take)).isTrue();
+        fixture.work();
+        return take;
+    }
+
+    /** Takes at most so many under these terms. */
+    List<Held> take(AcquireLeases.Options options) {
+        Take take = new Take(request(0), options);
+        assertThat(fixture.shard().submit(take)).isTrue();
+        fixture.work();
+        return take.held();
+    }
+
+    /** Waits so long for something to take, and takes nothing. */
+    Notice notice(long waitMs) {
+        Notice notice = new Notice(request(waitMs));
+        assertThat(fixture.shard().submit(notice)).isTrue();
+        fixture.work();
+        return notice;
+    }
+
+    private LeasePoll.Request request(long waitMs) {
+        return new LeasePoll.Request(
+                group,
+                topic,
+                queueId,
+                fromLatest,
+                tagFilter,
+                ordered,
+                withRetries,
+                waitMs == 0 ? 0 : fixture.clock.time() + waitMs,
+                member);
+    }
+
+    /** Another consumer of the group, in a lane. */
+    Consuming inLane(String lane, String name) {
+        Consuming consuming = new Consuming(fixture, group, topic);
+        consuming.ordered = ordered;
+        consuming.member = new LaneMember(lane, name);
+        return consuming;
+    }
+
+    /** Says that it will ask for nothing more. */
+    void leave() {
+        fixture.<Boolean>ask(outcome -> fixture.shard().leases().leave(group, member.name(), outcome));
+    }
+
+    /** Says that it will ask for nothing more of its topic in its lane. */
+    void leaveLane() {
+        fixture.<Boolean>ask(outcome -> fixture.shard().leases().leaveLane(group, topic, member, outcome));
+    }
+
+    LeaseStatus acknowledge(Held held) {
+        return fixture.ask(outcome -> fixture.shard().leases().acknowledge(handle(held), outcome));
+    }
+
+    void acknowledge(List<Held> all) {
+        all.forEach(this::acknowledge);
+    }
+
+    ChangedLease change(Held held, long invisibleMs) {
+        return fixture.ask(outcome -> fixture.shard().leases().change(handle(held), invisibleMs, outcome));
+    }
+
+    void tryAgain(Held held, long delayMs, int retryMax) {
+        fixture.<ChangedLease>ask(
+                outcome -> fixture.shard().leases().nack(handle(held), delayMs, retryMax, outcome));
+    }
+
+    /** Acknowledges without turning the shard. */
+    Command acknowledgement(Held held, ShardFixture.Answer<LeaseStatus> answer) {
+        return fixture.shard().leases().acknowledge(handle(held), answer);
+    }
+
+    void takeBack(Held held, long delayMs) {
+        fixture.<LeaseStatus>ask(outcome -> fixture.shard().leases().revertDelivery(handle(held), delayMs, outcome));
+    }
+
+    void handOver(Held held, String toTopic) {
+        fixture.<LeaseStatus>ask(outcome -> fixture.shard().leases().reserveForTopic(handle(held), toTopic, outcome));
+    }
+
+    void giveUp(Held held) {
+        fixture.<LeaseStatus>ask(outcome -> fixture.shard().leases().deadLetterUndelivered(handle(held), outcome));
+    }
+
+    LeaseStatus bury(Held held) {
+        return fixture.ask(outcome -> fixture.shard().leases().deadLetter(handle(held), "", outcome));
+    }
+
+    /** The group's committed offset. */
+    long committed(int ofQueueId) {
+        return fixture.<Long>ask(
+                outcome -> StateCommands.readProgress(progress -> progress.get(group, topic, ofQueueId), outcome));
+    }
+
+    static List<String> bodies(List<Held> held) {
+        return held.stream().map(Held::body).toList();
+    }
+
+    LeaseHandle handle(Held held) {
+        QueueRef queue = new QueueRef(group, held.topic, held.queueId);
+        return new LeaseHandle(queue, new long[] {held.offset}, held.popTimeMs);
+    }
+
+    /** One request to be told. */
+    final class Notice extends AwaitLeasable {
+        boolean answered;
+
+        Notice(Request request) {
+            super(fixture.shard().leases(), request);
+        }
+
+        @Override
+        public boolean isAbandoned() {
+            return false;
+        }
+
+        @Override
+        protected void onCommitted() {
+            answered = true;
+        }
+
+        @Override
+        protected void onRejected(ErrorCode reason, String detail) {
+            throw new AssertionError(detail);
+        }
+    }
+
+    /** One request to take. */
+    final class Take extends AcquireLeases {
+        boolean answered;
+        boolean abandoned;
+
+        @Nullable
+        ErrorCode errorCode;
+
+        Take(Request request, Options options) {
+            super(fixture.shard().leases(), request, options);
+        }
+
+        List<Held> held() {
+            List<Held> held = new ArrayList<>();
+            for (LeasedMessages messages : leased()) {
+                for (int i = 0; i < messages.offsets().length; i++) {
+                    long offset = messages.offsets()[i];
+                    String body = fixture.readOne(messages.topic(), messages.queueId(), offset);
+                    held.add(new Held(
+                            messages.topic(), messages.queueId(), offset, messages.attempts()[i], popTimeMs(), body));
+                }
+            }
+            return held;
+        }
+
+        @Override
+        public boolean isAbandoned() {
+            return abandoned;
+        }
+
+        @Override
+        protected void onCommitted() {
+            answered = true;
+        }
+
+        @Override
+        protected void onRejected(ErrorCode reason, String detail) {
+            errorCode = reason;
+        }
+    }
+}

@@ -1,0 +1,183 @@
+package io.ternmq.shard;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+import io.ternmq.shard.Consuming.Held;
+import io.ternmq.shard.catalog.GroupConfig;
+import io.ternmq.shard.catalog.Names;
+import io.ternmq.shard.catalog.RetryPolicy;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.StateCommands;
+import io.ternmq.shard.lease.LeasePoll;
+import io.ternmq.log.LogSettings;
+import io.ternmq.log.storage.FaultyDisk;
+import io.ternmq.protocol.message.PropertyNames;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** What comes back to a group's retry topic, and what becomes of it and of those who wait for it when something is deleted. */
+class LeaseRetryTest {
+    private static final String RETRIES = Names.retryTopic("billing");
+    private static final String DEAD_LETTERS = Names.deadLetterTopic("billing");
+    private static final long LONG_MS = 600_000;
+    private static final long SWEPT_MS = 61_000;
+
+    private static final LogSettings SHORT_LIVED = LogSettings.defaults()
+            .withSizes(65_536, 16_384, 4_096)
+            .withSpace(new LogSettings.RetentionPolicy(36_000_000, 1 << 20), 1 << 20)
+            .withCheckpoint(new LogSettings.CheckpointInterval(32_768, 3_600_000));
+
+    private final FaultyDisk disk = new FaultyDisk(1);
+    private final ShardFixture shard = new ShardFixture(disk::root, SHORT_LIVED);
+    private final Consuming billing;
+
+    LeaseRetryTest() {
+        shard.topic("orders", 1);
+        GroupConfig config = new GroupConfig("billing", true, true, false, 1, 2, true, Map.of(), RetryPolicy.CLASSIC);
+        billing = Consuming.of(shard, config, "orders");
+    }
+
+    @AfterEach
+    void close() {
+        shard.close();
+    }
+
+    /** Hands a retry that some member of the group took over to those who take from another topic. */
+    private void handOver(String body, String toTopic) {
+        shard.send(RETRIES, body);
+        for (Held held : billing.take(1)) {
+            billing.handOver(held, toTopic);
+        }
+        shard.advance(100);
+    }
+
+    @Test
+    void whoWaitsForLongIsGivenWhatComesBackToTheGroup() {
+        shard.topic(RETRIES, 1);
+        Consuming.Take waiting = billing.ask(8, Consuming.INVISIBLE_MS, LONG_MS);
+        shard.advance(SWEPT_MS);
+        shard.send(RETRIES, "again");
+        assertThat(Consuming.bodies(waiting.held())).containsExactly("again");
+    }
+
+    @Test
+    void whoWaitsIsGivenWhatComesBackToARetryTopicThatWasMadeSince() {
+        Consuming.Take waiting = billing.ask(8, Consuming.INVISIBLE_MS, LONG_MS);
+        shard.topic(RETRIES, 1);
+        shard.send(RETRIES, "again");
+        assertThat(Consuming.bodies(waiting.held())).containsExactly("again");
+    }
+
+    @Test
+    void whoWaitsToBeToldIsToldOfWhatComesBackToTheGroup() {
+        shard.topic(RETRIES, 1);
+        Consuming.Notice waiting = billing.notice(LONG_MS);
+        assertThat(waiting.answered).isFalse();
+        shard.send(RETRIES, "again");
+        assertThat(waiting.answered).isTrue();
+        assertThat(waiting.result()).isEqualTo(LeasePoll.Result.FOUND);
+        assertThat(billing.notice(0).result()).isEqualTo(LeasePoll.Result.FOUND);
+        billing.withRetries = false;
+        assertThat(billing.notice(0).result()).isEqualTo(LeasePoll.Result.NOTHING);
+    }
+
+    @Test
+    void whoTakesFromATopicIsToldOfTheRetriesThatAreLeftToItsTakers() {
+        shard.topic("others", 1);
+        shard.topic(RETRIES, 1);
+        Consuming.Notice waiting = new Consuming(shard, "billing", "others").notice(LONG_MS);
+        handOver("of others", "others");
+        assertThat(waiting.answered).isTrue();
+        assertThat(new Consuming(shard, "billing", "others").notice(0).result()).isEqualTo(LeasePoll.Result.FOUND);
+        assertThat(billing.notice(0).result()).isEqualTo(LeasePoll.Result.NOTHING);
+    }
+
+    @Test
+    void whoWaitsInAGroupThatIsDeletedIsToldSoAndTakesNothing() {
+        Consuming.Take waiting = billing.ask(1, Consuming.INVISIBLE_MS, LONG_MS);
+        shard.send("orders", 0, "m0", Map.of());
+        shard.<Boolean>ask(outcome -> StateCommands.deleteGroup("billing", true, outcome));
+        Consuming.Take late = billing.ask(1, Consuming.INVISIBLE_MS, LONG_MS);
+        assertThat(waiting.errorCode).isEqualTo(ErrorCode.UNKNOWN_GROUP);
+        assertThat(late.errorCode).isEqualTo(ErrorCode.UNKNOWN_GROUP);
+        assertThat(billing.committed(0)).isNegative();
+    }
+
+    @Test
+    void retriesForATopicThatIsGoneBecomeDeadLetters() {
+        shard.topic("others", 1);
+        shard.topic(RETRIES, 1);
+        handOver("of others", "others");
+        shard.<Boolean>ask(outcome -> StateCommands.deleteTopic("others", outcome));
+        handOver("of nobody", "nobody");
+        shard.advance(SWEPT_MS);
+        assertThat(shard.read(DEAD_LETTERS)).containsExactlyInAnyOrder("of others", "of nobody");
+        Consuming retries = new Consuming(shard, "billing", RETRIES);
+        shard.advance(1_000);
+        assertThat(retries.committed(0)).isEqualTo(2);
+    }
+
+    @Test
+    void retriesThatNobodyTakesAreDoneOnceTheyAreGoneWithTheirPartOfTheLog() {
+        shard.topic("others", 1);
+        shard.topic(RETRIES, 1);
+        shard.topic("filler", 1);
+        handOver("of others", "others");
+        long position = shard.shard().stats().committedPosition();
+        for (int rounds = 0; shard.shard().stats().startPosition() <= position; rounds++) {
+            assertThat(rounds).as("rounds of filling").isLessThan(200);
+            for (int sent = 0; sent < 16; sent++) {
+                shard.send("filler", "x".repeat(2_000));
+            }
+            shard.maintain();
+            shard.advance(1_000);
+        }
+        Consuming retries = new Consuming(shard, "billing", RETRIES);
+        shard.advance(SWEPT_MS);
+        shard.advance(1_000);
+        assertThat(retries.committed(0)).isEqualTo(1);
+        assertThat(shard.shard().catalog().topic(DEAD_LETTERS)).isNull();
+    }
+
+    @Test
+    void retriesThatNobodyTakesDoNotKeepThoseOfOtherTopicsAway() {
+        shard.topic("others", 1);
+        shard.topic(RETRIES, 1);
+        int max = 4_096;
+        for (int sent = 0; sent < max + 2; sent++) {
+            shard.send(RETRIES, 0, "m" + sent, Map.of());
+            if (sent % 256 == 0) {
+                shard.work();
+            }
+        }
+        shard.work();
+        for (List<Held> some = billing.take(1_000); !some.isEmpty(); some = billing.take(1_000)) {
+            some.forEach(held -> billing.handOver(held, "others"));
+        }
+        shard.advance(1_000);
+        assertThat(shard.read(DEAD_LETTERS)).containsExactly("m" + max, "m" + (max + 1));
+        shard.send(RETRIES, "mine");
+        assertThat(Consuming.bodies(billing.take(8))).containsExactly("mine");
+    }
+
+    @Test
+    void whatWasChosenForARequestThatFailsIsGivenToTheNextOne() {
+        shard.send("orders", 0, "m0", Map.of());
+        shard.send("orders", 0, "m1", Map.of(PropertyNames.TAGS, "paid"));
+        shard.work();
+        Consuming failing = new Consuming(shard, "billing", "orders");
+        failing.tagFilter = tagHash -> {
+            if (tagHash != 0) {
+                throw new IllegalStateException("a fault at the second message");
+            }
+            return true;
+        };
+        assertThat(failing.ask(8, Consuming.INVISIBLE_MS, 0).errorCode).isEqualTo(ErrorCode.FAILED);
+        assertThat(billing.take(8))
+                .extracting(Held::body, Held::attempts)
+                .containsExactly(tuple("m0", 1), tuple("m1", 1));
+    }
+}

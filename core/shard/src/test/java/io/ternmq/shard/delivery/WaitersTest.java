@@ -1,0 +1,131 @@
+package io.ternmq.shard.delivery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.management.ThreadMXBean;
+import io.ternmq.shard.command.AwaitMessages;
+import io.ternmq.shard.command.Command;
+import io.ternmq.shard.command.ErrorCode;
+import java.lang.management.ManagementFactory;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class WaitersTest {
+    private static final long START_MS = 1_000_000;
+    private final Waiters waiters = new Waiters();
+
+    @Test
+    void aMessageWakesThoseWhoWaitForItsQueueOnce() {
+        Waiter one = wait(7, null, 15_000);
+        Waiter other = wait(8, null, 15_000);
+
+        waiters.messageAppended(7, 0);
+        waiters.messageAppended(7, 0);
+
+        assertThat(ready()).containsExactly(one);
+        assertThat(waiters.count()).isEqualTo(1);
+        assertThat(other.isAbandoned()).isFalse();
+    }
+
+    @Test
+    void aMessageOfAnotherTagWakesNobody() {
+        Waiter one = wait(7, new int[] {11, 12}, 15_000);
+
+        waiters.messageAppended(7, 13);
+        assertThat(ready()).isEmpty();
+
+        waiters.messageAppended(7, 12);
+        assertThat(ready()).containsExactly(one);
+    }
+
+    @Test
+    void theDeadlineEndsTheWaitAndNotEarlier() {
+        Waiter one = wait(7, null, 15_000);
+
+        waiters.expire(START_MS + 14_000);
+        assertThat(ready()).isEmpty();
+        for (long ms = 14_000; ms <= 15_200; ms += Deadlines.TICK_MS) {
+            waiters.expire(START_MS + ms);
+        }
+
+        assertThat(ready()).containsExactly(one);
+        assertThat(waiters.isEmpty()).isTrue();
+        waiters.messageAppended(7, 0);
+        assertThat(ready()).isEmpty();
+    }
+
+    @Test
+    void aLongIdleTimeDoesNotDelayTheNextDeadline() {
+        long laterMs = START_MS + 86_400_000;
+        waiters.expire(laterMs);
+        Waiter one = new Waiter(7, null, laterMs + 100);
+        waiters.add(one);
+
+        waiters.expire(laterMs + 64);
+        waiters.expire(laterMs + 128);
+        waiters.expire(laterMs + 192);
+        waiters.expire(laterMs + 256);
+
+        assertThat(ready()).containsExactly(one);
+    }
+
+    /** One tick with a fifth of all who may wait gave each of 512 ticks the same room: 268 MB. */
+    @Test
+    void takesMemoryByWhoWaitsAlsoWhenAllHaveOneDeadline() {
+        ThreadMXBean thread = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long before = thread.getCurrentThreadAllocatedBytes();
+
+        for (int i = 0; i < 40_000; i++) {
+            wait(i % 100, null, 15_000);
+        }
+
+        assertThat(thread.getCurrentThreadAllocatedBytes() - before).isLessThan(40_000 * 1_000L);
+        waiters.expire(START_MS + 15_000);
+        assertThat(ready()).isNotEmpty();
+    }
+
+    @Test
+    void whoWaitsForAQueueThatGoesIsTold() {
+        Waiter one = wait(7, null, 15_000);
+        waiters.queueDropped(7);
+        assertThat(ready()).containsExactly(one);
+    }
+
+    @Test
+    void closingTellsEverybody() {
+        Waiter one = wait(7, null, 15_000);
+        Waiter two = wait(7, new int[] {1}, 20_000);
+        waiters.wakeAll();
+        assertThat(ready()).containsExactlyInAnyOrder(one, two);
+    }
+
+    private Waiter wait(int queueNo, int[] tagHashes, long forMs) {
+        Waiter waiter = new Waiter(queueNo, tagHashes, START_MS + forMs);
+        waiters.add(waiter);
+        return waiter;
+    }
+
+    private List<Command> ready() {
+        List<Command> ready = new ArrayList<>();
+        waiters.drainReady(ready::add);
+        return ready;
+    }
+
+    private static final class Waiter extends AwaitMessages {
+        Waiter(int queueNo, int[] tagHashes, long deadlineMs) {
+            super(queueNo, 0, tagHashes, deadlineMs);
+        }
+
+        @Override
+        public boolean isAbandoned() {
+            return false;
+        }
+
+        @Override
+        protected void onCommitted() {}
+
+        @Override
+        protected void onRejected(ErrorCode reason, String detail) {}
+    }
+}

@@ -1,0 +1,33 @@
+package io.ternmq.alert;
+
+import io.ternmq.alert.rule.Alert;
+import io.ternmq.alert.rule.AlertRule;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Suppresses notifications for matching alerts for a period. Stored as JSON.
+ *
+ * @param rule a rule name pattern, with {@code *} as wildcard
+ * @param subject a group, topic or schedule name pattern
+ * @param untilMs the expiry in epoch milliseconds
+ * @param reason may be empty
+ */
+public record AlertSilence(String id, String rule, String subject, long untilMs, String reason) {
+    /** The maximum duration in milliseconds. */
+    public static final long TIME_MS_MAX = TimeUnit.DAYS.toMillis(90);
+
+    private static final int TEXT_CHARS_MAX = 300;
+
+    public AlertSilence {
+        if (rule.length() + subject.length() + reason.length() > TEXT_CHARS_MAX) {
+            throw new RejectedException(
+                    ErrorCode.ILLEGAL, "reason: too long (expected: at most " + TEXT_CHARS_MAX + " characters in total)");
+        }
+    }
+
+    boolean covers(Alert alert, long nowMs) {
+        return nowMs < untilMs && AlertRule.matches(rule, alert.rule()) && AlertRule.matches(subject, alert.subject());
+    }
+}

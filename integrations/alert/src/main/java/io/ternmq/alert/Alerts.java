@@ -1,0 +1,473 @@
+package io.ternmq.alert;
+
+import io.ternmq.alert.AlertStore.EntryKind;
+import io.ternmq.alert.channel.Channel;
+import io.ternmq.alert.channel.NotificationSender;
+import io.ternmq.alert.channel.DeliveryException;
+import io.ternmq.alert.channel.AlertNotification;
+import io.ternmq.alert.rule.ActiveAlerts;
+import io.ternmq.alert.rule.Alert;
+import io.ternmq.alert.rule.AlertRule;
+import io.ternmq.alert.rule.RuleEvaluator;
+import io.ternmq.alert.rule.RuleViolation;
+import io.ternmq.alert.rule.AlertSampler;
+import io.ternmq.alert.rule.Reading;
+import io.ternmq.alert.rule.AlertMetric;
+import io.ternmq.broker.core.Broker;
+import io.ternmq.broker.account.Authentication;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.broker.admin.AdminService;
+import io.ternmq.broker.admin.ShardAccess;
+import io.ternmq.broker.schedule.ScheduleService;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.agrona.concurrent.EpochClock;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Evaluates alert rules and sends notifications. Methods that change state block on the shard, so call them on admin
+ * threads. Notifications are sent by dedicated threads, which exit when idle. Thread-safe.
+ */
+public final class Alerts implements AutoCloseable {
+    /** The rule evaluation interval in milliseconds. Alerts of one evaluation are notified together. */
+    public static final long EVERY_MS = 15_000;
+
+    /** Maximum number of rules, of channels and of silences. */
+    public static final int COUNT_MAX = 100;
+
+    private static final int THREADS = 2;
+    private static final int WAITING_MAX = 256;
+    private static final long KEEP_THREADS_S = 30;
+    private static final long STOP_MS_MAX = 2_000;
+
+    private static final Logger LOG = LoggerFactory.getLogger(Alerts.class);
+
+    private final String server;
+    private final ScheduleService scheduleService;
+    private final AlertStore store;
+    private final Authentication authentication;
+    private final EpochClock clock;
+    private final AlertSampler alertSampler;
+    private final RuleEvaluator ruleEvaluator = new RuleEvaluator();
+    private final NotificationSender notificationSender;
+    private final ThreadPoolExecutor threads;
+    private final ActiveAlerts active = new ActiveAlerts();
+    private final Map<String, AlertRule> rules = new TreeMap<>();
+    private final Map<String, ChannelNotifier> notifiers = new TreeMap<>();
+    /** Channels that this node cannot decrypt yet. Their notifiers have no secrets. */
+    private final Map<String, StoredChannel> sealed = new TreeMap<>();
+
+    private final Map<String, AlertSilence> silences = new TreeMap<>();
+    private volatile Supplier<List<Reading>> otherShards = List::of;
+
+    /**
+     * Loads the stored configuration. The caller must invoke {@link #evaluate} every {@link #EVERY_MS}.
+     *
+     * @param server the server name in notifications
+     * @param scheduleService monitored for failures
+     * @param dataDirectory the data directory
+     */
+    public Alerts(String server, Broker broker, ScheduleService scheduleService, Path dataDirectory) {
+        this.server = server;
+        this.scheduleService = scheduleService;
+        this.store = new AlertStore(new ShardAccess(broker));
+        this.authentication = broker.authentication();
+        this.clock = broker.clock();
+        this.alertSampler = new AlertSampler(server, broker, dataDirectory);
+        this.notificationSender = new NotificationSender(clock);
+        this.threads = new ThreadPoolExecutor(
+                THREADS, THREADS, KEEP_THREADS_S, TimeUnit.SECONDS, new LinkedBlockingQueue<>(WAITING_MAX), work -> {
+                    Thread thread = new Thread(work, "tern-alert");
+                    thread.setDaemon(true);
+                    return thread;
+                });
+        threads.allowCoreThreadTimeOut(true);
+        AlertRule.defaults().forEach(rule -> rules.put(rule.name(), rule));
+        rules.putAll(store.all(EntryKind.RULE, AlertRule.class));
+        silences.putAll(store.all(EntryKind.SILENCE, AlertSilence.class));
+        Map<String, NotifiedAlerts> notified = store.all(EntryKind.TOLD, NotifiedAlerts.class);
+        store.all(EntryKind.CHANNEL, StoredChannel.class)
+                .forEach((name, stored) -> restore(stored, notified.getOrDefault(name, NotifiedAlerts.EMPTY)));
+    }
+
+    private synchronized void restore(StoredChannel stored, NotifiedAlerts notified) {
+        try {
+            notifiers.put(stored.name(), new ChannelNotifier(stored.withoutSecrets(), notified));
+        } catch (RejectedException invalid) {
+            LOG.error("Ignoring invalid alert channel {}: {}", stored.name(), invalid.detail());
+            return;
+        }
+        sealed.put(stored.name(), stored);
+        notified.alerts().forEach(entry -> active.restore(entry.alert(), clock.time()));
+        String problem = unseal(stored.name());
+        if (problem != null) {
+            LOG.error("Alert channel {} cannot be decrypted: {}", stored.name(), problem);
+        }
+    }
+
+    /**
+     * Decrypts a channel if it is still sealed. Called before each use, so that a key file copied later takes effect.
+     *
+     * @return the reason if decryption fails, otherwise null
+     */
+    private synchronized @Nullable String unseal(String name) {
+        StoredChannel stored = sealed.get(name);
+        ChannelNotifier channelNotifier = notifiers.get(name);
+        if (stored == null || channelNotifier == null) {
+            return null;
+        }
+        try {
+            notifiers.put(name, new ChannelNotifier(stored.unseal(authentication.records()), channelNotifier.notified()));
+            sealed.remove(name);
+            return null;
+        } catch (RejectedException noKey) {
+            channelNotifier.report(noKey.detail());
+            return noKey.detail();
+        }
+    }
+
+    /**
+     * Includes the other shards' samples in rule evaluation.
+     *
+     * @param readings may block briefly
+     */
+    public void setPeerReadings(Supplier<List<Reading>> readings) {
+        otherShards = readings;
+    }
+
+    /** Returns this server's sample, for the shard that evaluates the rules. */
+    public Reading reading(AdminService adminService) {
+        return alertSampler.read(adminService, Set.of(AlertMetric.values()));
+    }
+
+    /** Evaluates all enabled rules and sends the resulting notifications. */
+    public void evaluate(AdminService adminService) {
+        List<AlertRule> enabledRules;
+        synchronized (this) {
+            enabledRules = rules.values().stream().filter(AlertRule::enabled).toList();
+        }
+        long nowMs = clock.time();
+        Set<AlertMetric> metrics = enabledRules.stream().map(AlertRule::watch).collect(Collectors.toSet());
+        List<Reading> readings = new ArrayList<>(List.of(alertSampler.read(adminService, metrics)));
+        readings.addAll(otherShards.get());
+        ruleEvaluator.update(nowMs, readings);
+        for (AlertRule rule : enabledRules) {
+            try {
+                List<RuleViolation> found = rule.watch() == AlertMetric.FAILED_SCHEDULE
+                        ? ruleEvaluator.evaluate(rule, ShardAccess.await(scheduleService.list()))
+                        : ruleEvaluator.evaluate(rule);
+                update(rule, found, nowMs);
+            } catch (RejectedException unknown) { // another rule reports a stopped server
+                LOG.debug("Failed to evaluate alert rule {}, skipping it this round: {}", rule.name(), unknown.detail());
+            }
+        }
+        sendNotifications(nowMs);
+    }
+
+    private synchronized void update(AlertRule rule, List<RuleViolation> found, long nowMs) {
+        if (rule.equals(rules.get(rule.name()))) { // otherwise the rule changed during the evaluation
+            active.update(rule, found, nowMs);
+        }
+    }
+
+    private synchronized void sendNotifications(long nowMs) {
+        List<Alert> firing = active.list();
+        List<AlertSilence> currentSilences = List.copyOf(silences.values());
+        List.copyOf(sealed.keySet()).forEach(this::unseal);
+        for (ChannelNotifier channelNotifier : notifiers.values()) {
+            AlertNotification alertNotification = sealed.containsKey(channelNotifier.channel().name())
+                    ? null
+                    : channelNotifier.next(server, firing, rules, currentSilences, nowMs);
+            if (alertNotification != null) {
+                try {
+                    threads.execute(() -> deliver(channelNotifier, alertNotification));
+                } catch (RejectedExecutionException full) {
+                    channelNotifier.failed("the notification queue is full", nowMs);
+                }
+            }
+        }
+    }
+
+    /**
+     * Persists new alerts as not yet notified before sending, so that after a crash they are notified again or
+     * reported as resolved.
+     */
+    private void deliver(ChannelNotifier channelNotifier, AlertNotification alertNotification) {
+        if (!alertNotification.firing().isEmpty()) {
+            persistNotified(channelNotifier, channelNotifier.notified().with(alertNotification.firing(), List.of(), 0));
+        }
+        Attempt attempt = attempt(channelNotifier.channel(), alertNotification);
+        String problem = attempt.problem();
+        synchronized (this) {
+            if (problem != null && !attempt.isDelivered()) {
+                channelNotifier.failed(problem, clock.time());
+                LOG.warn(
+                        "Failed to notify alert channel {}, will retry: {}",
+                        channelNotifier.channel().name(),
+                        problem);
+                return;
+            }
+            channelNotifier.delivered(alertNotification, clock.time());
+            if (problem != null) { // not retried, since the other recipients would get duplicates
+                channelNotifier.report(problem);
+                LOG.warn("Alert channel {}: {}", channelNotifier.channel().name(), problem);
+            }
+        }
+        persistNotified(channelNotifier, channelNotifier.notified());
+    }
+
+    private void persistNotified(ChannelNotifier channelNotifier, NotifiedAlerts notified) {
+        String name = channelNotifier.channel().name();
+        synchronized (this) {
+            if (notifiers.get(name) != channelNotifier) { // deleted or replaced in the meantime
+                return;
+            }
+        }
+        try {
+            store.put(EntryKind.TOLD, name, notified);
+        } catch (RejectedException full) { // the notification is repeated after a restart
+            LOG.warn("Failed to persist the notification state of alert channel {}: {}", name, full.detail());
+        }
+    }
+
+    /** The outcome of a delivery. One that reached only some recipients is delivered and has a problem. */
+    private record Attempt(boolean isDelivered, @Nullable String problem) {}
+
+    private Attempt attempt(Channel channel, AlertNotification alertNotification) {
+        try {
+            notificationSender.send(channel, alertNotification);
+            return new Attempt(true, null);
+        } catch (DeliveryException failure) {
+            return new Attempt(failure.isPartial(), failure.getMessage());
+        } catch (RuntimeException failed) { // otherwise the channel would stay busy forever
+            LOG.error("Unexpected failure while notifying alert channel {}", channel.name(), failed);
+            return new Attempt(false, failed.toString());
+        }
+    }
+
+    /** Returns the active alerts, oldest first. */
+    public synchronized List<AlertView> list() {
+        long nowMs = clock.time();
+        List<AlertSilence> currentSilences = List.copyOf(silences.values());
+        return active.list().stream()
+                .sorted(Comparator.comparing(Alert::since))
+                .map(alert -> new AlertView(alert, ChannelNotifier.isSilenced(alert, currentSilences, nowMs)))
+                .toList();
+    }
+
+    /** Returns all rules by name, including the built-in ones. */
+    public synchronized List<AlertRule> rules() {
+        return List.copyOf(rules.values());
+    }
+
+    /** Returns the rule; rejects an unknown name. */
+    public synchronized AlertRule rule(String name) {
+        return requireExisting("rule", name, rules.get(name));
+    }
+
+    /** Creates or replaces a rule. */
+    public AlertRule putRule(AlertRule rule) {
+        synchronized (this) {
+            checkLimit("rules", rules, rule.name());
+            for (String channel : rule.channels()) {
+                ChannelNotifier unused = requireExisting("channel", channel, notifiers.get(channel));
+            }
+        }
+        store.put(EntryKind.RULE, rule.name(), rule);
+        synchronized (this) {
+            rules.put(rule.name(), rule);
+            if (!rule.enabled()) {
+                active.update(rule, List.of(), Long.MAX_VALUE);
+            }
+        }
+        return rule;
+    }
+
+    /**
+     * Deletes a rule, or resets a built-in one to its defaults. Returns the previous rule; rejects an unknown name.
+     */
+    public AlertRule deleteRule(String name) {
+        AlertRule last = rule(name);
+        store.delete(EntryKind.RULE, name);
+        synchronized (this) {
+            rules.remove(name);
+            AlertRule.defaults().stream()
+                    .filter(builtIn -> builtIn.name().equals(name))
+                    .forEach(builtIn -> rules.put(name, builtIn));
+            active.retainRules(rules.keySet());
+        }
+        return last;
+    }
+
+    public synchronized List<ChannelView> channels() {
+        return notifiers.values().stream().map(ChannelNotifier::view).toList();
+    }
+
+    /** Returns the channel; rejects an unknown name. */
+    public synchronized ChannelView channel(String name) {
+        return requireExisting("channel", name, notifiers.get(name)).view();
+    }
+
+    /** Returns the channel with its secrets, for partial updates; null if it does not exist or cannot be decrypted. */
+    public synchronized @Nullable Channel find(String name) {
+        ChannelNotifier existing = unseal(name) == null ? notifiers.get(name) : null;
+        return existing == null ? null : existing.channel();
+    }
+
+    /**
+     * Creates or replaces a channel. Must be restricted to administrators, because the server sends requests to the
+     * channel's address.
+     */
+    public ChannelView putChannel(Channel channel) {
+        String name = channel.name();
+        synchronized (this) {
+            checkLimit("channels", notifiers, name);
+        }
+        store.put(EntryKind.CHANNEL, name, StoredChannel.seal(channel, authentication.records()));
+        synchronized (this) {
+            sealed.remove(name);
+            ChannelNotifier before = notifiers.get(name);
+            ChannelNotifier now = new ChannelNotifier(channel, before == null ? NotifiedAlerts.EMPTY : before.notified());
+            notifiers.put(name, now);
+            return now.view();
+        }
+    }
+
+    /** Deletes a channel and returns it. Rejects an unknown name, and a channel that a rule references. */
+    public ChannelView deleteChannel(String name) {
+        ChannelView last = channel(name);
+        for (AlertRule rule : rules()) {
+            if (rule.channels().contains(name)) {
+                throw new RejectedException(
+                        ErrorCode.ILLEGAL,
+                        "channel: " + name + " (expected: one that rule " + rule.name() + " does not reference)");
+            }
+        }
+        store.delete(EntryKind.CHANNEL, name);
+        store.delete(EntryKind.TOLD, name);
+        synchronized (this) {
+            notifiers.remove(name);
+            sealed.remove(name);
+        }
+        return last;
+    }
+
+    /**
+     * Sends a test notification; rejects an unknown channel.
+     *
+     * @return a future of the failure reason, or of an empty string on success
+     */
+    public CompletableFuture<String> test(String name) {
+        String keyProblem = unseal(name);
+        if (keyProblem != null) {
+            return CompletableFuture.completedFuture(keyProblem);
+        }
+        Channel channel = channel(name).channel();
+        CompletableFuture<String> result = new CompletableFuture<>();
+        try {
+            threads.execute(() -> {
+                String problem = attempt(channel, new AlertNotification(server, List.of(), List.of()))
+                        .problem();
+                result.complete(problem == null ? "" : problem);
+            });
+        } catch (RejectedExecutionException full) {
+            result.completeExceptionally(RejectedException.busy());
+        }
+        return result;
+    }
+
+    /** Returns the unexpired silences. */
+    public synchronized List<AlertSilence> silences() {
+        long nowMs = clock.time();
+        return silences.values().stream()
+                .filter(alertSilence -> alertSilence.untilMs() > nowMs)
+                .toList();
+    }
+
+    /** Suppresses notifications for matching alerts for a period. */
+    public AlertSilence silence(String rule, String subject, long timeMs, String reason) {
+        long nowMs = clock.time();
+        if (timeMs <= 0 || timeMs > AlertSilence.TIME_MS_MAX) {
+            throw new RejectedException(
+                    ErrorCode.ILLEGAL, "for: " + timeMs + " ms (expected: more than 0, at most 90 days)");
+        }
+        List<String> expired;
+        synchronized (this) {
+            expired = silences.values().stream()
+                    .filter(alertSilence -> alertSilence.untilMs() <= nowMs)
+                    .map(AlertSilence::id)
+                    .toList();
+        }
+        expired.forEach(this::deleteSilence);
+        AlertSilence alertSilence;
+        synchronized (this) {
+            long number = nowMs;
+            while (silences.containsKey(Long.toString(number, Character.MAX_RADIX))) {
+                number++;
+            }
+            alertSilence = new AlertSilence(Long.toString(number, Character.MAX_RADIX), rule, subject, nowMs + timeMs, reason);
+            checkLimit("silences", silences, alertSilence.id());
+            silences.put(alertSilence.id(), alertSilence);
+        }
+        store.put(EntryKind.SILENCE, alertSilence.id(), alertSilence);
+        return alertSilence;
+    }
+
+    /** Ends a silence and returns it; rejects an unknown id. */
+    public AlertSilence unsilence(String id) {
+        AlertSilence last;
+        synchronized (this) {
+            last = requireExisting("silence", id, silences.get(id));
+        }
+        deleteSilence(id);
+        return last;
+    }
+
+    private void deleteSilence(String id) {
+        store.delete(EntryKind.SILENCE, id);
+        synchronized (this) {
+            silences.remove(id);
+        }
+    }
+
+    private static void checkLimit(String kind, Map<String, ?> existing, String name) {
+        if (existing.size() >= COUNT_MAX && !existing.containsKey(name)) {
+            throw new RejectedException(
+                    ErrorCode.BUSY, kind + ": " + existing.size() + " (expected: at most " + COUNT_MAX + ")");
+        }
+    }
+
+    private static <T> T requireExisting(String kind, String name, @Nullable T found) {
+        if (found == null) {
+            throw new RejectedException(
+                    ErrorCode.UNKNOWN_NAME, kind + ": " + name + " (expected: an existing name)");
+        }
+        return found;
+    }
+
+    /** Stops notifying, and waits briefly for in-flight notifications. */
+    @Override
+    public void close() {
+        threads.shutdown();
+        try {
+            boolean unused = threads.awaitTermination(STOP_MS_MAX, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

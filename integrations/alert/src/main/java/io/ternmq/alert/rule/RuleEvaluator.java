@@ -1,0 +1,221 @@
+package io.ternmq.alert.rule;
+
+import io.ternmq.alert.rule.Reading.GroupLag;
+import io.ternmq.alert.rule.Reading.Sent;
+import io.ternmq.alert.rule.Reading.State;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.broker.schedule.ScheduleView;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Evaluates rules against the samples of one server, or of all shards of a cluster. One admin thread at a time. */
+public final class RuleEvaluator {
+    /** The window in which new dead letters are counted. */
+    private static final long DEAD_LETTER_WINDOW_MS = TimeUnit.MINUTES.toMillis(15);
+    /**
+     * A group without consumers whose backlog is older than this counts as abandoned: it raises no new alert, but an
+     * existing one continues.
+     */
+    private static final long ABANDONED_MS = TimeUnit.DAYS.toMillis(1);
+    /** Topics with fewer messages per hour are ignored by rate-drop rules. */
+    private static final int HOURLY_MIN = 600;
+
+    private static final int MINUTES_PER_HOUR = 60;
+    private static final int PERCENT = 100;
+
+    private final Deque<DeadLetterCounts> deadLetters = new ArrayDeque<>();
+    private final Map<String, Double> baselineRates = new HashMap<>();
+    private List<Reading> readings = List.of();
+    /** Null if a shard could not report its lag. */
+    private @Nullable Map<String, GroupLag> lags;
+
+    /** The cumulative dead-letter counts at one time, by shard and group. */
+    private record DeadLetterCounts(long timeMs, Map<String, Map<String, Long>> byShard) {}
+
+    /** Replaces the samples for a new evaluation round. */
+    public void update(long nowMs, List<Reading> newReadings) {
+        readings = List.copyOf(newReadings);
+        lags = sum(readings);
+        deadLetters.addLast(new DeadLetterCounts(
+                nowMs, readings.stream().collect(Collectors.toMap(Reading::shard, Reading::deadLetters))));
+        while (deadLetters.size() > 1 && deadLetters.getFirst().timeMs < nowMs - DEAD_LETTER_WINDOW_MS) {
+            deadLetters.removeFirst();
+        }
+    }
+
+    private static @Nullable Map<String, GroupLag> sum(List<Reading> readings) {
+        Map<String, GroupLag> sum = new HashMap<>();
+        for (Reading reading : readings) {
+            Map<String, GroupLag> part = reading.lags();
+            if (part == null) {
+                return null;
+            }
+            part.forEach((group, lag) -> sum.merge(group, lag, GroupLag::merge));
+        }
+        return sum;
+    }
+
+    private Map<String, GroupLag> lags() {
+        Map<String, GroupLag> known = lags;
+        if (known == null) {
+            throw new RejectedException(ErrorCode.STOPPED, "consumer lag is unknown");
+        }
+        return known;
+    }
+
+    /** Returns the violations of a failed-schedule rule. */
+    public List<RuleViolation> evaluate(AlertRule rule, List<ScheduleView> schedules) {
+        return violations(rule, failed(schedules));
+    }
+
+    /** Returns the violations of any other rule; rejects the call if the metric is unknown. */
+    public List<RuleViolation> evaluate(AlertRule rule) {
+        List<RuleViolation> found = switch (rule.watch()) {
+            case LAG_MESSAGES, LAG_SECONDS -> lagging(rule);
+            case NO_CONSUMER -> withoutConsumers(rule);
+            case DEAD_LETTERS -> newDeadLetters(rule);
+            case DISK -> worst(Reading::disk);
+            case DAMAGE -> worst(Reading::damage);
+            case RATE_DROP -> rateDrops(rule);
+            case FAILED_SCHEDULE -> List.of();
+        };
+        return violations(rule, found);
+    }
+
+    private static List<RuleViolation> violations(AlertRule rule, List<RuleViolation> found) {
+        return found.stream()
+                .filter(ruleViolation -> ruleViolation.value() > rule.above() && rule.appliesTo(ruleViolation.subject()))
+                .toList();
+    }
+
+    private List<RuleViolation> lagging(AlertRule rule) {
+        boolean bySeconds = rule.watch() == AlertMetric.LAG_SECONDS;
+        List<RuleViolation> found = new ArrayList<>();
+        lags().forEach((group, lag) -> {
+            long value = bySeconds ? TimeUnit.MILLISECONDS.toSeconds(lag.waitingMs()) : lag.messages();
+            if (value > rule.above()) {
+                found.add(new RuleViolation(
+                        group,
+                        value,
+                        "group " + group + " is lagging: " + lag.messages() + " messages are waiting, the oldest for "
+                                + formatDuration(lag.waitingMs()) + " in " + lag.topic(),
+                        lag.waitingMs() < ABANDONED_MS || lag.members() > 0));
+            }
+        });
+        return found;
+    }
+
+    private List<RuleViolation> withoutConsumers(AlertRule rule) {
+        List<RuleViolation> found = new ArrayList<>();
+        lags().forEach((group, lag) -> {
+            if (lag.messages() > rule.above() && lag.members() == 0) {
+                found.add(new RuleViolation(
+                        group,
+                        lag.messages(),
+                        "no consumers in group " + group + ": " + lag.messages() + " messages are waiting, the oldest for "
+                                + formatDuration(lag.waitingMs()) + " in " + lag.topic(),
+                        lag.waitingMs() < ABANDONED_MS));
+            }
+        });
+        return found;
+    }
+
+    /** Dead letters that existed at a shard's first sample do not count as new. */
+    private List<RuleViolation> newDeadLetters(AlertRule rule) {
+        Map<String, Long> added = new HashMap<>();
+        deadLetters.getLast().byShard.forEach((shard, counts) -> {
+            Map<String, Long> before = deadLetters.stream()
+                    .map(snapshot -> snapshot.byShard.get(shard))
+                    .filter(known -> known != null)
+                    .findFirst()
+                    .orElse(counts);
+            counts.forEach((group, count) -> added.merge(group, count - before.getOrDefault(group, 0L), Long::sum));
+        });
+        List<RuleViolation> found = new ArrayList<>();
+        added.forEach((group, count) -> {
+            if (count > rule.above()) {
+                found.add(new RuleViolation(
+                        group,
+                        count,
+                        count + " messages of group " + group + " became dead letters within 15 minutes",
+                        true));
+            }
+        });
+        return found;
+    }
+
+    /** Returns the worst shard's value, with the shard's name if there are several. */
+    private List<RuleViolation> worst(Function<Reading, State> part) {
+        Reading worst = readings.stream()
+                .max(Comparator.comparingLong(reading -> part.apply(reading).value()))
+                .orElseThrow();
+        State state = part.apply(worst);
+        return List.of(new RuleViolation(
+                RuleViolation.SERVER,
+                state.value(),
+                readings.size() == 1 ? state.text() : worst.shard() + ": " + state.text(),
+                true));
+    }
+
+    /**
+     * The baseline is frozen while the rate is too low; otherwise the low rate would become the baseline within an
+     * hour.
+     */
+    private List<RuleViolation> rateDrops(AlertRule rule) {
+        Map<String, Sent> topics = new HashMap<>();
+        readings.forEach(reading -> reading.sent().forEach((topic, sent) -> topics.merge(topic, sent, Sent::merge)));
+        List<RuleViolation> found = new ArrayList<>();
+        baselineRates.keySet().retainAll(topics.keySet());
+        topics.forEach((topic, sent) -> {
+            if (sent.day() == 0) { // the topic has been idle for a day
+                baselineRates.remove(topic);
+                return;
+            }
+            double average = (double) sent.hour() / MINUTES_PER_HOUR;
+            double baseline = Math.max(baselineRates.getOrDefault(topic, 0.0), average);
+            long drop = baseline * MINUTES_PER_HOUR < HOURLY_MIN
+                    ? 0
+                    : Math.max(0, Math.round(PERCENT * (1 - sent.minute() / baseline)));
+            baselineRates.put(topic, drop > rule.above() ? baseline : average);
+            found.add(new RuleViolation(
+                    topic,
+                    drop,
+                    "topic " + topic + " got " + sent.minute() + " messages in the last minute, " + drop
+                            + " % fewer than usual",
+                    true));
+        });
+        return found;
+    }
+
+    private static List<RuleViolation> failed(List<ScheduleView> schedules) {
+        List<RuleViolation> found = new ArrayList<>();
+        for (ScheduleView view : schedules) {
+            String problem = view.waiting() != null || view.last() == null
+                    ? view.waiting()
+                    : view.last().error();
+            if (problem != null) {
+                String name = view.schedule().name();
+                found.add(new RuleViolation(name, 1, "schedule " + name + " could not send its message: " + problem, true));
+            }
+        }
+        return found;
+    }
+
+    private static String formatDuration(long ms) {
+        long minutes = TimeUnit.MILLISECONDS.toMinutes(ms);
+        if (minutes < 2) {
+            return TimeUnit.MILLISECONDS.toSeconds(ms) + " s";
+        }
+        return minutes < 2 * MINUTES_PER_HOUR ? minutes + " min" : minutes / MINUTES_PER_HOUR + " h";
+    }
+}

@@ -1,0 +1,187 @@
+package io.ternmq.grpc;
+
+import io.grpc.Attributes;
+import io.grpc.Codec;
+import io.grpc.DecompressorRegistry;
+import io.grpc.Server;
+import io.grpc.netty.NettyServerBuilder;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
+import io.netty.util.concurrent.EventExecutor;
+import io.ternmq.broker.core.Broker;
+import io.ternmq.broker.core.CannotListenException;
+import io.ternmq.broker.core.RateLimitedLog;
+import io.ternmq.broker.account.Authentication;
+import io.ternmq.shard.memory.Charge;
+import io.ternmq.shard.memory.MemoryAccount;
+import io.ternmq.shard.memory.MemoryUse;
+import io.ternmq.broker.request.MemoryLimit;
+import io.ternmq.broker.traffic.ClientThrottles;
+import io.ternmq.grpc.call.GrpcConnection;
+import io.ternmq.grpc.call.CallLimiter;
+import io.ternmq.grpc.call.CallLoop;
+import io.ternmq.grpc.call.InboundBytes;
+import io.ternmq.grpc.tls.TlsContexts;
+import io.ternmq.grpc.tls.TlsOrPlain;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.agrona.concurrent.EpochClock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Serves RocketMQ v5 gRPC clients on at most two event loops and no other threads. */
+public final class GrpcServer implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(GrpcServer.class);
+
+    /** The shortest keep-alive ping interval permitted to clients. RocketMQ's clients ping every 30 seconds. */
+    private static final long CLIENT_PING_MS_MIN = 5_000;
+
+    private static final long PING_MS = 60_000;
+    private static final long PING_TIMEOUT_MS = 20_000;
+    private static final long CLOSE_MS_MAX = 2_000;
+    private static final int BACKLOG = 1_024;
+
+    /** The heap estimate of an idle HTTP/2 connection with its header tables, and with TLS. */
+    private static final int CONNECTION_BYTES = 24 * 1024;
+
+    /** Compression is disabled: no RocketMQ client uses it, and the decompressed size is unknown in advance. */
+    private static final DecompressorRegistry UNCOMPRESSED =
+            DecompressorRegistry.emptyInstance().with(Codec.Identity.NONE, false);
+
+    private final ClientErrorLogFilter clientErrorLogFilter;
+    private final GrpcTransport grpcTransport;
+    private final Map<EventLoop, CallLoop> loops = new ConcurrentHashMap<>();
+    private final Map<GrpcConnection, Boolean> connections = new ConcurrentHashMap<>();
+    private final AtomicInteger connectionCount = new AtomicInteger();
+    private volatile boolean isClosing;
+    private final GrpcSettings settings;
+    private final MemoryLimit memory;
+    private final MemoryAccount account;
+    private final EpochClock clock;
+    private final Authentication authentication;
+    private final TlsOrPlain negotiator;
+    private final Server server;
+
+    private GrpcServer(GrpcSettings settings, Broker broker) {
+        this.settings = settings;
+        this.memory = new MemoryLimit(
+                settings.limits().outboundBytesMax(), settings.limits().outboundBytesMax(), broker.memory());
+        this.account = broker.memory();
+        this.clock = broker.clock();
+        this.authentication = broker.authentication();
+        RateLimitedLog warnings = new RateLimitedLog(LOG, broker::timeMs);
+        this.clientErrorLogFilter = ClientErrorLogFilter.install(line -> warnings.warn("garbage", line));
+        this.grpcTransport = GrpcTransport.open(Runtime.getRuntime().availableProcessors());
+        for (EventExecutor executor : grpcTransport.group()) {
+            EventLoop loop = (EventLoop) executor;
+            loops.put(
+                    loop,
+                    new CallLoop(
+                            loop,
+                            broker.clientLoop(loop, () -> {}),
+                            settings.limits().stalledMs()));
+        }
+        this.negotiator = new TlsOrPlain(
+                new TlsContexts(settings.tls(), clock),
+                settings.tls().isRequired(),
+                broker.readers()::offload,
+                this::onNewConnection);
+        GrpcLimits limits = settings.limits();
+        InboundBytes inbound = new InboundBytes(limits.inboundBytesMax(), limits.busyBytesMax(), account);
+        CallLimiter calls = new CallLimiter(limits.callsMax(), account);
+        this.server = NettyServerBuilder.forAddress(new InetSocketAddress(settings.host(), settings.port()))
+                .bossEventLoopGroup(grpcTransport.group())
+                .workerEventLoopGroup(grpcTransport.group())
+                .channelType(grpcTransport.channelType())
+                .withOption(ChannelOption.SO_BACKLOG, BACKLOG)
+                .withChildOption(ChannelOption.TCP_NODELAY, true)
+                .directExecutor()
+                .decompressorRegistry(UNCOMPRESSED)
+                .protocolNegotiator(negotiator)
+                .addStreamTracerFactory(inbound)
+                .addStreamTracerFactory(calls)
+                .intercept(calls)
+                .maxConcurrentCallsPerConnection(limits.callsPerConnectionMax())
+                .maxInboundMessageSize(limits.messageBytesMax())
+                .maxInboundMetadataSize(limits.metadataBytesMax())
+                .maxConnectionIdle(limits.idleMs(), TimeUnit.MILLISECONDS)
+                .permitKeepAliveTime(CLIENT_PING_MS_MIN, TimeUnit.MILLISECONDS)
+                .permitKeepAliveWithoutCalls(true)
+                .keepAliveTime(PING_MS, TimeUnit.MILLISECONDS)
+                .keepAliveTimeout(PING_TIMEOUT_MS, TimeUnit.MILLISECONDS)
+                .addService(MessagingMethods.define(settings, broker, inbound))
+                .build();
+    }
+
+    /**
+     * Starts the server.
+     *
+     * @throws CannotListenException if the port is in use or the address is not local
+     */
+    public static GrpcServer start(GrpcSettings settings, Broker broker) {
+        GrpcServer started = new GrpcServer(settings, broker);
+        try {
+            started.server.start();
+            return started;
+        } catch (IOException e) {
+            started.close();
+            Throwable cause = e.getCause() == null ? e : e.getCause();
+            throw new CannotListenException(settings.host(), settings.port(), cause);
+        }
+    }
+
+    public int port() {
+        return server.getPort();
+    }
+
+    /**
+     * Closes all current and future connections so that clients fail over to another node. Later responses are
+     * discarded. Non-blocking; callable from any thread.
+     */
+    public void disconnectClients() {
+        isClosing = true;
+        connections.keySet().forEach(GrpcConnection::close);
+    }
+
+    /** Stops accepting connections, then closes all open ones. In-flight calls get no response. */
+    @Override
+    public void close() {
+        server.shutdown();
+        disconnectClients();
+        server.shutdownNow();
+        grpcTransport
+                .group()
+                .shutdownGracefully(0, CLOSE_MS_MAX, TimeUnit.MILLISECONDS)
+                .awaitUninterruptibly();
+        clientErrorLogFilter.close();
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // An excess connection is just closed; nothing depends on the result.
+    private Attributes onNewConnection(Channel channel) {
+        CallLoop loop = Objects.requireNonNull(loops.get(channel.eventLoop()));
+        ClientThrottles throttles = new ClientThrottles(settings.sendRate(), clock.time());
+        GrpcConnection connection = new GrpcConnection(channel, loop, throttles, memory.newShare(), authentication);
+        connections.put(connection, true);
+        Charge charge = account.newCharge(MemoryUse.CONNECTIONS);
+        if (!charge.tryAdd(CONNECTION_BYTES)) {
+            String unused = account.reportRejection(MemoryUse.CONNECTIONS);
+            connection.close();
+        }
+        if (connectionCount.incrementAndGet() > settings.limits().connectionsMax() || isClosing) {
+            connection.close();
+        }
+        channel.closeFuture().addListener(closed -> {
+            connections.remove(connection);
+            connection.memory().close();
+            connectionCount.decrementAndGet();
+            charge.resize(0);
+        });
+        return Attributes.newBuilder().set(GrpcConnection.KEY, connection).build();
+    }
+}

@@ -1,0 +1,121 @@
+package io.ternmq.grpc;
+
+import apache.rocketmq.v2.Code;
+import apache.rocketmq.v2.MessagingServiceGrpc;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerServiceDefinition;
+import io.ternmq.broker.core.Broker;
+import io.ternmq.broker.core.ConsumerRules;
+import io.ternmq.broker.receive.ConsumeService;
+import io.ternmq.broker.send.ProduceOptions;
+import io.ternmq.broker.send.ProduceService;
+import io.ternmq.grpc.call.BoundedRequestMarshaller;
+import io.ternmq.grpc.call.GrpcCall;
+import io.ternmq.grpc.call.InboundBytes;
+import io.ternmq.grpc.call.UnaryMethod;
+import io.ternmq.grpc.client.ClientSessions;
+import io.ternmq.grpc.client.HeartbeatHandlers;
+import io.ternmq.grpc.client.TelemetryMethod;
+import io.ternmq.grpc.client.TransactionProducers;
+import io.ternmq.grpc.pull.OffsetHandlers;
+import io.ternmq.grpc.pull.PullHandler;
+import io.ternmq.grpc.receive.LeaseHandlers;
+import io.ternmq.grpc.receive.ReceiveHandler;
+import io.ternmq.grpc.route.RouteHandlers;
+import io.ternmq.grpc.send.SendHandler;
+import io.ternmq.grpc.transaction.EndTransactionHandler;
+import io.ternmq.grpc.transaction.GrpcTransactionCheckSender;
+import io.ternmq.grpc.transaction.RecallHandler;
+import io.ternmq.protocol.message.HostAddress;
+import java.net.InetSocketAddress;
+import java.util.function.BiConsumer;
+
+/** Maps the methods of the gRPC messaging service to handlers. */
+final class MessagingMethods {
+    private final ServerServiceDefinition.Builder service =
+            ServerServiceDefinition.builder(MessagingServiceGrpc.SERVICE_NAME);
+    private final GrpcSettings settings;
+    private final Broker broker;
+    private final InboundBytes inbound;
+    private final ClientSessions sessions;
+    private final ConsumerRules rules;
+    private final ConsumeService consumeService;
+
+    private MessagingMethods(GrpcSettings settings, Broker broker, InboundBytes inbound) {
+        this.settings = settings;
+        this.broker = broker;
+        this.inbound = inbound;
+        this.sessions = new ClientSessions(
+                settings.limits().sessionsMax(), settings.limits().roleCharsMax());
+        this.rules = new ConsumerRules(broker, settings.creation());
+        this.consumeService = new ConsumeService(broker, rules);
+    }
+
+    static ServerServiceDefinition define(GrpcSettings settings, Broker broker, InboundBytes inbound) {
+        MessagingMethods methods = new MessagingMethods(settings, broker, inbound);
+        methods.clients();
+        methods.routes();
+        methods.sends();
+        methods.receives();
+        methods.pulls();
+        methods.unsupported();
+        return methods.service.build();
+    }
+
+    private void clients() {
+        HeartbeatHandlers presence = new HeartbeatHandlers(broker, sessions);
+        service.addMethod(
+                BoundedRequestMarshaller.of(MessagingServiceGrpc.getTelemetryMethod()),
+                new TelemetryMethod(broker, settings.creation(), sessions));
+        add(MessagingServiceGrpc.getHeartbeatMethod(), presence::heartbeat);
+        add(MessagingServiceGrpc.getNotifyClientTerminationMethod(), presence::termination);
+    }
+
+    private void routes() {
+        RouteHandlers routes = new RouteHandlers(
+                broker, settings.brokerName(), RouteHandlers.endpoints(settings.advertisedHost(), settings.port()));
+        add(MessagingServiceGrpc.getQueryRouteMethod(), routes::route);
+        add(MessagingServiceGrpc.getQueryAssignmentMethod(), routes::assignment);
+    }
+
+    private void sends() {
+        HostAddress address = HostAddress.of(new InetSocketAddress(settings.advertisedHost(), settings.port()));
+        ProduceService produceService = new ProduceService(broker, new ProduceOptions(address, "", false));
+        SendHandler sends = new SendHandler(
+                broker::timeMs, produceService, settings.brokerName(), inbound, new TransactionProducers(broker, sessions));
+        broker.transactionChecks().register(new GrpcTransactionCheckSender());
+        add(MessagingServiceGrpc.getSendMessageMethod(), sends::send);
+        add(MessagingServiceGrpc.getEndTransactionMethod(), new EndTransactionHandler(produceService)::end);
+        add(MessagingServiceGrpc.getRecallMessageMethod(), new RecallHandler(broker, settings.brokerName())::recall);
+    }
+
+    private void receives() {
+        LeaseHandlers leases = new LeaseHandlers(consumeService.settlements());
+        add(
+                MessagingServiceGrpc.getReceiveMessageMethod(),
+                new ReceiveHandler(consumeService, rules, sessions, broker.clock())::receive);
+        add(MessagingServiceGrpc.getAckMessageMethod(), leases::acknowledge);
+        add(MessagingServiceGrpc.getChangeInvisibleDurationMethod(), leases::change);
+        add(MessagingServiceGrpc.getForwardMessageToDeadLetterQueueMethod(), leases::forward);
+    }
+
+    private void pulls() {
+        OffsetHandlers offsets = new OffsetHandlers(consumeService, rules, sessions);
+        add(MessagingServiceGrpc.getPullMessageMethod(), new PullHandler(consumeService, sessions)::pull);
+        add(MessagingServiceGrpc.getUpdateOffsetMethod(), offsets::update);
+        add(MessagingServiceGrpc.getGetOffsetMethod(), offsets::get);
+        add(MessagingServiceGrpc.getQueryOffsetMethod(), offsets::query);
+    }
+
+    /** Registers the methods that need lite topics, which are not supported. */
+    private void unsupported() {
+        add(
+                MessagingServiceGrpc.getSyncLiteSubscriptionMethod(),
+                (grpcCall, request) ->
+                        grpcCall.reject(Code.UNSUPPORTED, "SyncLiteSubscription is not supported by this server"));
+    }
+
+    private <Q, R> void add(MethodDescriptor<Q, R> method, BiConsumer<GrpcCall<R>, Q> handler) {
+        service.addMethod(BoundedRequestMarshaller.of(method), new UnaryMethod<>(method, handler));
+    }
+}

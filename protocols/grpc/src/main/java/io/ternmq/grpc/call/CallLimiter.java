@@ -1,0 +1,78 @@
+package io.ternmq.grpc.call;
+
+import io.grpc.InternalMetadata;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerStreamTracer;
+import io.grpc.Status;
+import io.ternmq.shard.memory.MemoryAccount;
+import io.ternmq.shard.memory.MemoryUse;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Limits the in-flight calls over all connections, including long polls. Each call takes memory, and the
+ * per-connection limit alone would allow too many in total. Thread-safe.
+ */
+public final class CallLimiter extends ServerStreamTracer.Factory implements ServerInterceptor {
+    /** The heap estimate of a call, without its headers. */
+    private static final int CALL_BYTES = 2 * 1024;
+
+    private static final int HEADER_PART_BYTES = 24;
+
+    private final AtomicInteger count = new AtomicInteger();
+    private final int countMax;
+    private final MemoryAccount memory;
+
+    public CallLimiter(int countMax, MemoryAccount memory) {
+        this.memory = memory;
+        this.countMax = countMax;
+    }
+
+    @Override
+    public ServerStreamTracer newServerStreamTracer(String fullMethodName, Metadata headers) {
+        count.incrementAndGet();
+        MemoryUse use = useOf(fullMethodName);
+        long bytes = heapBytes(headers);
+        memory.charge(use, bytes);
+        return new ServerStreamTracer() {
+            @Override
+            public void streamClosed(Status status) {
+                count.decrementAndGet();
+                memory.release(use, bytes);
+            }
+        };
+    }
+
+    /** Calls that stay open are charged apart from short ones, so that they cannot keep sends and acknowledgements out. */
+    private static MemoryUse useOf(String fullMethodName) {
+        if (fullMethodName.endsWith("/Telemetry")) {
+            return MemoryUse.CONNECTIONS;
+        }
+        return fullMethodName.endsWith("/ReceiveMessage") || fullMethodName.endsWith("/PullMessage")
+                ? MemoryUse.WAITING
+                : MemoryUse.REQUESTS;
+    }
+
+    private static long heapBytes(Metadata headers) {
+        long bytes = CALL_BYTES;
+        for (byte[] nameOrValue : InternalMetadata.serialize(headers)) {
+            bytes += HEADER_PART_BYTES + nameOrValue.length;
+        }
+        return bytes;
+    }
+
+    @Override
+    public <Q, R> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+        MemoryUse use = useOf(call.getMethodDescriptor().getFullMethodName());
+        boolean isTooMany = count.get() > countMax;
+        if (isTooMany || !memory.hasCapacity(use, 1)) {
+            String reason = isTooMany ? "too many calls" : memory.reportRejection(use);
+            call.close(Status.RESOURCE_EXHAUSTED.withDescription(reason), new Metadata());
+            return new ServerCall.Listener<>() {};
+        }
+        return next.startCall(call, headers);
+    }
+}

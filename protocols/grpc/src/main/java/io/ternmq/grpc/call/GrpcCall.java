@@ -1,0 +1,246 @@
+package io.ternmq.grpc.call;
+
+import apache.rocketmq.v2.Code;
+import apache.rocketmq.v2.Status;
+import io.grpc.Context;
+import io.grpc.Deadline;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.ternmq.broker.account.Principal;
+import io.ternmq.shard.claim.Connection;
+import io.ternmq.shard.command.Command;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.broker.request.Client;
+import io.ternmq.broker.request.Completion;
+import io.ternmq.broker.request.LoopReplies;
+import io.ternmq.broker.request.MemoryLimit;
+import io.ternmq.broker.traffic.ClientThrottles;
+import io.ternmq.protocol.message.HostAddress;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One gRPC call and its response of one or more messages. Confined to the event loop; other threads get there through
+ * {@link CallLoop#replies}.
+ *
+ * @param <R> the response type
+ */
+public final class GrpcCall<R> implements Client {
+    private final ServerCall<?, R> call;
+    private final GrpcConnection connection;
+    private final ClientHeaders headers;
+    private final Function<Status, R> ofStatus;
+    private final @Nullable Deadline deadline = Context.current().getDeadline();
+    private @Nullable Completion whenReady;
+    private @Nullable Runnable whenCancelled;
+    private @Nullable UnreadResponse share;
+    private @Nullable Connection member;
+    private Principal principal = Principal.UNAUTHENTICATED;
+    private boolean headersSent;
+    private volatile boolean completed;
+
+    GrpcCall(ServerCall<?, R> call, GrpcConnection connection, ClientHeaders headers, Function<Status, R> ofStatus) {
+        this.call = call;
+        this.connection = connection;
+        this.headers = headers;
+        this.ofStatus = ofStatus;
+    }
+
+    public GrpcConnection connection() {
+        return connection;
+    }
+
+    public CallLoop loop() {
+        return connection.loop();
+    }
+
+    public ClientHeaders headers() {
+        return headers;
+    }
+
+    /** Returns the milliseconds until the call's deadline, or {@link Long#MAX_VALUE} if it has none. */
+    public long remainingMs() {
+        return deadline == null ? Long.MAX_VALUE : deadline.timeRemaining(TimeUnit.MILLISECONDS);
+    }
+
+    @Override
+    public boolean isOpen() {
+        return !call.isCancelled() && !completed;
+    }
+
+    @Override
+    public boolean submit(Command command) {
+        return loop().submit(command);
+    }
+
+    @Override
+    public String id() {
+        return headers.clientId();
+    }
+
+    @Override
+    public Principal principal() {
+        return principal;
+    }
+
+    /**
+     * Authenticates the caller.
+     *
+     * @throws RejectedException if authentication fails
+     */
+    void authenticate() {
+        principal = connection.authenticate(headers);
+    }
+
+    @Override
+    public HostAddress address() {
+        return connection.peer();
+    }
+
+    @Override
+    public @Nullable Connection member() {
+        return member;
+    }
+
+    /**
+     * Sets the caller's group membership.
+     *
+     * @param newMember the client's telemetry session; null if it has none
+     */
+    public void setMember(@Nullable Connection newMember) {
+        member = newMember;
+    }
+
+    @Override
+    public void later(long delayMs, Completion step) {
+        loop().later(delayMs, step::finish);
+    }
+
+    @Override
+    public LoopReplies replies() {
+        return loop().replies();
+    }
+
+    @Override
+    public ClientThrottles throttles() {
+        return connection.throttles();
+    }
+
+    @Override
+    public MemoryLimit.Share memory() {
+        return connection.memory();
+    }
+
+    @Override
+    public void onSent(int messages, long bytes, long nowMs) {
+        throttles().sending().charge(messages, bytes, nowMs);
+    }
+
+    /** Responds with a single message and ends the call. */
+    public void respond(R response) {
+        if (isOpen()) {
+            write(response);
+            end();
+        }
+    }
+
+    /** Responds with only an OK status. */
+    public void succeed() {
+        respond(ofStatus.apply(Statuses.OK));
+    }
+
+    public void reject(Code code, String reason) {
+        respond(ofStatus.apply(Statuses.of(code, reason)));
+    }
+
+    public void reject(CallRejectedException rejection) {
+        reject(rejection.code(), rejection.reason());
+    }
+
+    public void reject(RejectedException rejection) {
+        reject(Statuses.code(rejection.errorCode()), rejection.detail());
+    }
+
+    /** Responds with an internal error. The cause must have been logged. */
+    public void fail() {
+        reject(Code.INTERNAL_SERVER_ERROR, "internal error");
+    }
+
+    /** Writes one message of a streaming response. Does nothing if the call has ended. */
+    public void write(R response) {
+        if (!isOpen()) {
+            return;
+        }
+        if (!headersSent) {
+            headersSent = true;
+            call.sendHeaders(new Metadata());
+        }
+        call.sendMessage(response);
+    }
+
+    public void end() {
+        end(io.grpc.Status.OK);
+    }
+
+    /** Ends the call with a transport-level gRPC status. */
+    public void end(io.grpc.Status status) {
+        if (isOpen()) {
+            completed = true;
+            call.close(status, new Metadata());
+        }
+    }
+
+    @Override
+    public boolean isReady() {
+        return call.isReady();
+    }
+
+    /** Runs the work as soon as the call is writable; never after the call has ended. */
+    @Override
+    public void whenReady(Completion work) {
+        if (call.isReady()) {
+            work.finish();
+        } else {
+            whenReady = work;
+        }
+    }
+
+    /** Runs the work if the call is cancelled before the client has read the response. */
+    public void whenCancelled(Runnable work) {
+        whenCancelled = work;
+    }
+
+    /** Charges the response's bytes to the connection until the client has read them. */
+    public void chargeResponse(long bytes) {
+        if (isOpen() && share == null) {
+            share = new UnreadResponse(connection, bytes);
+        }
+    }
+
+    void onReady() {
+        Completion work = whenReady;
+        if (work != null) {
+            whenReady = null;
+            work.finish();
+        }
+    }
+
+    /** Called if the client cancels or disconnects before it has the whole response. */
+    void onCancelled() {
+        onEnded();
+        if (whenCancelled != null) {
+            whenCancelled.run();
+            whenCancelled = null;
+        }
+    }
+
+    void onEnded() {
+        completed = true;
+        whenReady = null;
+        if (share != null) {
+            share.release();
+            share = null;
+        }
+    }
+}

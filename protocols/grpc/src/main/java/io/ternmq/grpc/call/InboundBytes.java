@@ -1,0 +1,94 @@
+package io.ternmq.grpc.call;
+
+import io.grpc.Metadata;
+import io.grpc.ServerStreamTracer;
+import io.grpc.Status;
+import io.ternmq.shard.memory.MemoryAccount;
+import io.ternmq.shard.memory.MemoryUse;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks the bytes of in-flight requests over all connections, including partly received ones. A connection that
+ * exceeds the limit is closed, because many never-completed requests could otherwise exhaust the memory. Thread-safe.
+ */
+public final class InboundBytes extends ServerStreamTracer.Factory {
+    /** A request up to this size does not close its connection when the memory budget is exhausted. */
+    private static final int SMALL_REQUEST_BYTES = 4 * 1024;
+
+    private final AtomicLong bytes = new AtomicLong();
+    private final long bytesMax;
+    private final long busyBytesMax;
+    private final MemoryAccount memory;
+
+    /**
+     * Creates the tracker.
+     *
+     * @param bytesMax the total above which connections are closed
+     * @param busyBytesMax the total above which sends should be rejected
+     * @param memory also charged, because received requests are parsed onto the heap
+     */
+    public InboundBytes(long bytesMax, long busyBytesMax, MemoryAccount memory) {
+        this.memory = memory;
+        this.bytesMax = bytesMax;
+        this.busyBytesMax = busyBytesMax;
+    }
+
+    /** Returns whether new work should be rejected. */
+    public boolean isBusy() {
+        if (!memory.hasCapacity(MemoryUse.REQUESTS, 1)) {
+            String unused = memory.reportRejection(MemoryUse.REQUESTS);
+            return true;
+        }
+        return bytes.get() > busyBytesMax;
+    }
+
+    @Override
+    public ServerStreamTracer newServerStreamTracer(String fullMethodName, Metadata headers) {
+        return new CallTracer();
+    }
+
+    /** Tracks the bytes of one call. For a client stream, only the incomplete message counts. */
+    private final class CallTracer extends ServerStreamTracer {
+        private @Nullable GrpcConnection connection;
+        private boolean isStream;
+        private long held;
+
+        @Override
+        public void serverCallStarted(ServerCallInfo<?, ?> callInfo) {
+            connection = callInfo.getAttributes().get(GrpcConnection.KEY);
+            isStream = !callInfo.getMethodDescriptor().getType().clientSendsOneMessage();
+        }
+
+        @Override
+        public void inboundWireSize(long size) {
+            held += size;
+            boolean fits = held <= SMALL_REQUEST_BYTES || memory.hasHeadroom(MemoryUse.REQUESTS, size);
+            memory.charge(MemoryUse.REQUESTS, size);
+            if (!fits) {
+                String unused = memory.reportRejection(MemoryUse.REQUESTS);
+            }
+            if ((bytes.addAndGet(size) > bytesMax || !fits) && connection != null) {
+                connection.close();
+            }
+        }
+
+        @Override
+        public void inboundMessageRead(int seqNo, long wireSize, long uncompressedSize) {
+            if (isStream) {
+                release();
+            }
+        }
+
+        @Override
+        public void streamClosed(Status status) {
+            release();
+        }
+
+        private void release() {
+            bytes.addAndGet(-held);
+            memory.release(MemoryUse.REQUESTS, held);
+            held = 0;
+        }
+    }
+}

@@ -1,0 +1,208 @@
+package io.ternmq.grpc.client;
+
+import apache.rocketmq.v2.Code;
+import apache.rocketmq.v2.PrintThreadStackTraceCommand;
+import apache.rocketmq.v2.TelemetryCommand;
+import apache.rocketmq.v2.VerifyMessageCommand;
+import io.grpc.Status;
+import io.ternmq.broker.core.InspectableConsumer;
+import io.ternmq.broker.account.Principal;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.broker.member.Member;
+import io.ternmq.grpc.call.GrpcConnection;
+import io.ternmq.grpc.call.ClientHeaders;
+import io.ternmq.grpc.convert.MessageConverter;
+import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.remoting.RemotingVersion;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** A client with an open telemetry stream, and its declared settings. Thread-safe. */
+public final class ClientSession implements InspectableConsumer {
+    /** Maximum number of undeclared transaction topics tracked per client. */
+    static final int TRANSACTION_TOPICS_MAX = 1_024;
+
+    private final TelemetryStream stream;
+    private final ClientHeaders headers;
+    private volatile Member member;
+    private final Map<String, Boolean> transactionTopics = new LinkedHashMap<>(4, 0.75f, true);
+    private volatile ClientRole role;
+    private volatile boolean isTerminated;
+    private final PendingTelemetryCommands pendingCommands = new PendingTelemetryCommands();
+
+    ClientSession(ClientHeaders headers, TelemetryStream stream, ClientRole role, Principal principal) {
+        this.stream = stream;
+        this.headers = headers;
+        this.role = role;
+        this.member = new Member(headers.clientId(), headers.language(), RemotingVersion.V5_5_0, this, principal);
+    }
+
+    public Member member() {
+        return member;
+    }
+
+    /**
+     * Verifies the stream's own signature again, for a stream that was opened before its user existed. Any thread.
+     *
+     * @throws RejectedException if the stream has no valid signature
+     */
+    void reauthenticate() {
+        Principal principal = stream.connection().authenticate(headers);
+        member = new Member(headers.clientId(), headers.language(), RemotingVersion.V5_5_0, this, principal);
+    }
+
+    ClientRole role() {
+        return role;
+    }
+
+    void setRole(ClientRole newRole) {
+        role = newRole;
+    }
+
+    /**
+     * Records a transactional send to a topic, which may be undeclared. Returns the least recently used topic if one
+     * was evicted.
+     */
+    Optional<String> addTransactionTopic(String topic) {
+        synchronized (transactionTopics) {
+            transactionTopics.put(topic, true);
+            Iterator<String> leastRecent = transactionTopics.keySet().iterator();
+            if (transactionTopics.size() <= TRANSACTION_TOPICS_MAX) {
+                return Optional.empty();
+            }
+            String evicted = leastRecent.next();
+            leastRecent.remove();
+            return Optional.of(evicted);
+        }
+    }
+
+    /** Returns the topics of the most recent transactional sends. */
+    List<String> transactionTopics() {
+        synchronized (transactionTopics) {
+            return List.copyOf(transactionTopics.keySet());
+        }
+    }
+
+    /** Returns whether the client declared the topic or sent transactional messages to it. */
+    boolean isProducerOf(String topic) {
+        synchronized (transactionTopics) {
+            if (transactionTopics.containsKey(topic)) {
+                return true;
+            }
+        }
+        return role.topics().contains(topic);
+    }
+
+    TelemetryStream stream() {
+        return stream;
+    }
+
+    @Override
+    public boolean isOpen() {
+        return !isTerminated && stream.isOpen();
+    }
+
+    public boolean usesConnection(GrpcConnection connection) {
+        return stream.connection() == connection;
+    }
+
+    /** Marks the client as terminated. Its stream may stay open for a while. */
+    void markTerminated() {
+        isTerminated = true;
+    }
+
+    /** Sends a command if the stream is writable. {@code afterSend} always runs, on the stream's event loop. */
+    public void send(TelemetryCommand command, Runnable afterSend) {
+        inLoop(open -> {
+            try {
+                if (open.isReady()) {
+                    open.write(command);
+                }
+            } finally {
+                afterSend.run();
+            }
+        });
+    }
+
+    @Override
+    public String remoteAddress() {
+        return stream.connection().peer().toString();
+    }
+
+    @Override
+    public String protocol() {
+        return "grpc";
+    }
+
+    /** No-op: these clients do not rebalance queues. */
+    @Override
+    public void membersChanged(String group) {}
+
+    @Override
+    public void close() {
+        inLoop(open -> open.end(Status.ABORTED.withDescription("heartbeat timeout")));
+    }
+
+    @Override
+    public void threadStack(Consumer<@Nullable String> callback) {
+        request(
+                nonce -> TelemetryCommand.newBuilder()
+                        .setPrintThreadStackTraceCommand(
+                                PrintThreadStackTraceCommand.newBuilder().setNonce(nonce)),
+                command -> callback.accept(
+                        command == null ? null : command.getThreadStackTrace().getThreadStackTrace()));
+    }
+
+    @Override
+    public void consume(byte[] record, Consumer<@Nullable Verdict> callback) {
+        MessageRecord view = new MessageRecord().wrap(new UnsafeBuffer(record), 0, record.length);
+        request(
+                nonce -> TelemetryCommand.newBuilder()
+                        .setVerifyMessageCommand(VerifyMessageCommand.newBuilder()
+                                .setNonce(nonce)
+                                .setMessage(new MessageConverter().sent(view))),
+                command -> callback.accept(
+                        command == null ? null : verdict(command.getStatus().getCode())));
+    }
+
+    /** Handles a client's response. Event loop only. */
+    void onResponse(String nonce, TelemetryCommand command) {
+        pendingCommands.complete(nonce, command);
+    }
+
+    /** Called on the event loop when the stream has ended. */
+    void onStreamEnded() {
+        pendingCommands.failAll();
+    }
+
+    private void request(Function<String, TelemetryCommand.Builder> commandFactory, Consumer<@Nullable TelemetryCommand> callback) {
+        inLoop(open -> {
+            String nonce = open.isOpen() && open.isReady() ? pendingCommands.register(callback) : null;
+            if (nonce == null) {
+                callback.accept(null);
+            } else {
+                open.write(commandFactory.apply(nonce).build());
+                open.connection().loop().later(PendingTelemetryCommands.RESPONSE_TIMEOUT_MS, () -> pendingCommands.complete(nonce, null));
+            }
+        });
+    }
+
+    private static Verdict verdict(Code code) {
+        return switch (code) {
+            case OK -> Verdict.CONSUMED;
+            case FAILED_TO_CONSUME_MESSAGE -> Verdict.FAILED;
+            default -> Verdict.UNSUPPORTED;
+        };
+    }
+
+    private void inLoop(Consumer<TelemetryStream> work) {
+        stream.connection().loop().replies().run(() -> work.accept(stream));
+    }
+}

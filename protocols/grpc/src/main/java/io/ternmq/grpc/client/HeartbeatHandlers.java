@@ -1,0 +1,69 @@
+package io.ternmq.grpc.client;
+
+import apache.rocketmq.v2.ClientType;
+import apache.rocketmq.v2.Code;
+import apache.rocketmq.v2.HeartbeatRequest;
+import apache.rocketmq.v2.HeartbeatResponse;
+import apache.rocketmq.v2.NotifyClientTerminationRequest;
+import apache.rocketmq.v2.NotifyClientTerminationResponse;
+import io.ternmq.broker.core.Broker;
+import io.ternmq.broker.account.Authorizer;
+import io.ternmq.broker.account.Principal;
+import io.ternmq.grpc.call.GrpcCall;
+import io.ternmq.grpc.call.CallRejectedException;
+import io.ternmq.grpc.convert.NameRules;
+import java.util.Set;
+
+/** Handles client heartbeats and termination notices. */
+public final class HeartbeatHandlers {
+    private static final Set<ClientType> CONSUMERS = Set.of(ClientType.PUSH_CONSUMER, ClientType.SIMPLE_CONSUMER);
+
+    private final ClientSessions sessions;
+    private final GroupRegistrar groupRegistrar;
+    private final Authorizer authorizer;
+
+    public HeartbeatHandlers(Broker broker, ClientSessions sessions) {
+        this.sessions = sessions;
+        this.authorizer = broker.authorizer();
+        this.groupRegistrar = new GroupRegistrar(broker);
+    }
+
+    public void heartbeat(GrpcCall<HeartbeatResponse> grpcCall, HeartbeatRequest request) {
+        ClientSession session = requireSession(grpcCall);
+        if (CONSUMERS.contains(session.role().type())) {
+            String unused = NameRules.group(request.getGroup());
+        }
+        if (!authorizer.current(session.member().principal()).isAuthenticated()) {
+            session.reauthenticate();
+        }
+        groupRegistrar.join(session);
+        grpcCall.succeed();
+    }
+
+    public void termination(GrpcCall<NotifyClientTerminationResponse> grpcCall, NotifyClientTerminationRequest request) {
+        ClientSession session = requireSession(grpcCall);
+        if (CONSUMERS.contains(session.role().type())) {
+            String unused = NameRules.group(request.getGroup());
+        }
+        session.markTerminated();
+        sessions.remove(session);
+        groupRegistrar.leave(session);
+        grpcCall.succeed();
+    }
+
+    private ClientSession requireSession(GrpcCall<?> grpcCall) {
+        ClientSession session = sessions.get(grpcCall.headers().clientId());
+        if (session == null) {
+            throw new CallRejectedException(Code.UNRECOGNIZED_CLIENT_TYPE, "cannot find client settings for this client");
+        }
+        Principal owner = session.member().principal();
+        if (!owner.name().isEmpty() && !owner.name().equals(grpcCall.principal().name())) {
+            throw new CallRejectedException(Code.FORBIDDEN, "client id: " + grpcCall.id() + " (expected: an id that does not belong to another user)");
+        }
+        ClientType type = session.role().type();
+        if (type != ClientType.PRODUCER && !CONSUMERS.contains(type)) {
+            throw new CallRejectedException(Code.UNRECOGNIZED_CLIENT_TYPE, type.name());
+        }
+        return session;
+    }
+}

@@ -1,0 +1,24 @@
+package io.ternmq.grpc.client;
+
+import io.ternmq.broker.core.Broker;
+
+/**
+ * Registers the senders of transactional messages as targets for transaction checks, because clients need not declare
+ * their topics. Thread-safe.
+ */
+public final class TransactionProducers {
+    private final GroupRegistrar groupRegistrar;
+    private final ClientSessions sessions;
+
+    public TransactionProducers(Broker broker, ClientSessions sessions) {
+        this.groupRegistrar = new GroupRegistrar(broker);
+        this.sessions = sessions;
+    }
+
+    public void register(String clientId, String topic) {
+        ClientSession session = sessions.get(clientId);
+        if (session != null) {
+            groupRegistrar.addTransactionTopic(session, topic);
+        }
+    }
+}

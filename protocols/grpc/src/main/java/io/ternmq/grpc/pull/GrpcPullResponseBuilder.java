@@ -1,0 +1,89 @@
+package io.ternmq.grpc.pull;
+
+import apache.rocketmq.v2.Code;
+import apache.rocketmq.v2.Message;
+import apache.rocketmq.v2.PullMessageResponse;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.broker.receive.ResponseCollector;
+import io.ternmq.broker.receive.OffsetReadRequest;
+import io.ternmq.broker.receive.OffsetReadResult;
+import io.ternmq.grpc.call.GrpcCall;
+import io.ternmq.grpc.call.Statuses;
+import io.ternmq.grpc.convert.MessageConverter;
+import io.ternmq.grpc.receive.ResponseMessages;
+import io.ternmq.log.RecordSink;
+import io.ternmq.protocol.message.MessageRecord;
+
+/** Builds a pull response: a status, any messages, and the next offset. */
+final class GrpcPullResponseBuilder implements ResponseCollector<RecordSink, OffsetReadResult> {
+    private final GrpcCall<PullMessageResponse> grpcCall;
+    private final OffsetReadRequest request;
+    private ResponseMessages messages = ResponseMessages.NONE;
+
+    GrpcPullResponseBuilder(GrpcCall<PullMessageResponse> grpcCall, OffsetReadRequest request) {
+        this.grpcCall = grpcCall;
+        this.request = request;
+    }
+
+    @Override
+    public RecordSink begin(int bytesExpected, boolean isQuick) {
+        ResponseMessages batch = ResponseMessages.begin(isQuick);
+        MessageConverter views = new MessageConverter();
+        MessageRecord record = new MessageRecord();
+        messages = batch;
+        return (buffer, index, length, offset) -> {
+            record.wrap(buffer, index, length);
+            return batch.admits(record, length)
+                    && batch.add(views.pulled(record, request.topic(), request.queueId(), offset), record, length);
+        };
+    }
+
+    @Override
+    public boolean needsReaderThread() {
+        return messages.isLaborious();
+    }
+
+    @Override
+    public void discard() {
+        messages = ResponseMessages.NONE;
+    }
+
+    @Override
+    public void onSuccess(OffsetReadResult end) {
+        switch (end.kind()) {
+            case FOUND -> {
+                grpcCall.chargeResponse(messages.bytes());
+                begin(Code.OK, Code.OK.name());
+                for (Message message : messages.messages()) {
+                    grpcCall.write(
+                            PullMessageResponse.newBuilder().setMessage(message).build());
+                }
+            }
+            case NOTHING, PASSED_OVER -> begin(Code.MESSAGE_NOT_FOUND, "no new message");
+            case OUT_OF_RANGE ->
+                begin(
+                        Code.ILLEGAL_OFFSET,
+                        "offset: " + request.offset() + " (expected: " + end.minOffset() + ".." + end.maxOffset()
+                                + ")");
+        }
+        grpcCall.write(
+                PullMessageResponse.newBuilder().setNextOffset(end.nextOffset()).build());
+        grpcCall.end();
+    }
+
+    private void begin(Code code, String text) {
+        grpcCall.write(PullMessageResponse.newBuilder()
+                .setStatus(Statuses.of(code, text))
+                .build());
+    }
+
+    @Override
+    public void onRejected(RejectedException rejection) {
+        grpcCall.reject(rejection);
+    }
+
+    @Override
+    public void onUnknown(String detail) {
+        grpcCall.reject(Code.INTERNAL_SERVER_ERROR, detail);
+    }
+}

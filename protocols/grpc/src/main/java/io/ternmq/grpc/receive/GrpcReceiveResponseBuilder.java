@@ -1,0 +1,128 @@
+package io.ternmq.grpc.receive;
+
+import apache.rocketmq.v2.Code;
+import apache.rocketmq.v2.Message;
+import apache.rocketmq.v2.ReceiveMessageResponse;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.lease.LeasedMessageSink;
+import io.ternmq.broker.receive.LeaseRequest;
+import io.ternmq.broker.receive.ReceiveOutcome;
+import io.ternmq.broker.receive.ReceiveCollector;
+import io.ternmq.grpc.call.GrpcCall;
+import io.ternmq.grpc.call.Statuses;
+import io.ternmq.grpc.convert.MessageConverter;
+import io.ternmq.grpc.convert.Times;
+import io.ternmq.protocol.message.MessageRecord;
+import org.agrona.concurrent.EpochClock;
+
+/** Builds a receive response: a status and any leased messages. */
+final class GrpcReceiveResponseBuilder implements ReceiveCollector {
+    private final GrpcCall<ReceiveMessageResponse> grpcCall;
+    private final LeaseRequest request;
+    private final EpochClock clock;
+    private ResponseMessages messages = ResponseMessages.NONE;
+    private long popTimeMs;
+
+    /**
+     * Creates the builder.
+     *
+     * @param clock provides the delivery timestamp, from which clients measure response latency
+     */
+    GrpcReceiveResponseBuilder(GrpcCall<ReceiveMessageResponse> grpcCall, LeaseRequest request, EpochClock clock) {
+        this.grpcCall = grpcCall;
+        this.request = request;
+        this.clock = clock;
+    }
+
+    @Override
+    public void setPopTime(long newPopTimeMs) {
+        popTimeMs = newPopTimeMs;
+    }
+
+    @Override
+    public LeasedMessageSink begin(int bytesExpected, boolean isQuick) {
+        ResponseMessages batch = ResponseMessages.begin(isQuick);
+        MessageConverter views = new MessageConverter();
+        messages = batch;
+        return (record, lease) -> {
+            boolean fits = batch.admits(record, lease.length())
+                    && batch.add(received(views, record, lease), record, lease.length());
+            return fits ? LeasedMessageSink.Result.TAKEN : LeasedMessageSink.Result.FULL;
+        };
+    }
+
+    private Message received(MessageConverter views, MessageRecord record, LeasedMessageSink.Entry lease) {
+        boolean isOfRetryTopic = !lease.from().topic().equals(request.topic());
+        GrpcReceiptHandle handle = new GrpcReceiptHandle(isOfRetryTopic, lease.from().queueId(), lease.offset(), popTimeMs);
+        return views.received(
+                record,
+                request.topic(),
+                new MessageConverter.Delivery(
+                        handle.encode(),
+                        lease.from().queueId(),
+                        lease.offset(),
+                        lease.reconsumeTimes() + 1,
+                        request.invisibleMs()));
+    }
+
+    @Override
+    public boolean needsReaderThread() {
+        return messages.isLaborious();
+    }
+
+    @Override
+    public long bytes() {
+        return messages.bytes();
+    }
+
+    @Override
+    public void discard() {
+        messages = ResponseMessages.NONE;
+    }
+
+    @Override
+    public void onSuccess(ReceiveOutcome end) {
+        switch (end.kind()) {
+            case FOUND -> respondWithMessages();
+            case NOTHING -> respond(Code.MESSAGE_NOT_FOUND, "no new message");
+            case TOO_MANY_WAIT -> respond(Code.TOO_MANY_REQUESTS, "polling full");
+        }
+    }
+
+    private void respondWithMessages() {
+        grpcCall.chargeResponse(messages.bytes());
+        if (request.renewal() instanceof SessionLeaseRenewal renewal) {
+            renewal.onDelivered();
+            grpcCall.whenCancelled(renewal::onCancelled);
+        }
+        grpcCall.write(ReceiveMessageResponse.newBuilder().setStatus(Statuses.OK).build());
+        for (Message message : messages.messages()) {
+            grpcCall.write(ReceiveMessageResponse.newBuilder().setMessage(message).build());
+        }
+        end();
+    }
+
+    @Override
+    public void onRejected(RejectedException rejection) {
+        respond(Statuses.code(rejection.errorCode()), rejection.detail());
+    }
+
+    @Override
+    public void onUnknown(String detail) {
+        respond(Code.INTERNAL_SERVER_ERROR, detail);
+    }
+
+    private void respond(Code code, String text) {
+        grpcCall.write(ReceiveMessageResponse.newBuilder()
+                .setStatus(Statuses.of(code, text))
+                .build());
+        end();
+    }
+
+    private void end() {
+        grpcCall.write(ReceiveMessageResponse.newBuilder()
+                .setDeliveryTimestamp(Times.timestamp(clock.time()))
+                .build());
+        grpcCall.end();
+    }
+}

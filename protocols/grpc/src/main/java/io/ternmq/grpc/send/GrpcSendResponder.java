@@ -1,0 +1,55 @@
+package io.ternmq.grpc.send;
+
+import apache.rocketmq.v2.SendMessageResponse;
+import apache.rocketmq.v2.SendResultEntry;
+import io.ternmq.shard.command.EncodedMessage;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.broker.send.ProduceCallback;
+import io.ternmq.broker.send.StoredMessages;
+import io.ternmq.shard.timer.RecallHandle;
+import io.ternmq.shard.timer.TimerKey;
+import io.ternmq.grpc.call.GrpcCall;
+import io.ternmq.grpc.call.Statuses;
+import io.ternmq.grpc.convert.TransactionId;
+import java.util.List;
+
+/**
+ * Responds to a send with each message's offset. Retains only the ids from the request, because it lives until the
+ * write is durable.
+ *
+ * @param ids the producer's message ids
+ * @param isHalf whether the request is a single transactional (half) message
+ */
+record GrpcSendResponder(GrpcCall<SendMessageResponse> call, SendRateLimiter rateLimiter, String brokerName, List<String> ids, boolean isHalf)
+        implements ProduceCallback {
+    @Override
+    public void onSuccess(StoredMessages stored) {
+        SendMessageResponse.Builder response = SendMessageResponse.newBuilder().setStatus(Statuses.OK);
+        TimerKey timer = stored.timer();
+        String recallHandle = timer == null ? "" : new RecallHandle(brokerName, timer).encode();
+        for (int i = 0; i < stored.count(); i++) {
+            response.addEntries(entry(ids.get(i), stored.message(i), recallHandle));
+        }
+        rateLimiter.respond(call, response.build());
+    }
+
+    private SendResultEntry entry(String id, EncodedMessage stored, String recallHandle) {
+        SendResultEntry.Builder entry = SendResultEntry.newBuilder()
+                .setStatus(Statuses.OK)
+                .setMessageId(id)
+                .setOffset(stored.queueOffset())
+                .setRecallHandle(recallHandle);
+        entry.setTransactionId(isHalf ? TransactionId.encode(stored.position()) : id);
+        return entry.build();
+    }
+
+    @Override
+    public void onRejected(RejectedException rejection) {
+        call.reject(rejection);
+    }
+
+    @Override
+    public void onUnknown(String detail) {
+        call.fail();
+    }
+}

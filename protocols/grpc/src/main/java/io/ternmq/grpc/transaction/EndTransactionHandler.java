@@ -1,0 +1,46 @@
+package io.ternmq.grpc.transaction;
+
+import apache.rocketmq.v2.Code;
+import apache.rocketmq.v2.EndTransactionRequest;
+import apache.rocketmq.v2.EndTransactionResponse;
+import io.ternmq.broker.send.ProduceService;
+import io.ternmq.shard.transaction.TransactionEnd;
+import io.ternmq.shard.transaction.TransactionEnd.Verdict;
+import io.ternmq.grpc.call.GrpcCall;
+import io.ternmq.grpc.call.CallCallback;
+import io.ternmq.grpc.call.CallRejectedException;
+import io.ternmq.grpc.convert.NameRules;
+import io.ternmq.grpc.convert.TransactionId;
+
+/** Commits or rolls back a transaction. Callable from any event loop. */
+public final class EndTransactionHandler {
+    private final ProduceService produceService;
+
+    public EndTransactionHandler(ProduceService produceService) {
+        this.produceService = produceService;
+    }
+
+    public void end(GrpcCall<EndTransactionResponse> grpcCall, EndTransactionRequest request) {
+        String topic = NameRules.topic(request.getTopic());
+        if (request.getTransactionId().isBlank()) {
+            throw new CallRejectedException(Code.INVALID_TRANSACTION_ID, "transaction id cannot be empty");
+        }
+        TransactionId id = TransactionId.decode(request.getTransactionId());
+        if (id == null) {
+            throw new CallRejectedException(
+                    Code.INVALID_TRANSACTION_ID,
+                    "transaction id: '" + request.getTransactionId()
+                            + "' (expected: an id from a send response)");
+        }
+        switch (request.getResolution()) {
+            case COMMIT -> end(grpcCall, id, topic, Verdict.COMMIT);
+            case ROLLBACK -> end(grpcCall, id, topic, Verdict.ROLL_BACK);
+            default -> grpcCall.succeed(); // A transaction check will follow.
+        }
+    }
+
+    private void end(GrpcCall<EndTransactionResponse> grpcCall, TransactionId id, String topic, Verdict verdict) {
+        TransactionEnd end = new TransactionEnd(id.position(), id.offset(), topic, verdict);
+        produceService.endTransaction(grpcCall, end, new CallCallback<>(grpcCall, done -> grpcCall.succeed()));
+    }
+}

@@ -1,0 +1,226 @@
+package io.ternmq.http;
+
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.broker.request.Client;
+import io.ternmq.http.call.AdminRequests;
+import io.ternmq.http.call.HttpCall;
+import io.ternmq.http.call.HttpCallers;
+import io.ternmq.http.call.HttpMemory;
+import io.ternmq.http.call.Json;
+import io.ternmq.http.call.RequiredRole;
+import io.ternmq.http.call.Operation;
+import io.ternmq.http.call.Problem;
+import io.ternmq.http.call.ProblemException;
+import io.ternmq.http.call.RequestOrigin;
+import io.ternmq.http.call.CallerIdentity;
+import io.ternmq.http.auth.CrossSiteFilter;
+import io.ternmq.http.auth.TrustedProxies;
+import io.ternmq.http.auth.HttpAuthenticator;
+import io.ternmq.http.page.PageRoute;
+import io.ternmq.http.shards.ShardToken;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpServerResponse;
+import io.vertx.ext.web.Route;
+import io.vertx.ext.web.Router;
+import io.vertx.ext.web.RoutingContext;
+import io.vertx.ext.web.handler.HttpException;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+/** Routes requests to operations: checks access, reads the whole body, and adds the common response headers. */
+final class HttpRoutes {
+    /** Maximum body size of a client request. */
+    static final int BODY_BYTES_MAX = 8 * 1024 * 1024;
+
+    /**
+     * Maximum body size of a request from another shard. Forwarded messages carry ids, so they are larger than in the
+     * client's request.
+     */
+    private static final int SHARD_BODY_BYTES_MAX = 2 * BODY_BYTES_MAX;
+
+    private static final String PAGE_POLICY =
+            "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; font-src 'self';"
+                    + " connect-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'";
+
+    // Pre-encoded, because every response has them.
+    private static final CharSequence X_CONTENT_TYPE_OPTIONS = HttpHeaders.createOptimized("X-Content-Type-Options");
+    private static final CharSequence X_CONTENT_TYPE_OPTIONS_VALUE = HttpHeaders.createOptimized("nosniff");
+    private static final CharSequence X_FRAME_OPTIONS = HttpHeaders.createOptimized("X-Frame-Options");
+    private static final CharSequence X_FRAME_OPTIONS_VALUE = HttpHeaders.createOptimized("DENY");
+    private static final CharSequence REFERRER_POLICY = HttpHeaders.createOptimized("Referrer-Policy");
+    private static final CharSequence REFERRER_POLICY_VALUE = HttpHeaders.createOptimized("same-origin");
+    private static final CharSequence CROSS_ORIGIN_RESOURCE_POLICY =
+            HttpHeaders.createOptimized("Cross-Origin-Resource-Policy");
+    private static final CharSequence CROSS_ORIGIN_RESOURCE_POLICY_VALUE = HttpHeaders.createOptimized("same-origin");
+    private static final CharSequence CONTENT_SECURITY_POLICY = HttpHeaders.createOptimized("Content-Security-Policy");
+    private static final CharSequence CONTENT_SECURITY_POLICY_VALUE = HttpHeaders.createOptimized(PAGE_POLICY);
+    private static final CharSequence CACHE_CONTROL = HttpHeaders.createOptimized("Cache-Control");
+    private static final CharSequence CACHE_CONTROL_VALUE = HttpHeaders.createOptimized("no-store");
+
+    /** Maximum body size for operations that need no authentication, such as login. */
+    private static final int ANONYMOUS_BODY_BYTES_MAX = 16 * 1024;
+
+    private static final Pattern PATH_PARAMETER = Pattern.compile("\\{(\\w+)}");
+
+    private final Access access;
+    private final AdminRequests admin;
+    private final HttpCallers httpCallers;
+    private final PageRoute pages;
+    private final HttpMemory clientMemory;
+    private final HttpMemory shardMemory;
+    private final Semaphore waitingForMemory = new Semaphore(BodyReader.WAITING_MAX);
+
+    /**
+     * Determines the caller and origin of a request.
+     *
+     * @param guard rejects cross-site requests
+     * @param authenticator authenticates clients
+     * @param shardToken authenticates other shards
+     * @param proxies finds the client behind a reverse proxy
+     */
+    record Access(CrossSiteFilter guard, HttpAuthenticator authenticator, ShardToken shardToken, TrustedProxies proxies) {}
+
+    /** @param pages served without authentication */
+    HttpRoutes(
+            Access access,
+            AdminRequests admin,
+            HttpCallers httpCallers,
+            PageRoute pages,
+            HttpMemory clientMemory,
+            HttpMemory shardMemory) {
+        this.access = access;
+        this.admin = admin;
+        this.httpCallers = httpCallers;
+        this.pages = pages;
+        this.clientMemory = clientMemory;
+        this.shardMemory = shardMemory;
+    }
+
+    Router router(Vertx vertx, List<Operation> operations) {
+        Router router = Router.router(vertx);
+        router.route().handler(this::protect);
+        for (Operation operation : operations) {
+            Route route = router.route(
+                    operation.method(), PATH_PARAMETER.matcher(operation.path()).replaceAll(":$1"));
+            if (operation.method().equals(HttpMethod.GET)) {
+                route.method(HttpMethod.HEAD);
+            }
+            route.handler(context -> read(context, operation));
+        }
+        router.route().handler(pages::handle);
+        router.route().handler(context -> rejectUnrouted(context, operations));
+        router.errorHandler(
+                400,
+                context -> problem(
+                        context,
+                        Problem.of(
+                                400,
+                                "invalid",
+                                "Invalid request",
+                                "path: " + context.request().uri() + " (expected: valid URL encoding)")));
+        return router;
+    }
+
+    private void protect(RoutingContext context) {
+        HttpServerRequest request = context.request();
+        HttpServerResponse response = context.response()
+                .putHeader(X_CONTENT_TYPE_OPTIONS, X_CONTENT_TYPE_OPTIONS_VALUE)
+                .putHeader(CACHE_CONTROL, CACHE_CONTROL_VALUE);
+        if (!request.method().equals(HttpMethod.POST)) { // POST responses are never rendered as pages
+            response.putHeader(X_FRAME_OPTIONS, X_FRAME_OPTIONS_VALUE)
+                    .putHeader(REFERRER_POLICY, REFERRER_POLICY_VALUE)
+                    .putHeader(CROSS_ORIGIN_RESOURCE_POLICY, CROSS_ORIGIN_RESOURCE_POLICY_VALUE)
+                    .putHeader(CONTENT_SECURITY_POLICY, CONTENT_SECURITY_POLICY_VALUE);
+        }
+        try {
+            var unused = context.queryParams();
+        } catch (HttpException malformed) {
+            context.fail(400);
+            return;
+        }
+        Problem rejected = access.guard.check(request, access.proxies.originOf(request, false));
+        if (rejected == null) {
+            context.next();
+        } else {
+            problem(context, rejected);
+        }
+    }
+
+    private void rejectUnrouted(RoutingContext context, List<Operation> operations) {
+        String path = context.normalizedPath();
+        Set<String> allowed = new TreeSet<>();
+        operations.stream()
+                .filter(operation -> matches(operation.path(), path))
+                .forEach(operation -> allowed.add(operation.method().name()));
+        if (allowed.contains("GET") || pages.has(path)) {
+            allowed.addAll(List.of("GET", "HEAD"));
+        }
+        String method = context.request().method().name();
+        if (allowed.isEmpty() || allowed.contains(method)) {
+            String detail = context.request().path() + " (expected: one of " + HttpCall.BASE + "/openapi.json)";
+            problem(context, Problem.of(404, "unknown-path", "Path not found", detail));
+            return;
+        }
+        String allow = String.join(", ", allowed);
+        String detail = method + " " + context.request().path() + " (expected: " + allow + ")";
+        context.response().putHeader(HttpHeaders.ALLOW, allow);
+        problem(context, Problem.of(405, "unknown-method", "Method not allowed", detail));
+    }
+
+    private static boolean matches(String template, String path) {
+        String[] expected = template.split("/", -1);
+        String[] actual = (path.endsWith("/") ? path.substring(0, path.length() - 1) : path).split("/", -1);
+        return expected.length == actual.length
+                && IntStream.range(0, actual.length)
+                        .allMatch(i -> expected[i].startsWith("{") || expected[i].equals(actual[i]));
+    }
+
+    private void read(RoutingContext context, Operation operation) {
+        HttpServerRequest request = context.request();
+        try {
+            CallerIdentity shardCaller = access.shardToken.verify(request);
+            RequestOrigin origin = access.proxies.originOf(request, shardCaller != null);
+            CallerIdentity caller = shardCaller == null ? access.authenticator.authenticate(request, origin.address()) : shardCaller;
+            int bytesMax = ANONYMOUS_BODY_BYTES_MAX;
+            if (operation.requiredRole() != RequiredRole.NOTHING) {
+                caller.principal().get().requireAuthenticated();
+                bytesMax = shardCaller == null ? BODY_BYTES_MAX : SHARD_BODY_BYTES_MAX;
+            }
+            HttpMemory.Reservation memory = (shardCaller == null ? clientMemory : shardMemory).newReservation();
+            context.addEndHandler(ended -> memory.close());
+            Consumer<byte[]> run = body -> {
+                Client client = httpCallers.of(context, caller, origin.address());
+                new HttpCall(context, operation, admin, client, caller, new HttpCall.Incoming(origin, body, memory)).run();
+            };
+            if (operation.requiredRole() == RequiredRole.NOTHING && operation.body() == null) {
+                run.accept(new byte[0]); // health probes must succeed even when memory is exhausted
+            } else {
+                new BodyReader(context, memory, waitingForMemory, bytesMax, run).start();
+            }
+        } catch (RejectedException rejected) {
+            boolean isAnonymous =
+                    rejected.errorCode() == ErrorCode.UNAUTHENTICATED && request.getHeader("Authorization") == null;
+            problem(context, isAnonymous ? access.authenticator.authenticationRequired() : Problem.of(rejected));
+        } catch (ProblemException invalid) {
+            problem(context, invalid.problem());
+        }
+    }
+
+    static void problem(RoutingContext context, Problem problem) {
+        HttpServerResponse response = context.response();
+        problem.putHeaders(response);
+        response.setStatusCode(problem.status()).putHeader("Content-Type", Problem.MEDIA_TYPE);
+        // Only HTTP/1 omits the body of a HEAD response automatically.
+        var unused =
+                context.request().method().equals(HttpMethod.HEAD) ? response.end() : response.end(Json.line(problem));
+    }
+}

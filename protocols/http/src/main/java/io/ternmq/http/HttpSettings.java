@@ -1,0 +1,51 @@
+package io.ternmq.http;
+
+import io.ternmq.broker.core.CreationRules;
+import io.ternmq.http.api.ServerResource;
+import io.ternmq.http.auth.TrustedProxies;
+import io.ternmq.http.shards.ClusterShards;
+import io.ternmq.tls.ServerTls;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Settings of the HTTP server.
+ *
+ * @param host the address to listen on
+ * @param ports the ports to listen on; 0 picks a free one
+ * @param portFallback whether to fall back to a free port if a port is in use; true when the port was not set explicitly
+ * @param hostNames the accepted Host names, in addition to localhost and IP addresses
+ * @param proxies the proxies whose forwarding headers are trusted
+ * @param tls the server's TLS identity, and whether remote clients must use TLS
+ * @param dataDirectory the data directory
+ * @param tokenDirectory the directory of the token file
+ * @param reserveBytes sends are rejected when the data disk has less free space than this
+ * @param creation the auto-creation rules for topics and groups
+ * @param identity the server information that the API reports
+ * @param settings the effective server settings
+ * @param shards the shards of the cluster
+ */
+public record HttpSettings(
+        String host,
+        List<Integer> ports,
+        boolean portFallback,
+        Set<String> hostNames,
+        TrustedProxies proxies,
+        ServerTls tls,
+        Path dataDirectory,
+        Path tokenDirectory,
+        long reserveBytes,
+        CreationRules creation,
+        ServerResource.Identity identity,
+        List<ServerResource.SettingView> settings,
+        ClusterShards shards) {
+    /** The default port. */
+    public static final int PORT = 8080;
+
+    public HttpSettings {
+        ports = List.copyOf(ports);
+        hostNames = Set.copyOf(hostNames);
+        settings = List.copyOf(settings);
+    }
+}

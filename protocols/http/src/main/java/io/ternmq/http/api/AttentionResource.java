@@ -1,0 +1,160 @@
+package io.ternmq.http.api;
+
+import io.ternmq.broker.admin.Backlog;
+import io.ternmq.broker.admin.DeadLetters;
+import io.ternmq.broker.admin.AdminService;
+import io.ternmq.broker.admin.MessageQuery;
+import io.ternmq.broker.admin.Page;
+import io.ternmq.http.call.HttpCall;
+import io.ternmq.http.call.Operation;
+import io.ternmq.http.call.ResponseSchema;
+import io.ternmq.protocol.message.PropertyNames;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * REST resource for issues that need an operator's attention: groups with no consumers or high lag, dead letters,
+ * pending transactions and server health.
+ */
+public final class AttentionResource {
+    /** Maximum number of issues returned, most severe first. */
+    static final int ITEMS_MAX = 20;
+
+    private static final long NO_CONSUMER_MS_MIN = 60_000;
+    private static final long LAG_MS_MIN = 300_000;
+    private static final int CHECKS_MIN = 3;
+    private static final int PENDING_MAX = 100;
+
+    private final HealthResource health;
+
+    public AttentionResource(HealthResource health) {
+        this.health = health;
+    }
+
+    public enum Kind {
+        /** The group has lag and no connected members. */
+        NOBODY_CONSUMES,
+        /** The group has lag although members are connected. */
+        BEHIND,
+        /** The group has dead letters that were not redriven. */
+        DEAD_LETTERS,
+        /** Transactions that their producers have neither committed nor rolled back. */
+        UNDECIDED,
+        /** The server is unhealthy. */
+        SERVER
+    }
+
+    public enum Severity {
+        /** Processing has stopped. */
+        BAD,
+        /** Processing continues, but something is failing. */
+        WARN
+    }
+
+    /**
+     * An issue.
+     *
+     * @param group null for server issues
+     * @param topic the topic on which the group has waited longest; null for other kinds
+     * @param messages the number of affected messages
+     * @param seconds the age of the oldest affected message; 0 if not applicable
+     * @param detail the reason, if known
+     */
+    public record Attention(
+            Kind kind,
+            Severity severity,
+            @Nullable String group,
+            @Nullable String topic,
+            long messages,
+            long seconds,
+            @Nullable String detail) {}
+
+    public List<Operation> operations() {
+        return List.of(Operation.get(
+                        HttpCall.BASE + "/attention",
+                        "Lists up to 20 issues that need attention, most severe first.")
+                .responds(ResponseSchema.list(Attention.class), httpCall -> httpCall.respondList(this::list)));
+    }
+
+    private List<Attention> list(AdminService adminService) {
+        List<Attention> all = new ArrayList<>();
+        for (String reason : health.health(adminService).reasons()) {
+            all.add(new Attention(Kind.SERVER, Severity.BAD, null, null, 0, 0, reason));
+        }
+        String openAccessWarning = health.openAccessWarning();
+        if (openAccessWarning != null) {
+            all.add(new Attention(Kind.SERVER, Severity.WARN, null, null, 0, 0, openAccessWarning));
+        }
+        all.addAll(lagIssues(adminService));
+        all.addAll(deadLetterIssues(adminService));
+        long pending = adminService.pendingTransactions().list(PENDING_MAX).stream()
+                .filter(transaction -> transaction.checks() >= CHECKS_MIN)
+                .count();
+        if (pending > 0) {
+            all.add(new Attention(Kind.UNDECIDED, Severity.WARN, null, null, pending, 0, null));
+        }
+        return all.stream()
+                .sorted(Comparator.comparing(Attention::severity)
+                        .thenComparing(
+                                Comparator.comparingLong(Attention::seconds).reversed()))
+                .limit(ITEMS_MAX)
+                .toList();
+    }
+
+    /** Returns one issue per lagging group, with the topic on which it has waited longest. */
+    private static List<Attention> lagIssues(AdminService adminService) {
+        Map<String, Backlog.Lag> longest = new HashMap<>();
+        Map<String, Long> messages = new HashMap<>();
+        for (Backlog.Lag lag : adminService.backlog().recent().lags()) {
+            if (!lag.isRetry() && lag.messages() > 0) {
+                messages.merge(lag.group(), lag.messages(), Long::sum);
+                longest.merge(lag.group(), lag, (one, other) -> one.waitingMs() < other.waitingMs() ? other : one);
+            }
+        }
+        return longest.values().stream()
+                .filter(lag -> lag.waitingMs() >= NO_CONSUMER_MS_MIN)
+                .sorted(Comparator.comparingLong(Backlog.Lag::waitingMs).reversed())
+                .limit(ITEMS_MAX)
+                .map(lag -> lagIssues(adminService, lag, messages.getOrDefault(lag.group(), 0L)))
+                .filter(issue -> issue.kind == Kind.NOBODY_CONSUMES || issue.seconds * 1_000 >= LAG_MS_MIN)
+                .toList();
+    }
+
+    private static Attention lagIssues(AdminService adminService, Backlog.Lag lag, long messages) {
+        boolean hasNoConsumers = adminService.clients().consumerCount(lag.group()) == 0;
+        return new Attention(
+                hasNoConsumers ? Kind.NOBODY_CONSUMES : Kind.BEHIND,
+                hasNoConsumers ? Severity.BAD : Severity.WARN,
+                lag.group(),
+                lag.topic(),
+                messages,
+                lag.waitingMs() / 1_000,
+                null);
+    }
+
+    private static List<Attention> deadLetterIssues(AdminService adminService) {
+        return adminService.deadLetters().summaries().stream()
+                .filter(group -> group.left() > 0)
+                .sorted(Comparator.comparingLong(DeadLetters.Summary::left).reversed())
+                .limit(ITEMS_MAX)
+                .map(group -> new Attention(
+                        Kind.DEAD_LETTERS, Severity.WARN, group.group(), null, group.left(), 0, reason(adminService, group)))
+                .toList();
+    }
+
+    /** Returns the failure reason of the newest dead letter; null if the consumer gave none. */
+    private static @Nullable String reason(AdminService adminService, DeadLetters.Summary group) {
+        return adminService
+                .deadLetters()
+                .list(group.group(), true, MessageQuery.Filter.ALL, Page.Request.first(1))
+                .items()
+                .stream()
+                .findFirst()
+                .map(dead -> dead.message().properties().get(PropertyNames.FAILURE))
+                .orElse(null);
+    }
+}

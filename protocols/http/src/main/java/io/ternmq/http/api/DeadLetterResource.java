@@ -1,0 +1,231 @@
+package io.ternmq.http.api;
+
+import io.ternmq.broker.admin.DeadLetters;
+import io.ternmq.broker.admin.Jobs;
+import io.ternmq.broker.admin.MessageQuery;
+import io.ternmq.broker.admin.Page;
+import io.ternmq.http.call.BodyText;
+import io.ternmq.http.call.HttpCall;
+import io.ternmq.http.call.MessageJson;
+import io.ternmq.http.call.Operation;
+import io.ternmq.http.call.Parameter;
+import io.ternmq.http.call.Problem;
+import io.ternmq.http.call.ProblemException;
+import io.ternmq.http.call.RawJson;
+import io.ternmq.http.call.ResponseSchema;
+import io.ternmq.protocol.message.PropertyNames;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** REST resource for dead letters and the jobs that redrive them in bulk. */
+public final class DeadLetterResource {
+    private static final String OF_GROUP = HttpCall.BASE + "/groups/{group}/dead-letters";
+    private static final int RATE_DEFAULT = 100;
+
+    /** Maximum number of ids in one redrive request. */
+    public static final int IDS_MAX = 1_000;
+
+    private static final Parameter<MessageResource.Order> ORDER =
+            Parameter.oneOf("order", MessageResource.Order.class, "The sort order; newest first by default.");
+    private static final Parameter<String> GROUP = Parameter.text("group", "Only dead letters of this group.");
+    private static final Parameter<String> TAG = Parameter.text("tag", "Only messages that have this tag.");
+    private static final Parameter<String> SQL =
+            Parameter.text("sql", "Only messages whose properties match this SQL92 expression.");
+    private static final Parameter<String> TEXT =
+            Parameter.text("text", "Only messages whose body contains this text.");
+
+    private static final Parameter<Long> JOB = Parameter.count("job", "The job's id.");
+
+    private DeadLetterResource() {}
+
+    /**
+     * A dead letter.
+     *
+     * @param reason the last failure, as reported by the consumer's client
+     */
+    public record DeadLetterJson(
+            MessageJson message,
+            String group,
+            @Nullable String originTopic,
+            @Nullable String reason,
+            boolean redriven) {
+        static DeadLetterJson of(DeadLetters.DeadLetter dead, BodyText.@Nullable Encoding encoding) {
+            return new DeadLetterJson(
+                    MessageJson.of(dead.message(), encoding),
+                    dead.group(),
+                    dead.originTopic(),
+                    dead.message().properties().get(PropertyNames.FAILURE),
+                    dead.isRedriven());
+        }
+    }
+
+    /**
+     * Changes to a message that is resent; omitted properties stay unchanged.
+     *
+     * @param properties properties to set; an empty value removes one
+     */
+    public record EditBody(
+            @Nullable String topic,
+            @Nullable RawJson body,
+            BodyText.@Nullable Encoding encoding,
+            @Nullable Map<String, String> properties) {
+        static final EditBody NOTHING = new EditBody(null, null, null, null);
+
+        DeadLetters.Edit edit() {
+            return new DeadLetters.Edit(topic, body == null ? null : BodyText.bytes(body, encoding), properties);
+        }
+    }
+
+    /**
+     * Options of a bulk redrive.
+     *
+     * @param perSecond the rate limit; 100 by default
+     * @param ids the dead letters to redrive, in this order; by default all that were not redriven yet
+     */
+    public record RedriveBody(
+            @Nullable Integer perSecond, @Nullable List<String> ids) {
+        static final RedriveBody DEFAULT = new RedriveBody(null, null);
+    }
+
+    public static List<Operation> operations() {
+        return List.of(
+                Operation.get(HttpCall.BASE + "/dead-letters", "Lists the groups that have dead letters, with counts.")
+                        .responds(
+                                ResponseSchema.list(DeadLetters.Summary.class),
+                                httpCall -> httpCall.respondList(
+                                        adminService -> adminService.deadLetters().summaries())),
+                Operation.get(
+                                HttpCall.BASE + "/dead-letters/messages",
+                                "Browses the dead letters of all groups, newest first.")
+                        .with(GROUP, TAG, SQL, TEXT, MessageResource.ENCODING, HttpCall.CURSOR, HttpCall.LIMIT)
+                        .responds(ResponseSchema.page(DeadLetterJson.class), DeadLetterResource::search),
+                Operation.get(
+                                HttpCall.BASE + "/dead-letters/export",
+                                "Exports the dead letters of all groups or of one group to a file, newest first.")
+                        .with(GROUP, TAG, SQL, TEXT, MessageExport.FORMAT, MessageExport.COUNT_MAX)
+                        .responds(MessageExport.SHAPE, httpCall -> {
+                            String group = httpCall.get(GROUP);
+                            MessageQuery.Filter filter = filter(httpCall);
+                            new MessageExport(
+                                            httpCall,
+                                            new MessageExport.Listing(
+                                                    "/dead-letters/messages",
+                                                    "",
+                                                    List.of(GROUP, TAG, SQL, TEXT),
+                                                    Map.of()),
+                                            (adminService, page) -> adminService.deadLetters()
+                                                    .search(group, filter, page)
+                                                    .map(DeadLetters.DeadLetter::message))
+                                    .start("dead-letters");
+                        }),
+                Operation.get(OF_GROUP, "Browses the dead letters of a group.")
+                        .with(
+                                ORDER,
+                                TAG,
+                                SQL,
+                                TEXT,
+                                MessageResource.BODY_MAX,
+                                MessageResource.ENCODING,
+                                HttpCall.CURSOR,
+                                HttpCall.LIMIT)
+                        .responds(ResponseSchema.page(DeadLetterJson.class), DeadLetterResource::list),
+                Operation.get(OF_GROUP + "/{id}", "Shows a dead letter.")
+                        .with(MessageResource.ENCODING)
+                        .responds(ResponseSchema.of(DeadLetterJson.class), DeadLetterResource::get),
+                Operation.post(
+                                OF_GROUP + "/{id}/redrive",
+                                "Redrives a dead letter to its original topic, with optional changes.")
+                        .accepts(EditBody.class)
+                        .audited("dlq redrive", "group")
+                        .responds(ResponseSchema.of(DeadLetterJson.class), DeadLetterResource::redrive),
+                Operation.post(
+                                OF_GROUP + "/redrive",
+                                "Starts redriving a group's dead letters: the given ones, or all that were not redriven " + "yet. Returns a job that reports progress.")
+                        .accepts(RedriveBody.class)
+                        .audited("dlq redrive", "group")
+                        .responds(ResponseSchema.of(Jobs.Job.class), DeadLetterResource::redriveAll),
+                Operation.delete(OF_GROUP, "Deletes all dead letters of a group.")
+                        .audited("dlq purge", "group")
+                        .responds(
+                                ResponseSchema.of(DeadLetters.Summary.class),
+                                httpCall -> httpCall.respond(adminService -> adminService.deadLetters().purge(httpCall.path("group")))),
+                Operation.get(HttpCall.BASE + "/jobs", "Lists running and recently finished jobs.")
+                        .responds(
+                                ResponseSchema.list(Jobs.Job.class),
+                                httpCall -> httpCall.respondList(adminService -> adminService.jobs().list())),
+                Operation.get(HttpCall.BASE + "/jobs/{job}", "Shows a job's progress.")
+                        .responds(ResponseSchema.of(Jobs.Job.class), httpCall -> {
+                            long id = JOB.parse(httpCall.path("job"));
+                            httpCall.respond(adminService -> adminService.jobs().get(id));
+                        }),
+                Operation.get(HttpCall.BASE + "/jobs/{job}/outcomes", "Lists the outcomes of a job's first 1,000 steps.")
+                        .responds(ResponseSchema.list(Jobs.StepOutcome.class), httpCall -> {
+                            long id = JOB.parse(httpCall.path("job"));
+                            httpCall.respondList(adminService -> adminService.jobs().outcomes(id));
+                        }),
+                Operation.delete(HttpCall.BASE + "/jobs/{job}", "Stops a job. Completed steps are not undone.")
+                        .audited("job stop", "job")
+                        .responds(ResponseSchema.of(Jobs.Job.class), httpCall -> {
+                            long id = JOB.parse(httpCall.path("job"));
+                            httpCall.respond(adminService -> adminService.stopJob(id));
+                        }));
+    }
+
+    private static MessageQuery.Filter filter(HttpCall httpCall) {
+        return new MessageQuery.Filter(httpCall.get(TAG), httpCall.get(SQL), httpCall.get(TEXT));
+    }
+
+    private static void search(HttpCall httpCall) {
+        BodyText.Encoding encoding = httpCall.get(MessageResource.ENCODING);
+        String group = httpCall.get(GROUP);
+        MessageQuery.Filter filter = filter(httpCall);
+        Page.Request page = httpCall.page();
+        httpCall.respondPage(
+                adminService -> adminService.deadLetters().search(group, filter, page).map(dead -> DeadLetterJson.of(dead, encoding)));
+    }
+
+    private static void list(HttpCall httpCall) {
+        BodyText.Encoding encoding = httpCall.get(MessageResource.ENCODING);
+        MessageQuery.Filter filter = filter(httpCall);
+        boolean newestFirst = httpCall.get(ORDER, MessageResource.Order.NEWEST) == MessageResource.Order.NEWEST;
+        int bodyMax = httpCall.get(MessageResource.BODY_MAX, Integer.MAX_VALUE);
+        Page.Request page = httpCall.page();
+        httpCall.execute(
+                adminService -> adminService.deadLetters().list(httpCall.path("group"), newestFirst, filter, page, bodyMax),
+                found -> httpCall.page(new Page<>(
+                        found.items().stream()
+                                .map(dead -> DeadLetterJson.of(dead, encoding))
+                                .toList(),
+                        found.next())));
+    }
+
+    private static void get(HttpCall httpCall) {
+        BodyText.Encoding encoding = httpCall.get(MessageResource.ENCODING);
+        httpCall.execute(
+                adminService -> adminService.deadLetters().get(httpCall.path("group"), httpCall.path("id")),
+                dead -> httpCall.json(DeadLetterJson.of(dead, encoding)));
+    }
+
+    private static void redrive(HttpCall httpCall) {
+        DeadLetters.Edit edit = httpCall.body(EditBody.class, EditBody.NOTHING).edit();
+        httpCall.execute(
+                adminService -> adminService.deadLetters().redrive(httpCall.path("group"), httpCall.path("id"), edit),
+                dead -> httpCall.json(DeadLetterJson.of(dead, null)));
+    }
+
+    private static void redriveAll(HttpCall httpCall) {
+        RedriveBody options = httpCall.body(RedriveBody.class, RedriveBody.DEFAULT);
+        int perSecond = Objects.requireNonNullElse(options.perSecond, RATE_DEFAULT);
+        List<String> ids = options.ids;
+        if (ids != null && (ids.isEmpty() || ids.size() > IDS_MAX)) {
+            throw new ProblemException(Problem.invalidValue("ids", ids.size() + " ids", "1.." + IDS_MAX));
+        }
+        httpCall.execute(
+                adminService -> ids == null
+                        ? adminService.deadLetters().redriveAll(httpCall.path("group"), perSecond, adminService.jobs())
+                        : adminService.deadLetters().redriveSome(httpCall.path("group"), ids, perSecond, adminService.jobs()),
+                job -> httpCall.json(202, job));
+    }
+}

@@ -1,0 +1,249 @@
+package io.ternmq.http.api;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.broker.admin.AdminService;
+import io.ternmq.broker.admin.MessageQuery;
+import io.ternmq.broker.admin.Messages;
+import io.ternmq.http.call.BodyText;
+import io.ternmq.http.call.HttpCall;
+import io.ternmq.http.call.ClusterReader;
+import io.ternmq.http.call.Json;
+import io.ternmq.http.call.MessageJson;
+import io.ternmq.http.call.Operation;
+import io.ternmq.http.call.Parameter;
+import io.ternmq.http.call.Problem;
+import io.ternmq.http.call.ResponseSchema;
+import io.vertx.core.http.HttpServerResponse;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Streams stats and new messages to browsers as server-sent events, one stream per browser. */
+public final class EventResource {
+    static final int STREAMS_MAX = 64;
+
+    private static final String EVENT_STREAM = "text/event-stream";
+    private static final long EVERY_MS = 1_000;
+    private static final int STATS_EVERY = 2;
+    /** Maximum number of new messages per event; the rest follow in later events. */
+    private static final int MESSAGES_MAX = 100;
+
+    private static final int BODY_BYTES_MAX = 4 * 1024;
+    private static final Parameter<String> TOPIC = Parameter.text("topic", "Also streams this topic's state.");
+    private static final Parameter<String> GROUP = Parameter.text("group", "Also streams this group's state.");
+    private static final Parameter<String> TAIL = Parameter.text("tail", "Also streams new messages of this topic.");
+    private static final Parameter<String> TAG = Parameter.text("tag", "Only new messages that have this tag.");
+    private static final Parameter<String> SQL =
+            Parameter.text("sql", "Only new messages whose properties match this SQL92 expression.");
+    private static final Parameter<String> TEXT =
+            Parameter.text("text", "Only new messages whose body contains this text.");
+
+    private static final Parameter<String> KEY = Parameter.text("key", "Only new messages that have this key.");
+
+    private final ServerResource server;
+    private final AtomicInteger streams = new AtomicInteger();
+
+    public EventResource(ServerResource server) {
+        this.server = server;
+    }
+
+    public List<Operation> operations() {
+        return List.of(Operation.get(
+                        HttpCall.BASE + "/events",
+                        "Streams events. Every two seconds: 'stats' with the response of /api/v1/stats, and " + "'topic' and 'group' for the requested topic and group. Every second: 'messages' with an " + "array of new messages, their bodies truncated to 4 KiB. The filters and encoding require" + " tail.")
+                .with(TOPIC, GROUP, TAIL, KEY, TAG, SQL, TEXT, MessageResource.ENCODING)
+                .responds(ResponseSchema.text(EVENT_STREAM), this::listen));
+    }
+
+    private void listen(HttpCall httpCall) {
+        Stream stream = new Stream(httpCall);
+        httpCall.requireParametersRead();
+        if (httpCall.isHead()) {
+            httpCall.text(200, EVENT_STREAM, "");
+            return;
+        }
+        if (streams.incrementAndGet() > STREAMS_MAX) {
+            streams.decrementAndGet();
+            httpCall.problem(Problem.of(
+                    429,
+                    "busy",
+                    "Too many event streams",
+                    "streams: " + STREAMS_MAX + " are open (expected: fewer; close a page)"));
+            return;
+        }
+        HttpServerResponse response = httpCall.response();
+        response.setChunked(true)
+                .putHeader("Content-Type", EVENT_STREAM)
+                .putHeader("X-Accel-Buffering", "no") // otherwise nginx holds events back until its buffer is full
+                .putHeader("Content-Encoding", "identity"); // compression would delay each event until the next one
+        stream.emit();
+        long timer = httpCall.loop().owner().setPeriodic(EVERY_MS, tick -> stream.emit());
+        httpCall.onEnd(() -> {
+            boolean unused = httpCall.loop().owner().cancelTimer(timer);
+            streams.decrementAndGet();
+        });
+    }
+
+    /** The event stream of one browser. Confined to the connection's event loop. */
+    private final class Stream {
+        private final HttpCall httpCall;
+        private final @Nullable String topic;
+        private final @Nullable String group;
+        private final @Nullable MessageQuery tail;
+        private final BodyText.@Nullable Encoding encoding;
+        private String cursor = "";
+        private int round;
+        private boolean isPolling;
+
+        Stream(HttpCall httpCall) {
+            this.httpCall = httpCall;
+            this.topic = httpCall.get(TOPIC);
+            this.group = httpCall.get(GROUP);
+            String tailed = httpCall.get(TAIL);
+            this.encoding = tailed == null ? null : httpCall.get(MessageResource.ENCODING);
+            this.tail = tailed == null
+                    ? null
+                    : new MessageQuery(
+                            tailed,
+                            null,
+                            false,
+                            null,
+                            null,
+                            null,
+                            new MessageQuery.Filter(httpCall.get(TAG), httpCall.get(SQL), httpCall.get(TEXT), httpCall.get(KEY)),
+                            BODY_BYTES_MAX);
+        }
+
+        /** Sends the events that are due. A slow browser skips stats updates but never misses messages. */
+        void emit() {
+            if (httpCall.response().closed() || httpCall.response().writeQueueFull() || endIfUnauthorized()) {
+                return;
+            }
+            if (round++ % STATS_EVERY == 0) {
+                emit("stats", "/stats", "", server::stats);
+                if (topic != null) {
+                    emit(
+                            "topic",
+                            "/topics/{topic}",
+                            topic,
+                            adminService -> adminService.topics().get(topic));
+                }
+                if (group != null) {
+                    emit(
+                            "group",
+                            "/groups/{group}",
+                            group,
+                            adminService -> adminService.groups().get(group));
+                }
+            }
+            if (tail != null && !isPolling) {
+                isPolling = true;
+                pollMessages(tail);
+            }
+        }
+
+        private void pollMessages(MessageQuery query) {
+            Consumer<Problem> onProblem = problem -> {
+                isPolling = false;
+                emitProblem(problem);
+            };
+            ClusterReader cluster = httpCall.cluster();
+            if (cluster == null) {
+                httpCall.execute(adminService -> adminService.messages().tail(query, cursor, MESSAGES_MAX), this::onLocalMessages, onProblem);
+            } else {
+                httpCall.then(
+                        cluster.get("/topics/{topic}/news", query.topic(), pollQuery()), this::onClusterMessages, onProblem);
+            }
+        }
+
+        private void onLocalMessages(Messages.Tail tail) {
+            isPolling = false;
+            cursor = tail.cursor();
+            writeMessages(tail.items().stream()
+                    .map(message -> MessageJson.of(message, transferEncoding()))
+                    .toList());
+        }
+
+        /** A line break in raw JSON would end the event, so each message is checked before it is written as JSON. */
+        private BodyText.Encoding transferEncoding() {
+            return encoding == BodyText.Encoding.BASE64 ? BodyText.Encoding.BASE64 : BodyText.Encoding.TEXT;
+        }
+
+        private void writeMessages(List<MessageJson> messages) {
+            if (!messages.isEmpty()) {
+                write(
+                        "messages",
+                        encoding == BodyText.Encoding.JSON
+                                ? messages.stream()
+                                        .map(MessageJson::withSingleLineJson)
+                                        .toList()
+                                : messages);
+            }
+        }
+
+        /** @param path the API path that returns the same data for a cluster; {@code name} fills its placeholder */
+        private void emit(String event, String path, String name, Function<AdminService, Object> query) {
+            ClusterReader cluster = httpCall.cluster();
+            if (cluster == null) {
+                httpCall.execute(query, value -> write(event, value), this::emitProblem);
+            } else {
+                httpCall.then(cluster.get(path, name, Map.of()), value -> write(event, value), this::emitProblem);
+            }
+        }
+
+        /** Reports a failure, such as a deleted topic, as an event. */
+        private void emitProblem(Problem problem) {
+            write("problem", problem);
+        }
+
+        private Map<String, String> pollQuery() {
+            Map<String, String> query = httpCall.rawParameters(List.of(KEY, TAG, SQL, TEXT));
+            query.put("encoding", Parameter.apiName(transferEncoding()));
+            query.put("cursor", cursor);
+            query.put("limit", Integer.toString(MESSAGES_MAX));
+            query.put("body-max", Integer.toString(BODY_BYTES_MAX));
+            return query;
+        }
+
+        private void onClusterMessages(ObjectNode news) {
+            isPolling = false;
+            cursor = news.path("cursor").asText();
+            writeMessages(news.path("items")
+                    .valueStream()
+                    .map(item -> Json.mapper().convertValue(item, MessageJson.class))
+                    .toList());
+        }
+
+        private void write(String event, Object value) {
+            if (!httpCall.response().closed() && !endIfUnauthorized()) {
+                var unused = httpCall.response().write(format(event, value));
+            }
+        }
+
+        /**
+         * Ends the stream with a problem event if the user is no longer authorized. Returns whether the stream has
+         * ended.
+         */
+        private boolean endIfUnauthorized() {
+            if (httpCall.response().ended()) {
+                return true;
+            }
+            try {
+                httpCall.client().principal().requireRead();
+                return false;
+            } catch (RejectedException rejection) {
+                var unused = httpCall.response().end(format("problem", Problem.of(rejection)));
+                return true;
+            }
+        }
+
+        private static String format(String event, Object value) {
+            return "event: " + event + "\ndata: " + new String(Json.bytes(value), StandardCharsets.UTF_8) + "\n\n";
+        }
+    }
+}

@@ -1,0 +1,222 @@
+package io.ternmq.http.api;
+
+import io.ternmq.shard.catalog.RetryPolicy;
+import io.ternmq.broker.admin.GroupView;
+import io.ternmq.broker.admin.Groups;
+import io.ternmq.broker.admin.InFlight;
+import io.ternmq.broker.admin.MemberView;
+import io.ternmq.broker.admin.OffsetResets;
+import io.ternmq.http.call.HttpCall;
+import io.ternmq.http.call.RequiredRole;
+import io.ternmq.http.call.Operation;
+import io.ternmq.http.call.Parameter;
+import io.ternmq.http.call.Problem;
+import io.ternmq.http.call.ProblemException;
+import io.ternmq.http.call.ResponseSchema;
+import io.ternmq.http.call.TimeText;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** REST resource for consumer groups: settings, offsets, members, lanes and offset resets. */
+public final class GroupResource {
+    private static final String GROUPS = HttpCall.BASE + "/groups";
+    private static final String GROUP = GROUPS + "/{group}";
+    private static final Parameter<String> TEXT = Parameter.text("text", "Only groups whose names contain this text.");
+
+    private static final Parameter<Groups.Sort> SORT =
+            Parameter.oneOf("sort", Groups.Sort.class, "The sort order; by name by default.");
+
+    private static final Parameter<String> ONLY_GROUP =
+            Parameter.text("group", "Only consumers and producers of that group.");
+
+    private static final int IN_FLIGHT_DEFAULT = 100;
+
+    private GroupResource() {}
+
+    /**
+     * A request to create or update a group; omitted properties stay unchanged.
+     *
+     * @param retriesMax the number of redeliveries before a message is dead-lettered
+     * @param retryDelays the delay before each retry, such as ["10s", "1m"]; the last one applies to all later retries
+     * @param attributes attributes to set; an empty value removes one
+     */
+    public record GroupBody(
+            @Nullable Boolean consumeEnabled,
+            @Nullable Boolean broadcastEnabled,
+            @Nullable Boolean ordered,
+            @Nullable Integer retriesMax,
+            @Nullable List<String> retryDelays,
+            @Nullable Map<String, String> attributes) {
+        static final GroupBody NOTHING = new GroupBody(null, null, null, null, null, null);
+
+        Groups.Change change() {
+            return new Groups.Change(
+                    consumeEnabled,
+                    broadcastEnabled,
+                    ordered,
+                    retriesMax,
+                    retryDelays == null ? null : RetryPolicy.Custom.ofRetries(delaysMs(retryDelays)),
+                    attributes);
+        }
+
+        private static List<Long> delaysMs(List<String> texts) {
+            return texts.stream()
+                    .map(text -> {
+                        Duration delay = TimeText.duration(text);
+                        if (delay == null) {
+                            throw new ProblemException(
+                                    Problem.invalidValue("retryDelays", text, "durations such as 10s or PT1M"));
+                        }
+                        return delay.toMillis();
+                    })
+                    .toList();
+        }
+    }
+
+    /**
+     * A request to reset a group's offsets. Exactly one of {@code to}, {@code time} and {@code offset} must be set.
+     *
+     * @param time resets to the first message stored at or after this time
+     * @param preview whether to report the effect without changing anything
+     */
+    public record ResetBody(
+            @Nullable String topic,
+            @Nullable Integer partition,
+            OffsetResets.@Nullable Edge to,
+            @Nullable Instant time,
+            @Nullable Long offset,
+            boolean preview) {}
+
+    /**
+     * A request to copy offsets from another group.
+     *
+     * @param from the source group
+     * @param topic by default, all topics that the source group has consumed
+     */
+    public record CopyBody(@Nullable String from, @Nullable String topic) {}
+
+    /** A message that the group should skip permanently. */
+    public record SkipBody(
+            @Nullable String topic,
+            @Nullable Integer partition,
+            @Nullable Long offset) {}
+
+    public static List<Operation> operations() {
+        return List.of(
+                Operation.get(GROUPS, "Lists consumer groups with their lag.")
+                        .with(TEXT, SORT, HttpCall.CURSOR, HttpCall.LIMIT)
+                        .requires(RequiredRole.LOGIN)
+                        .responds(ResponseSchema.page(GroupView.class), GroupResource::list),
+                Operation.get(GROUP, "Shows a group with its offsets in each partition.")
+                        .requires(RequiredRole.LOGIN)
+                        .responds(
+                                ResponseSchema.of(GroupView.class),
+                                httpCall -> httpCall.respond(adminService -> adminService.groups().get(httpCall.path("group")))),
+                Operation.put(GROUP, "Creates a group, or updates the given properties.")
+                        .accepts(GroupBody.class)
+                        .audited("group set", "group")
+                        .requires(RequiredRole.LOGIN)
+                        .responds(ResponseSchema.of(GroupView.class), GroupResource::put),
+                Operation.delete(GROUP, "Deletes a group and its offsets. Its dead letters are kept.")
+                        .audited("group delete", "group")
+                        .requires(RequiredRole.LOGIN)
+                        .responds(
+                                ResponseSchema.of(GroupView.class),
+                                httpCall -> httpCall.respond(adminService -> adminService.groups().delete(httpCall.path("group")))),
+                Operation.get(GROUP + "/members", "Lists the connected members of a group.")
+                        .requires(RequiredRole.LOGIN)
+                        .responds(
+                                ResponseSchema.list(MemberView.class),
+                                httpCall -> httpCall.respondList(adminService -> adminService.groups().members(httpCall.path("group")))),
+                Operation.get(GROUP + "/lanes", "Lists the open lanes of a group.")
+                        .requires(RequiredRole.LOGIN)
+                        .responds(
+                                ResponseSchema.list(Groups.LaneView.class),
+                                httpCall -> httpCall.respondList(adminService -> adminService.groups().lanes(httpCall.path("group")))),
+                Operation.post(
+                                GROUP + "/reset",
+                                "Resets a group's offsets in a topic and notifies its members; with preview, only reports" + " the effect. Rejected while pull consumers that track their own offsets are connected.")
+                        .accepts(ResetBody.class)
+                        .audited("group reset", "group")
+                        .requires(RequiredRole.LOGIN)
+                        .responds(ResponseSchema.of(OffsetResets.Reset.class), GroupResource::reset),
+                Operation.post(GROUP + "/copy", "Copies another group's offsets to this group.")
+                        .accepts(CopyBody.class)
+                        .audited("group copy", "group")
+                        .responds(ResponseSchema.of(GroupView.class), GroupResource::copy),
+                Operation.get(
+                                GROUP + "/in-flight",
+                                "Lists leased messages that are not acknowledged yet, oldest first, with the member that " + "holds each and since when.")
+                        .with(HttpCall.LIMIT)
+                        .requires(RequiredRole.LOGIN)
+                        .responds(ResponseSchema.list(InFlight.Given.class), httpCall -> {
+                            int limit = httpCall.get(HttpCall.LIMIT, IN_FLIGHT_DEFAULT);
+                            httpCall.respondList(adminService -> adminService.inFlight().list(httpCall.path("group"), limit));
+                        }),
+                Operation.post(
+                                GROUP + "/skip",
+                                "Permanently skips a message that the group cannot process: one in flight, or the next " + "one of a partition.")
+                        .accepts(SkipBody.class)
+                        .audited("group skip", "group")
+                        .requires(RequiredRole.LOGIN)
+                        .responds(ResponseSchema.NOTHING, GroupResource::skip),
+                Operation.get(HttpCall.BASE + "/connections", "Lists connected clients by group.")
+                        .with(ONLY_GROUP, HttpCall.CURSOR, HttpCall.LIMIT)
+                        .requires(RequiredRole.LOGIN)
+                        .responds(ResponseSchema.page(MemberView.class), GroupResource::connections));
+    }
+
+    private static void list(HttpCall httpCall) {
+        String text = httpCall.get(TEXT, "");
+        Groups.Sort sort = httpCall.get(SORT, Groups.Sort.NAME);
+        var page = httpCall.page();
+        httpCall.respondPage(adminService -> adminService.groups().list(text, sort, page));
+    }
+
+    private static void put(HttpCall httpCall) {
+        Groups.Change change = httpCall.body(GroupBody.class, GroupBody.NOTHING).change();
+        httpCall.respond(adminService -> adminService.groups().put(httpCall.path("group"), change));
+    }
+
+    private static void copy(HttpCall httpCall) {
+        CopyBody body = httpCall.body(CopyBody.class);
+        String from = Problem.require("from", body.from, "the group to copy offsets from");
+        httpCall.respond(adminService -> {
+            GroupView unused = adminService.groups().get(from); // rejects an unknown group
+            adminService.resets().copy(from, httpCall.path("group"), body.topic);
+            return adminService.groups().get(httpCall.path("group"));
+        });
+    }
+
+    private static void reset(HttpCall httpCall) {
+        ResetBody body = httpCall.body(ResetBody.class);
+        String topic = Problem.require("topic", body.topic, "the topic whose offsets to reset");
+        OffsetResets.Target target = new OffsetResets.Target(topic, body.partition, body.to, body.time, body.offset);
+        if (body.preview) {
+            httpCall.skipAudit();
+        }
+        httpCall.respond(adminService -> adminService.resets().reset(httpCall.path("group"), target, body.preview));
+    }
+
+    private static void skip(HttpCall httpCall) {
+        SkipBody body = httpCall.body(SkipBody.class);
+        String topic = Problem.require("topic", body.topic, "the message's topic");
+        int partition = Problem.require("partition", body.partition, "its partition");
+        long offset = Problem.require("offset", body.offset, "its offset");
+        httpCall.execute(
+                adminService -> {
+                    adminService.inFlight().skip(httpCall.path("group"), topic, partition, offset);
+                    return true;
+                },
+                done -> httpCall.noContent());
+    }
+
+    private static void connections(HttpCall httpCall) {
+        var page = httpCall.page();
+        String group = httpCall.get(ONLY_GROUP, "");
+        httpCall.respondPage(adminService -> adminService.clients().list(group, page));
+    }
+}

@@ -1,0 +1,136 @@
+package io.ternmq.http.api;
+
+import io.ternmq.broker.account.Authentication;
+import io.ternmq.broker.account.Principal;
+import io.ternmq.broker.account.Role;
+import io.ternmq.http.call.HttpCall;
+import io.ternmq.http.call.RequiredRole;
+import io.ternmq.http.call.Operation;
+import io.ternmq.http.call.Problem;
+import io.ternmq.http.call.ProblemException;
+import io.ternmq.http.call.ResponseSchema;
+import io.ternmq.http.auth.SessionCookies;
+import io.ternmq.http.auth.ServerToken;
+import io.ternmq.http.auth.HttpAuthenticator;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** REST resource for console login: exchanges a user's password or the server token for a session. */
+public final class LoginResource {
+    private static final String PATH = HttpCall.BASE + "/login";
+    private static final int NAME_CHARS_MAX = 100;
+
+    private final SessionCookies sessionCookies;
+    private final HttpAuthenticator httpAuthenticator;
+    private final @Nullable ServerToken serverToken;
+    private final Authentication authentication;
+
+    /** @param serverToken the server token; null if only local clients can connect */
+    public LoginResource(SessionCookies sessionCookies, HttpAuthenticator httpAuthenticator, @Nullable ServerToken serverToken, Authentication authentication) {
+        this.sessionCookies = sessionCookies;
+        this.httpAuthenticator = httpAuthenticator;
+        this.serverToken = serverToken;
+        this.authentication = authentication;
+    }
+
+    /**
+     * The caller's login state.
+     *
+     * @param mayAsk whether the caller is authenticated or needs no authentication; if false, login is required
+     * @param hasUsers whether login with a user name is available
+     * @param needsToken whether login with the server token is available
+     * @param name the user name or self-declared name; null if there is none
+     * @param role the caller's global role; null if login is required
+     */
+    public record Session(
+            boolean mayAsk,
+            boolean hasUsers,
+            boolean needsToken,
+            @Nullable String name,
+            @Nullable Role role) {}
+
+    /**
+     * Login credentials: a user and password, or the server token.
+     *
+     * @param token the content of the file http-token in the data directory
+     * @param name the name recorded in the audit log for a token login
+     */
+    public record LoginBody(
+            @Nullable String user,
+            @Nullable String password,
+            @Nullable String token,
+            @Nullable String name) {
+        /** Omits secrets. */
+        @Override
+        public String toString() {
+            return "login of " + (user == null ? name : user);
+        }
+    }
+
+    public List<Operation> operations() {
+        return List.of(
+                Operation.get(PATH, "Returns the browser's current user, and whether login is required.")
+                        .requires(RequiredRole.NOTHING)
+                        .responds(ResponseSchema.of(Session.class), this::show),
+                Operation.post(
+                                PATH,
+                                "Starts a 30-day session with a user's password or the server token, and sets a cookie.")
+                        .accepts(LoginBody.class)
+                        .requires(RequiredRole.NOTHING)
+                        .responds(ResponseSchema.of(Session.class), this::login),
+                Operation.delete(PATH, "Ends the session of a browser.")
+                        .requires(RequiredRole.NOTHING)
+                        .responds(ResponseSchema.NOTHING, httpCall -> {
+                            sessionCookies.end(httpCall);
+                            httpCall.noContent();
+                        }));
+    }
+
+    private void show(HttpCall httpCall) {
+        Principal principal = httpCall.client().principal();
+        httpCall.json(session(principal, httpCall.callerName()));
+    }
+
+    private Session session(Principal principal, String name) {
+        return new Session(
+                principal.isAuthenticated(),
+                authentication.isRequired(),
+                serverToken != null,
+                name.isEmpty() ? null : name,
+                principal.isAuthenticated() ? principal.role() : null);
+    }
+
+    private void login(HttpCall httpCall) {
+        LoginBody login = httpCall.body(LoginBody.class);
+        if (login.user != null && authentication.isRequired()) {
+            String password = Objects.requireNonNullElse(login.password, "");
+            httpCall.execute( // hashing a password takes about 100 ms
+                    adminService -> authentication.login(httpCall.client().address(), login.user, password), principal -> {
+                        sessionCookies.begin(new SessionCookies.Session(true, principal.name()), httpCall);
+                        httpCall.json(session(principal, principal.name()));
+                    });
+            return;
+        }
+        boolean isAuthenticated = serverToken == null
+                ? !authentication.isRequired()
+                : serverToken.matches(Objects.requireNonNullElse(login.token, "").strip());
+        if (!isAuthenticated) {
+            throw new ProblemException(
+                    login.token == null
+                            ? httpAuthenticator.authenticationRequired()
+                            : Problem.of(
+                                    401,
+                                    "token-wrong",
+                                    "Invalid token",
+                                    "token: incorrect (expected: the content of the file http-token in the server's data " + "directory)"));
+        }
+        String name = Objects.requireNonNullElse(login.name, "").strip();
+        if (name.length() > NAME_CHARS_MAX) {
+            throw new ProblemException(Problem.invalidValue(
+                    "name", name.length() + " characters", "at most " + NAME_CHARS_MAX + " characters"));
+        }
+        sessionCookies.begin(new SessionCookies.Session(false, name), httpCall);
+        httpCall.json(session(Principal.OWNER, name));
+    }
+}

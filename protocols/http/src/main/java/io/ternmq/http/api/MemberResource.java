@@ -1,0 +1,106 @@
+package io.ternmq.http.api;
+
+import io.ternmq.broker.core.Broker;
+import io.ternmq.broker.core.ConsumerReport;
+import io.ternmq.broker.core.ConsumerRules;
+import io.ternmq.broker.core.ConsumerTrial;
+import io.ternmq.broker.assignment.Assignments;
+import io.ternmq.http.call.HttpCall;
+import io.ternmq.http.call.RequiredRole;
+import io.ternmq.http.call.Operation;
+import io.ternmq.http.call.Parameter;
+import io.ternmq.http.call.Problem;
+import io.ternmq.http.call.ProblemException;
+import io.ternmq.http.call.ResponseSchema;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** REST resource that queries group members directly and sets their consumption mode. */
+public final class MemberResource {
+    private static final String GROUP = HttpCall.BASE + "/groups/{group}";
+    private static final String MEMBER = GROUP + "/members/{client}";
+    private static final Parameter<Boolean> THREADS =
+            Parameter.flag("threads", "Also returns a thread dump, which takes longer.");
+
+    private final Assignments assignments;
+
+    public MemberResource(Broker broker, ConsumerRules rules) {
+        this.assignments = new Assignments(broker, rules);
+    }
+
+    /**
+     * A message for a member to consume directly.
+     *
+     * @param id the message id or offset id
+     */
+    public record TrialBody(
+            @Nullable String topic, @Nullable String id) {}
+
+    /** The consumption mode. */
+    public enum Mode {
+        /** Each member reads its assigned partitions and commits offsets (pull). */
+        OFFSET,
+        /** Each member receives from all partitions and acknowledges individual messages (POP). */
+        LEASE
+    }
+
+    /**
+     * The consumption mode of a group for a topic.
+     *
+     * @param shared in lease mode, the number of other members that a member shares its partitions with; 0 for all
+     */
+    public record ModeBody(@Nullable String topic, @Nullable Mode mode, int shared) {}
+
+    public List<Operation> operations() {
+        return List.of(
+                Operation.get(
+                                MEMBER,
+                                "Queries a member's state: settings, subscriptions, per-partition state and throughput. " + "gRPC clients only report a thread dump.")
+                        .with(THREADS)
+                        .responds(ResponseSchema.of(ConsumerReport.class), MemberResource::describe),
+                Operation.post(
+                                MEMBER + "/consume",
+                                "Makes a member consume a message directly and returns the result. The group's offsets " + "are unchanged.")
+                        .accepts(TrialBody.class)
+                        .audited("member consume", "group")
+                        .responds(ResponseSchema.of(ConsumerTrial.class), MemberResource::consume),
+                Operation.put(
+                                GROUP + "/mode",
+                                "Sets how a group's RocketMQ push consumers consume a topic: by offset (the default) or " + "by lease.")
+                        .accepts(ModeBody.class)
+                        .audited("group mode", "group")
+                        .requires(RequiredRole.LOGIN)
+                        .responds(ResponseSchema.NOTHING, this::mode));
+    }
+
+    private static void describe(HttpCall httpCall) {
+        boolean withThreads = httpCall.get(THREADS, false);
+        httpCall.execute(
+                adminService -> adminService.members().describe(httpCall.path("group"), httpCall.path("client"), withThreads),
+                report -> httpCall.then(report, httpCall::json));
+    }
+
+    private static void consume(HttpCall httpCall) {
+        TrialBody body = httpCall.body(TrialBody.class);
+        if (body.topic == null || body.id == null) {
+            throw new ProblemException(Problem.invalidValue("topic, id", "missing", "both, of a message"));
+        }
+        httpCall.execute(
+                adminService -> adminService.members().consume(httpCall.path("group"), httpCall.path("client"), body.topic, body.id),
+                trial -> httpCall.then(trial, httpCall::json));
+    }
+
+    private void mode(HttpCall httpCall) {
+        ModeBody body = httpCall.body(ModeBody.class);
+        if (body.topic == null || body.mode == null) {
+            throw new ProblemException(Problem.invalidValue("topic, mode", "missing", "both; offset or lease as mode"));
+        }
+        assignments.set(
+                httpCall.client(),
+                body.topic,
+                httpCall.path("group"),
+                body.mode == Mode.LEASE ? "POP" : "PULL",
+                body.shared,
+                httpCall.then(done -> httpCall.noContent()));
+    }
+}

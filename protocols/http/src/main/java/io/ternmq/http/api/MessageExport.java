@@ -1,0 +1,195 @@
+package io.ternmq.http.api;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ternmq.broker.admin.AdminService;
+import io.ternmq.broker.admin.MessageView;
+import io.ternmq.broker.admin.Page;
+import io.ternmq.http.call.HttpCall;
+import io.ternmq.http.call.ClusterReader;
+import io.ternmq.http.call.Json;
+import io.ternmq.http.call.MessageJson;
+import io.ternmq.http.call.Parameter;
+import io.ternmq.http.call.Problem;
+import io.ternmq.http.call.ProblemException;
+import io.ternmq.http.call.ResponseSchema;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpServerResponse;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Streams messages as a file download, page by page at the client's pace. Runs on the connection's event loop. */
+final class MessageExport {
+    static final Parameter<Format> FORMAT =
+            Parameter.oneOf("format", Format.class, "JSON Lines, or CSV for spreadsheets.");
+    static final Parameter<Long> COUNT_MAX =
+            Parameter.count("max", "Maximum number of messages; all by default.");
+
+    static final ResponseSchema SHAPE = ResponseSchema.text("application/jsonl", "text/csv");
+
+    private static final long RETRY_MS = 100;
+    private static final String HEADER = "stored,partition,offset,id,key,tag,properties,body";
+    private static final int COLUMNS = 8;
+    private static final String BROKER = "broker";
+    private static final int PAGE = 500;
+    /** Makes spreadsheets read the file as UTF-8. */
+    private static final String BYTE_ORDER_MARK = "\ufeff";
+
+    /** Includes the full-width forms, which start a formula in Chinese and Japanese spreadsheets. */
+    private static final String FORMULA_STARTS = "=+-@\t\r\n\uff1d\uff0b\uff0d\uff20";
+
+    private final HttpCall httpCall;
+    private final BiFunction<AdminService, Page.Request, Page<MessageView>> pages;
+    private final Listing listing;
+    private final Format format;
+    private long remaining;
+
+    enum Format {
+        /** One JSON object per line. */
+        JSON_LINES,
+        CSV
+    }
+
+    /**
+     * The API operation that lists the same messages for a whole cluster.
+     *
+     * @param path relative to {@link HttpCall#BASE}
+     * @param name the value of the path's placeholder; empty for none
+     * @param parameters the request parameters to forward
+     * @param more additional parameters that are always passed
+     */
+    record Listing(String path, String name, List<Parameter<?>> parameters, Map<String, String> more) {}
+
+    /** @param pages reads the local broker's messages; {@code listing} is the equivalent for a cluster */
+    MessageExport(HttpCall httpCall, Listing listing, BiFunction<AdminService, Page.Request, Page<MessageView>> pages) {
+        this.httpCall = httpCall;
+        this.listing = listing;
+        this.pages = pages;
+        this.format = httpCall.get(FORMAT, Format.JSON_LINES);
+        this.remaining = httpCall.get(COUNT_MAX, Long.MAX_VALUE);
+    }
+
+    /**
+     * Starts the download. The first page is read before the response starts, so that an error can still be returned
+     * as a problem.
+     */
+    void start(String name) {
+        next("", page -> {
+            boolean isCsv = format == Format.CSV;
+            httpCall.response()
+                    .setChunked(true)
+                    .putHeader("Content-Type", isCsv ? "text/csv; charset=utf-8" : "application/jsonl")
+                    .putHeader(
+                            "Content-Disposition",
+                            "attachment; filename=\"" + name.replaceAll("[^A-Za-z0-9._-]", "_")
+                                    + (isCsv ? ".csv\"" : ".jsonl\""));
+            if (httpCall.isHead()) {
+                httpCall.response().end();
+                return;
+            }
+            write(
+                    "",
+                    page,
+                    isCsv ? BYTE_ORDER_MARK + HEADER + (httpCall.cluster() == null ? "" : "," + BROKER) + "\r\n" : "");
+        });
+    }
+
+    private void next(String cursor, Consumer<Page<MessageJson>> then) {
+        int limit = (int) Math.max(1, Math.min(PAGE, remaining));
+        ClusterReader cluster = httpCall.cluster();
+        if (cluster == null) {
+            httpCall.execute(
+                    adminService -> pages.apply(adminService, new Page.Request(cursor, limit))
+                            .map(message -> MessageJson.of(message, null)),
+                    then);
+            return;
+        }
+        Map<String, String> query = httpCall.rawParameters(listing.parameters);
+        query.putAll(listing.more);
+        query.put("cursor", cursor);
+        query.put("limit", Integer.toString(limit));
+        httpCall.then(cluster.get(listing.path, listing.name, query).thenApply(MessageExport::page), then);
+    }
+
+    /** Fails if a shard is missing, because the file would otherwise look complete. */
+    private static Page<MessageJson> page(ObjectNode response) {
+        if (response.has("missing")) {
+            throw new ProblemException(Problem.of(
+                    503,
+                    "shard-silent",
+                    "Part of the cluster is unreachable",
+                    "missing: " + response.get("missing") + "; try again in a moment"));
+        }
+        List<MessageJson> messages = new ArrayList<>();
+        for (JsonNode item : response.path("items")) {
+            JsonNode message =
+                    item.path("message") instanceof ObjectNode dead ? dead.set(BROKER, item.get(BROKER)) : item;
+            messages.add(Json.mapper().convertValue(message, MessageJson.class));
+        }
+        return new Page<>(messages, response.has("next") ? response.get("next").asText() : null);
+    }
+
+    /** @param cursor the cursor that the page was read with */
+    private void write(String cursor, Page<MessageJson> page, String head) {
+        HttpServerResponse response = httpCall.response();
+        if (response.closed() || response.ended()) {
+            return;
+        }
+        Buffer part = Buffer.buffer(head);
+        page.items().stream().limit(remaining).forEach(message -> append(part, message));
+        Future<Void> flushed = httpCall.tryWrite(part);
+        if (flushed == null) { // the page is dropped and read again, so that a waiting export holds no memory
+            httpCall.loop().owner().setTimer(RETRY_MS, fired -> next(cursor, again -> write(cursor, again, head)));
+            return;
+        }
+        remaining -= page.items().size();
+        String following = page.next();
+        if (following == null || remaining <= 0) {
+            response.end();
+        } else {
+            flushed.onSuccess(done -> next(following, more -> write(following, more, "")));
+        }
+    }
+
+    private void append(Buffer part, MessageJson message) {
+        if (format == Format.JSON_LINES) {
+            part.appendBuffer(Json.line(message));
+        } else {
+            part.appendString(csv(message)).appendString("\r\n");
+        }
+    }
+
+    private String csv(MessageJson message) {
+        return Stream.<@Nullable Object>of(
+                        message.stored(),
+                        message.partition(),
+                        message.offset(),
+                        message.id(),
+                        message.key(),
+                        message.tag(),
+                        message.properties().entrySet().stream()
+                                .map(property -> property.getKey() + "=" + property.getValue())
+                                .collect(Collectors.joining("; ")),
+                        message.body(),
+                        message.broker())
+                .limit(httpCall.cluster() == null ? COLUMNS : COLUMNS + 1)
+                .map(MessageExport::cell)
+                .collect(Collectors.joining(","));
+    }
+
+    /** Formats a CSV cell, escaping text that a spreadsheet would treat as a formula. */
+    static String cell(@Nullable Object value) {
+        String text = Objects.toString(value, "");
+        String plain = text.isEmpty() || FORMULA_STARTS.indexOf(text.charAt(0)) < 0 ? text : "'" + text;
+        boolean isQuoted = List.of(",", "\"", "\n", "\r", ";").stream().anyMatch(plain::contains);
+        return isQuoted ? '"' + plain.replace("\"", "\"\"") + '"' : plain;
+    }
+}

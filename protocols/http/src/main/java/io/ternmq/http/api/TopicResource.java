@@ -1,0 +1,113 @@
+package io.ternmq.http.api;
+
+import io.ternmq.broker.admin.PartitionView;
+import io.ternmq.broker.admin.TopicView;
+import io.ternmq.broker.admin.Topics;
+import io.ternmq.http.call.HttpCall;
+import io.ternmq.http.call.RequiredRole;
+import io.ternmq.http.call.Operation;
+import io.ternmq.http.call.Parameter;
+import io.ternmq.http.call.Problem;
+import io.ternmq.http.call.ProblemException;
+import io.ternmq.http.call.ResponseSchema;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** REST resource for topics and their partitions. */
+public final class TopicResource {
+    private static final String TOPICS = HttpCall.BASE + "/topics";
+    private static final String TOPIC = TOPICS + "/{topic}";
+    private static final Parameter<String> TEXT = Parameter.text("text", "Only topics whose names contain this text.");
+    private static final Parameter<Boolean> ALL = Parameter.flag(
+            "all", "Also lists retry, dead-letter and system topics.");
+
+    private static final Parameter<Topics.Sort> SORT =
+            Parameter.oneOf("sort", Topics.Sort.class, "The sort order; by name by default.");
+
+    private TopicResource() {}
+
+    /**
+     * A request to create or update a topic.
+     *
+     * @param partitions 8 by default
+     * @param type normal, fifo, delay, transaction or priority to allow only that message type, or any
+     * @param attributes attributes to set; an empty value removes one
+     */
+    public record TopicBody(
+            @Nullable String name,
+            @Nullable Integer partitions,
+            @Nullable String type,
+            @Nullable Boolean compacted,
+            @Nullable Boolean readable,
+            @Nullable Boolean writable,
+            @Nullable Map<String, String> attributes) {
+        static final TopicBody NOTHING = new TopicBody(null, null, null, null, null, null, null);
+
+        Topics.Change change() {
+            return new Topics.Change(partitions, type, compacted, readable, writable, attributes);
+        }
+    }
+
+    public static List<Operation> operations() {
+        return List.of(
+                Operation.get(TOPICS, "Lists topics.")
+                        .with(TEXT, ALL, SORT, HttpCall.CURSOR, HttpCall.LIMIT)
+                        .requires(RequiredRole.LOGIN)
+                        .responds(ResponseSchema.page(TopicView.class), TopicResource::list),
+                Operation.post(TOPICS, "Creates a topic.")
+                        .accepts(TopicBody.class)
+                        .audited("topic create", "name")
+                        .requires(RequiredRole.LOGIN)
+                        .responds(ResponseSchema.of(TopicView.class), TopicResource::create),
+                Operation.get(TOPIC, "Shows a topic.")
+                        .requires(RequiredRole.LOGIN)
+                        .responds(
+                                ResponseSchema.of(TopicView.class),
+                                httpCall -> httpCall.respond(adminService -> adminService.topics().get(httpCall.path("topic")))),
+                Operation.put(
+                                TOPIC,
+                                "Creates a topic, or updates the given properties; partitions can be added while clients " + "are running.")
+                        .accepts(TopicBody.class)
+                        .audited("topic set", "topic")
+                        .requires(RequiredRole.LOGIN)
+                        .responds(ResponseSchema.of(TopicView.class), TopicResource::put),
+                Operation.delete(TOPIC, "Deletes a topic with its messages and all group offsets for it.")
+                        .audited("topic delete", "topic")
+                        .requires(RequiredRole.LOGIN)
+                        .responds(
+                                ResponseSchema.of(TopicView.class),
+                                httpCall -> httpCall.respond(adminService -> adminService.topics().delete(httpCall.path("topic")))),
+                Operation.get(TOPIC + "/partitions", "Lists the partitions of a topic with their offset and time ranges.")
+                        .with(HttpCall.CURSOR, HttpCall.LIMIT)
+                        .requires(RequiredRole.LOGIN)
+                        .responds(ResponseSchema.page(PartitionView.class), TopicResource::partitions));
+    }
+
+    private static void list(HttpCall httpCall) {
+        Topics.Selection selection = new Topics.Selection(httpCall.get(TEXT, ""), httpCall.get(ALL, false));
+        Topics.Sort sort = httpCall.get(SORT, Topics.Sort.NAME);
+        var page = httpCall.page();
+        httpCall.respondPage(adminService -> adminService.topics().list(selection, sort, page));
+    }
+
+    private static void create(HttpCall httpCall) {
+        TopicBody body = httpCall.body(TopicBody.class);
+        if (body.name == null) {
+            throw new ProblemException(Problem.invalidValue("name", "missing", "the topic's name"));
+        }
+        httpCall.execute(
+                adminService -> adminService.topics().put(body.name, body.change(), Topics.Mode.CREATE),
+                topic -> httpCall.json(201, topic));
+    }
+
+    private static void put(HttpCall httpCall) {
+        TopicBody body = httpCall.body(TopicBody.class, TopicBody.NOTHING);
+        httpCall.respond(adminService -> adminService.topics().put(httpCall.path("topic"), body.change(), Topics.Mode.PUT));
+    }
+
+    private static void partitions(HttpCall httpCall) {
+        var page = httpCall.page();
+        httpCall.respondPage(adminService -> adminService.topics().partitions(httpCall.path("topic"), page));
+    }
+}

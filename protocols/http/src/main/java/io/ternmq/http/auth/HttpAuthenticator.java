@@ -1,0 +1,90 @@
+package io.ternmq.http.auth;
+
+import io.ternmq.broker.account.Authentication;
+import io.ternmq.broker.account.Principal;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.http.call.Problem;
+import io.ternmq.http.call.CallerIdentity;
+import io.ternmq.protocol.message.HostAddress;
+import io.vertx.core.http.HttpServerRequest;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Authenticates a request by the server token (which identifies the owner), a user's API token, or a session cookie. A
+ * request without credentials is unauthenticated if users exist or the server is reachable from other machines.
+ * Thread-safe.
+ */
+public final class HttpAuthenticator {
+    private static final String BEARER = "Bearer ";
+
+    private final @Nullable ServerToken serverToken;
+    private final SessionCookies sessionCookies;
+    private final Authentication authentication;
+
+    /** @param serverToken the server token; null if only local clients can connect */
+    public HttpAuthenticator(@Nullable ServerToken serverToken, SessionCookies sessionCookies, Authentication authentication) {
+        this.serverToken = serverToken;
+        this.sessionCookies = sessionCookies;
+        this.authentication = authentication;
+    }
+
+    /**
+     * Authenticates a request; rejects an unknown token.
+     *
+     * @param from the client's address
+     */
+    public CallerIdentity authenticate(HttpServerRequest request, HostAddress from) {
+        String authorization = request.getHeader("Authorization");
+        if (authorization != null && authorization.startsWith(BEARER)) {
+            Principal principal = authenticateBearer(from, authorization);
+            return new CallerIdentity(() -> authentication.authorizer().current(principal), principal.name());
+        }
+        SessionCookies.Session session = sessionCookies.find(request);
+        if (session == null) {
+            return new CallerIdentity(this::anonymous, "");
+        }
+        return session.isUser()
+                ? user(session.name())
+                : new CallerIdentity(() -> serverToken == null ? anonymous() : Principal.OWNER, session.name());
+    }
+
+    private CallerIdentity user(String name) {
+        Principal login = authentication.isRequired() ? authentication.currentPrincipal(name) : anonymous();
+        return new CallerIdentity(() -> authentication.authorizer().current(login), name);
+    }
+
+    /**
+     * Authenticates by the Authorization header alone, ignoring cookies.
+     *
+     * @param authorization the header's value; null if absent
+     * @throws RejectedException if the token is unknown
+     */
+    public Principal authenticateBearer(HostAddress from, @Nullable String authorization) {
+        if (authorization == null || !authorization.startsWith(BEARER)) {
+            return anonymous();
+        }
+        String presented = authorization.substring(BEARER.length()).strip();
+        if (serverToken != null && serverToken.matches(presented)) {
+            return Principal.OWNER;
+        }
+        return authentication.isRequired() ? authentication.byToken(from, presented) : anonymous();
+    }
+
+    private Principal anonymous() {
+        return serverToken == null ? authentication.anonymous() : Principal.UNAUTHENTICATED;
+    }
+
+    /** Returns the 401 problem for a request that lacks valid credentials. */
+    public Problem authenticationRequired() {
+        String serverTokenHint = "the content of the file http-token in the server's data directory";
+        return Problem.of(
+                401,
+                "token-missing",
+                "Authentication required",
+                "Authorization: missing or invalid (expected: 'Bearer TOKEN', with "
+                        + (authentication.isRequired()
+                                ? "the token of a user" + (serverToken == null ? "" : ", or " + serverTokenHint)
+                                : serverTokenHint)
+                        + ")");
+    }
+}

@@ -1,0 +1,64 @@
+package io.ternmq.http.auth;
+
+import io.ternmq.log.storage.OwnerOnly;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.security.MessageDigest;
+import java.security.SecureRandom;
+import java.util.Base64;
+import java.util.Set;
+
+/**
+ * The secret that remote callers must present. Stored in a file that only the server's OS user can read. Thread-safe.
+ */
+public final class ServerToken {
+    private static final int RANDOM_BYTES = 24;
+    private static final int CHARS_MIN = 16;
+
+    private final byte[] secret;
+
+    private ServerToken(String secret) {
+        this.secret = secret.getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** Loads the token from the file, creating the file with a random token if it does not exist. */
+    public static ServerToken loadOrCreate(Path file) throws IOException {
+        if (Files.exists(file)) {
+            byte[] bytes = Files.readAllBytes(file);
+            boolean isUtf16 = bytes.length > 0 && Byte.toUnsignedInt(bytes[0]) >= 0xFE; // byte order mark
+            String stored = new String(bytes, isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8)
+                    .replace("\uFEFF", "")
+                    .strip();
+            if (stored.length() < CHARS_MIN) {
+                throw new IOException(
+                        file + ": " + stored.length() + " characters (expected: a secret of at least " + CHARS_MIN + ")");
+            }
+            return new ServerToken(stored);
+        }
+        String generated = Base64.getUrlEncoder().withoutPadding().encodeToString(random());
+        OwnerOnly.open(file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE))
+                .close();
+        Files.writeString(file, generated + System.lineSeparator(), StandardOpenOption.WRITE);
+        return new ServerToken(generated);
+    }
+
+    /** Returns cryptographically secure random bytes. */
+    public static byte[] random() {
+        byte[] random = new byte[RANDOM_BYTES];
+        new SecureRandom().nextBytes(random);
+        return random;
+    }
+
+    /** Compares the text with the token in constant time. */
+    public boolean matches(String text) {
+        return MessageDigest.isEqual(secret, text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Returns a copy of the secret. */
+    public byte[] secret() {
+        return secret.clone();
+    }
+}

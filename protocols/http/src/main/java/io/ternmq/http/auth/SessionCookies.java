@@ -1,0 +1,122 @@
+package io.ternmq.http.auth;
+
+import io.ternmq.http.call.HttpCall;
+import io.vertx.core.http.Cookie;
+import io.vertx.core.http.CookieSameSite;
+import io.vertx.core.http.HttpServerRequest;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.Objects;
+import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stateless login sessions in signed cookies, which contain no secret. The key is derived from the server token, and
+ * the signature also covers the user's credentials, so changing the token or a password invalidates the sessions.
+ * Thread-safe.
+ * <pre>
+ *   expiry in epoch seconds . Base64("u" for a user or "t" for a token login, then the name) . Base64(HMAC-SHA256 of both)
+ * </pre>
+ */
+public final class SessionCookies {
+    public static final String COOKIE = "tern-session";
+
+    private static final Duration LIFETIME = Duration.ofDays(30);
+    private static final String ALGORITHM = "HmacSHA256";
+    private static final int PARTS = 3;
+    private static final char USER = 'u';
+    private static final char TOKEN = 't';
+
+    private final SecretKeySpec key;
+    private final LongSupplier clockMs;
+    private final UnaryOperator<String> credentialFingerprints;
+
+    /**
+     * A login.
+     *
+     * @param isUser true for a user; false for a login with the server token or with a name only
+     * @param name the user name, or a self-declared name that may be empty
+     */
+    public record Session(boolean isUser, String name) {}
+
+    /**
+     * @param secret the signing key
+     * @param clockMs epoch milliseconds
+     * @param credentialFingerprints maps a user name to a value that changes with the user's password
+     */
+    public SessionCookies(byte[] secret, LongSupplier clockMs, UnaryOperator<String> credentialFingerprints) {
+        this.key = new SecretKeySpec(secret, ALGORITHM);
+        this.clockMs = clockMs;
+        this.credentialFingerprints = credentialFingerprints;
+    }
+
+    /** Starts a session by setting its cookie. */
+    public void begin(Session session, HttpCall httpCall) {
+        long endS = (clockMs.getAsLong() + LIFETIME.toMillis()) / 1_000;
+        String subject = (session.isUser ? USER : TOKEN) + session.name;
+        String text = endS + "." + encode(subject.getBytes(StandardCharsets.UTF_8));
+        set(text + "." + encode(sign(text, session)), LIFETIME.toSeconds(), httpCall);
+    }
+
+    /** Ends the session by expiring its cookie. */
+    public void end(HttpCall httpCall) {
+        set("", 0, httpCall);
+    }
+
+    /** Sets the cookie, marked Secure if the client uses TLS. */
+    private static void set(String value, long ageS, HttpCall httpCall) {
+        // The page's own origin shows TLS even behind a proxy that is not trusted.
+        boolean isSecure = httpCall.origin().isSecure()
+                || Objects.requireNonNullElse(httpCall.request().getHeader("Origin"), "")
+                        .startsWith("https://");
+        httpCall.response()
+                .addCookie(Cookie.cookie(COOKIE, value)
+                        .setPath(httpCall.origin().prefix() + "/")
+                        .setHttpOnly(true)
+                        .setSameSite(CookieSameSite.STRICT)
+                        .setSecure(isSecure)
+                        .setMaxAge(ageS));
+    }
+
+    /** Returns the request's session; null if it is missing, invalid or expired. */
+    public @Nullable Session find(HttpServerRequest request) {
+        Cookie cookie = request.headers().contains("Cookie") ? request.getCookie(COOKIE) : null;
+        String[] parts = cookie == null ? new String[0] : cookie.getValue().split("\\.", -1);
+        if (parts.length != PARTS) {
+            return null;
+        }
+        try {
+            String subject = new String(Base64.getUrlDecoder().decode(parts[1]), StandardCharsets.UTF_8);
+            if (subject.isEmpty()) {
+                return null;
+            }
+            Session session = new Session(subject.charAt(0) == USER, subject.substring(1));
+            byte[] signature = Base64.getUrlDecoder().decode(parts[2]);
+            boolean isAuthentic = MessageDigest.isEqual(signature, sign(parts[0] + "." + parts[1], session));
+            return isAuthentic && Long.parseLong(parts[0]) * 1_000 > clockMs.getAsLong() ? session : null;
+        } catch (IllegalArgumentException malformed) {
+            return null;
+        }
+    }
+
+    private byte[] sign(String text, Session session) {
+        String signed = session.isUser ? text + "." + credentialFingerprints.apply(session.name) : text;
+        try {
+            Mac mac = Mac.getInstance(ALGORITHM);
+            mac.init(key);
+            return mac.doFinal(signed.getBytes(StandardCharsets.UTF_8));
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException(ALGORITHM + " must be available in every JVM", e);
+        }
+    }
+
+    private static String encode(byte[] bytes) {
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
+    }
+}

@@ -1,0 +1,442 @@
+package io.ternmq.http.call;
+
+import io.netty.buffer.Unpooled;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.broker.admin.Audit;
+import io.ternmq.broker.admin.AdminService;
+import io.ternmq.broker.admin.Page;
+import io.ternmq.broker.request.Callback;
+import io.ternmq.broker.request.Client;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.internal.buffer.BufferInternal;
+import io.vertx.ext.web.RoutingContext;
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One HTTP request and its response. Confined to the connection's event loop, unless a method says otherwise. */
+public final class HttpCall {
+    /** The path prefix of the API. */
+    public static final String BASE = "/api/v1";
+
+    public static final Parameter<String> CURSOR =
+            Parameter.text("cursor", "Continues after a page: the value of its next property.");
+
+    public static final Parameter<Integer> LIMIT =
+            Parameter.number("limit", 1, Page.LIMIT_MAX, "Maximum number of items; 50 by default.");
+
+    public static final int LIMIT_DEFAULT = 50;
+
+    private static final int EMPTY_BODY_BYTES_MAX = 64;
+    private static final Pattern EMPTY_BODY = Pattern.compile("\\s*(\\{\\s*}|null|\"\")?\\s*");
+    private static final Logger LOG = LoggerFactory.getLogger(HttpCall.class);
+
+    private final RoutingContext context;
+    private final Context loop;
+    private final Operation operation;
+    private final AdminRequests admin;
+    private final Client client;
+    private final CallerIdentity caller;
+    private final Incoming incoming;
+    private final Query query;
+    private final ResponseWriter writer;
+    private boolean isAudited;
+    private @Nullable ClusterReader cluster;
+
+    /**
+     * A fully read request.
+     *
+     * @param body must not be modified
+     * @param memory charged for the body and the objects parsed from it
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    public record Incoming(RequestOrigin origin, byte[] body, HttpMemory.Reservation memory) {}
+
+    /** @param client its memory share is closed once the response is flushed */
+    public HttpCall(
+            RoutingContext context,
+            Operation operation,
+            AdminRequests admin,
+            Client client,
+            CallerIdentity caller,
+            Incoming incoming) {
+        this.context = context;
+        this.loop = context.vertx().getOrCreateContext();
+        this.operation = operation;
+        this.admin = admin;
+        this.client = client;
+        this.caller = caller;
+        this.incoming = incoming;
+        this.query = new Query(context.queryParams(), operation.parameters());
+        this.writer = new ResponseWriter(context, client.memory());
+    }
+
+    /** Runs the operation's handler. Exceptions become problem responses. */
+    public void run() {
+        try {
+            operation.requiredRole().check(client.principal());
+            query.validate();
+            rejectUnexpectedBody();
+            operation.handler().accept(this);
+        } catch (RuntimeException failed) {
+            problem(problemOf(failed));
+        }
+    }
+
+    /**
+     * Rejects a body if the operation takes none, since its options would be silently ignored. An empty object is
+     * allowed, because some clients always send one.
+     */
+    private void rejectUnexpectedBody() {
+        byte[] body = incoming.body();
+        if (operation.body() == null
+                && body.length > 0
+                && (body.length > EMPTY_BODY_BYTES_MAX
+                        || !EMPTY_BODY
+                                .matcher(new String(body, StandardCharsets.UTF_8))
+                                .matches())) {
+            throw new ProblemException(Problem.invalidValue(
+                    "body", body.length + " bytes", "none; this operation takes its parameters in the query"));
+        }
+    }
+
+    /**
+     * Rejects the request if it has a parameter that the handler has not read. A handler that acts without {@link #execute}
+     * or {@code then} calls this first.
+     */
+    public void requireParametersRead() {
+        query.requireAllRead();
+    }
+
+    /** Returns whether the parameter is present, without marking it as read. */
+    public boolean has(Parameter<?> parameter) {
+        return query.has(parameter.name());
+    }
+
+    /** Returns the value of a {@link Parameter#required required} parameter. */
+    public <T> T require(Parameter<T> parameter) {
+        return Problem.require(parameter.name(), get(parameter), parameter.expected());
+    }
+
+    public RequestOrigin origin() {
+        return incoming.origin();
+    }
+
+    /** Returns the operation's method, which is GET for a HEAD request too. */
+    public HttpMethod method() {
+        return operation.method();
+    }
+
+    public boolean isHead() {
+        return request().method().equals(HttpMethod.HEAD);
+    }
+
+    /**
+     * Writes a part of a streamed response.
+     *
+     * @return a future that completes when the part is flushed; null if no memory is available now
+     */
+    public @Nullable Future<Void> tryWrite(Buffer part) {
+        return writer.write(part);
+    }
+
+    /** Makes the handler read from the whole cluster instead of the local shard. */
+    public void setClusterReader(ClusterReader reader) {
+        cluster = reader;
+    }
+
+    /** Returns the reader for all shards; null if the local shard has all the data. */
+    public @Nullable ClusterReader cluster() {
+        return cluster;
+    }
+
+    /** Returns a path parameter. */
+    public String path(String name) {
+        String value = context.pathParam(name);
+        if (value == null) {
+            throw new IllegalStateException("path: " + operation.path() + " has no {" + name + "}");
+        }
+        return value;
+    }
+
+    /** Returns the parameter's value, or null if it is absent; rejects an invalid value. */
+    public <T> @Nullable T get(Parameter<T> parameter) {
+        String text = query.read(parameter.name());
+        return text == null ? null : parameter.parse(text);
+    }
+
+    public <T> T get(Parameter<T> parameter, T otherwise) {
+        T value = get(parameter);
+        return value == null ? otherwise : value;
+    }
+
+    /** Returns the raw values of those parameters that are present, by name. */
+    public Map<String, String> rawParameters(List<Parameter<?>> parameters) {
+        Map<String, String> values = new LinkedHashMap<>();
+        for (Parameter<?> parameter : parameters) {
+            String value = query.read(parameter.name());
+            if (value != null) {
+                values.put(parameter.name(), value);
+            }
+        }
+        return values;
+    }
+
+    /** Returns the page selected by {@link #CURSOR} and {@link #LIMIT}. */
+    public Page.Request page() {
+        return new Page.Request(get(CURSOR, ""), get(LIMIT, LIMIT_DEFAULT));
+    }
+
+    public Client client() {
+        return client;
+    }
+
+    public Context loop() {
+        return loop;
+    }
+
+    /** Runs an action once the response has been sent or the client has disconnected. */
+    public void onEnd(Runnable action) {
+        context.addEndHandler(ended -> action.run());
+    }
+
+    /** Returns the caller's name for the audit log; empty if the caller is anonymous. */
+    public String callerName() {
+        return caller.name();
+    }
+
+    /** Returns the current time in epoch milliseconds. */
+    public long timeMs() {
+        return admin.timeMs();
+    }
+
+    /** Returns a path parameter, or null if the path has none of that name. */
+    @Nullable
+    String optionalPath(String name) {
+        return context.pathParam(name);
+    }
+
+    public HttpServerRequest request() {
+        return context.request();
+    }
+
+    /** Returns the raw response, for streaming. */
+    public HttpServerResponse response() {
+        return context.response();
+    }
+
+    /** Returns the request body, which must not be modified. */
+    public Buffer body() {
+        return BufferInternal.buffer(Unpooled.wrappedBuffer(incoming.body()));
+    }
+
+    /** Returns the request body without copying; it must not be modified. */
+    public byte[] bodyBytes() {
+        return incoming.body();
+    }
+
+    /** Parses the request body as JSON; rejects a body that does not match the type. */
+    public <T> T body(Class<T> type) {
+        return Json.read(incoming.body(), type, incoming.memory()::add);
+    }
+
+    /** Parses the request body as JSON, or returns the default if the body is empty. */
+    public <T> T body(Class<T> type, T otherwise) {
+        return incoming.body().length == 0 ? otherwise : body(type);
+    }
+
+    /** Runs an admin request and responds with its result as JSON. */
+    public void respond(Function<AdminService, ?> request) {
+        execute(request, this::json);
+    }
+
+    /** Runs an admin request and responds with the resulting list. */
+    public void respondList(Function<AdminService, List<?>> request) {
+        execute(request, items -> json(Map.of("items", items)));
+    }
+
+    /** Runs an admin request and responds with the resulting page. */
+    public <T> void respondPage(Function<AdminService, Page<T>> request) {
+        execute(request, this::page);
+    }
+
+    /** Responds with a page. */
+    public void page(Page<?> page) {
+        Map<String, Object> responseBody = new LinkedHashMap<>();
+        responseBody.put("items", page.items());
+        if (page.next() != null) {
+            responseBody.put("next", page.next());
+        }
+        json(responseBody);
+    }
+
+    /**
+     * Runs an admin request and passes its result to {@code next} on this event loop; a rejection becomes a problem
+     * response.
+     */
+    public <T> void execute(Function<AdminService, T> request, Consumer<T> next) {
+        execute(request, next, this::problem);
+    }
+
+    /** Runs an admin request and passes its result or problem to a callback on this event loop. */
+    public <T> void execute(Function<AdminService, T> request, Consumer<T> next, Consumer<Problem> otherwise) {
+        requireParametersRead();
+        then(admin.submit(client, loop, request), next, otherwise);
+    }
+
+    /** Passes a future's result to {@code next} on this event loop; a failure becomes a problem response. */
+    public <T> void then(CompletableFuture<T> result, Consumer<T> next) {
+        then(result, next, this::problem);
+    }
+
+    /** Passes a future's result or problem to a callback on this event loop. */
+    public <T> void then(CompletableFuture<T> result, Consumer<T> next, Consumer<Problem> otherwise) {
+        requireParametersRead();
+        CompletableFuture<T> unused = result.whenComplete((value, failure) -> loop.runOnContext(nothing -> {
+            if (failure != null) {
+                Throwable cause = failure instanceof CompletionException ? failure.getCause() : null;
+                otherwise.accept(problemOf(cause == null ? failure : cause));
+                return;
+            }
+            try {
+                next.accept(value);
+            } catch (RuntimeException failed) {
+                otherwise.accept(problemOf(failed));
+            }
+        }));
+    }
+
+    /**
+     * Returns a callback that passes a result to {@code next}, and turns a rejection or failure into a problem
+     * response.
+     */
+    public <T> Callback<T> then(Consumer<T> next) {
+        requireParametersRead();
+        return new Callback<>() {
+            @Override
+            public void onSuccess(T result) {
+                try {
+                    next.accept(result);
+                } catch (RuntimeException failed) {
+                    problem(problemOf(failed));
+                }
+            }
+
+            @Override
+            public void onRejected(RejectedException rejection) {
+                problem(Problem.of(rejection));
+            }
+
+            @Override
+            public void onUnknown(String detail) {
+                problem(Problem.of(500, "failed", "Internal server error", detail));
+            }
+        };
+    }
+
+    /** Responds with 200 and a JSON body. */
+    public void json(Object value) {
+        json(200, value);
+    }
+
+    public void json(int status, Object value) {
+        end(status, "application/json", Json.line(value));
+    }
+
+    public void text(int status, String type, String text) {
+        end(status, type, Buffer.buffer(text));
+    }
+
+    /** Responds with 200 and a body of the given media type. */
+    public void bytes(String type, Buffer bytes) {
+        end(200, type, bytes);
+    }
+
+    /** Relays the response of another shard. */
+    public void respond(int status, String type, Buffer responseBody) {
+        end(status, type.isEmpty() ? null : type, responseBody, "done");
+    }
+
+    /** Responds with 204 No Content. */
+    public void noContent() {
+        end(204, null, Buffer.buffer(), "done");
+    }
+
+    /** Skips the audit entry, for a request that changes nothing. */
+    public void skipAudit() {
+        isAudited = true;
+    }
+
+    /** Responds with a problem. */
+    public void problem(Problem problem) {
+        if (!response().headWritten()) {
+            problem.putHeaders(response());
+        }
+        end(
+                problem.status(),
+                Problem.MEDIA_TYPE,
+                Buffer.buffer(Json.bytes(problem)).appendString("\n"),
+                "refused: " + problem.detail());
+    }
+
+    private void end(int status, String type, Buffer responseBody) {
+        requireParametersRead();
+        end(status, type, responseBody, "done");
+    }
+
+    /** Writes the audit entry, if there is one, before the response. */
+    private void end(int status, @Nullable String type, Buffer responseBody, String outcome) {
+        if (operation.audit() == null || isAudited) {
+            write(status, type, responseBody);
+            return;
+        }
+        isAudited = true;
+        AuditLine line = AuditLine.of(operation.audit(), this, outcome);
+        var unused = admin.submit(client, loop, adminService -> {
+                    adminService.audit().append(line.action(), line.subject(), line.bytes());
+                    return true;
+                })
+                .whenComplete((written, failure) -> loop.runOnContext(nothing -> {
+                    if (failure != null) {
+                        LOG.warn("Failed to write the audit entry to {}: {}: {}", Audit.TOPIC, line, failure.toString());
+                    }
+                    write(status, type, responseBody);
+                }));
+    }
+
+    private void write(int status, @Nullable String type, Buffer responseBody) {
+        if (!writer.end(status, type, responseBody)) {
+            response().headers().remove("Content-Encoding");
+            problem(Problem.of(
+                    429,
+                    "busy",
+                    "Too many responses in flight",
+                    "response: " + responseBody.length() + " bytes (expected: a smaller page, or fewer reads at once)"));
+        }
+    }
+
+    private Problem problemOf(Throwable failure) {
+        if (failure instanceof ProblemException invalid) {
+            return invalid.problem();
+        }
+        if (failure instanceof RejectedException rejected) {
+            return Problem.of(rejected);
+        }
+        LOG.error("{} {} failed", operation.method(), operation.path(), failure);
+        return Problem.of(500, "failed", "Internal server error", "see the server log for details");
+    }
+}

@@ -1,0 +1,126 @@
+package io.ternmq.http.call;
+
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.memory.MemoryAccount;
+import io.ternmq.shard.memory.MemoryBudget;
+import io.ternmq.shard.memory.MemoryUse;
+import io.ternmq.protocol.message.MessageRecordLayout;
+
+/**
+ * Charges requests to the memory budget, from their first byte until their response. Two bounded overdrafts keep the
+ * server usable when the budget is spent: a few small requests are always admitted, so uploads cannot lock out
+ * operators, and so is one large request at a time. Thread-safe.
+ */
+public final class HttpMemory {
+    /** The number of copies of a body: the request, the messages extracted from it, and their records. */
+    public static final int BODY_COPIES = 3;
+
+    /** A request that holds more than this is large. */
+    private static final int SMALL_BYTES_MAX = 64 * 1024;
+
+    private static final int SMALL_OVERDRAFT_BYTES = 2 * 1024 * 1024;
+    private static final long LARGEST_MESSAGE_BYTES =
+            (long) BODY_COPIES * (MessageRecordLayout.BODY_BYTES_MAX + SMALL_BYTES_MAX);
+
+    private final MemoryAccount account;
+    private final long requestBytesMax;
+    private final long largeOverdraftBytes;
+
+    /** Left free when a large request is admitted, for the values that admitted requests will parse. */
+    private final long parsingMarginBytes;
+
+    private long smallBytes;
+    private long largeBytes;
+
+    private HttpMemory(MemoryAccount account, boolean isForShards) {
+        long budgetBytes = account.budget().sizeBytes();
+        this.account = account;
+        this.requestBytesMax = Math.max(LARGEST_MESSAGE_BYTES, budgetBytes / 100 * 45);
+        this.largeOverdraftBytes = isForShards ? requestBytesMax : LARGEST_MESSAGE_BYTES;
+        this.parsingMarginBytes = budgetBytes / 10;
+    }
+
+    public static HttpMemory forClients(MemoryAccount account) {
+        return new HttpMemory(account, false);
+    }
+
+    /**
+     * Returns the memory for forwarded requests, which must make progress while the client's request holds the budget.
+     */
+    public static HttpMemory forShards(MemoryAccount account) {
+        return new HttpMemory(account, true);
+    }
+
+    /** Returns an empty reservation, which the caller must close. */
+    public Reservation newReservation() {
+        return new Reservation();
+    }
+
+    private synchronized boolean resize(long fromBytes, long toBytes) {
+        long otherSmall = smallBytes - (fromBytes <= SMALL_BYTES_MAX ? fromBytes : 0);
+        long otherLarge = largeBytes - (fromBytes <= SMALL_BYTES_MAX ? 0 : fromBytes);
+        boolean isSmall = toBytes <= SMALL_BYTES_MAX;
+        boolean mayOverdraw = isSmall
+                ? otherSmall + toBytes <= SMALL_OVERDRAFT_BYTES
+                : otherLarge == 0 && toBytes <= largeOverdraftBytes;
+        long marginBytes = fromBytes == 0 && !isSmall && otherLarge > 0 ? parsingMarginBytes : 0;
+        if (toBytes > fromBytes
+                && !mayOverdraw
+                && !account.hasCapacity(MemoryUse.REQUESTS, toBytes - fromBytes + marginBytes)) {
+            return false;
+        }
+        account.charge(MemoryUse.REQUESTS, toBytes - fromBytes);
+        smallBytes = otherSmall + (isSmall ? toBytes : 0);
+        largeBytes = otherLarge + (isSmall ? 0 : toBytes);
+        return true;
+    }
+
+    /** The memory of one request. Not thread-safe. */
+    public final class Reservation implements AutoCloseable {
+        private long heldBytes;
+        private boolean isClosed;
+
+        private Reservation() {}
+
+        /**
+         * Tries to reserve more bytes.
+         *
+         * @return false if the budget is exhausted or this reservation is closed
+         * @throws ProblemException with 413 if the bytes could never fit
+         */
+        public boolean tryAdd(long bytes) {
+            if (heldBytes + bytes > requestBytesMax) {
+                throw new ProblemException(Problem.of(
+                        413,
+                        "too-large",
+                        "The request is too large",
+                        "body: needs more than " + requestBytesMax + " bytes of memory (expected: fewer or smaller"
+                                + " values, or a larger " + MemoryBudget.SETTING + ")"));
+            }
+            if (isClosed || !resize(heldBytes, heldBytes + bytes)) {
+                return false;
+            }
+            heldBytes += bytes;
+            return true;
+        }
+
+        /** @throws ProblemException with 429 or 413 if the bytes cannot be added */
+        public void add(long bytes) {
+            if (!tryAdd(bytes)) {
+                throw new ProblemException(reject());
+            }
+        }
+
+        /** Logs the rejection for lack of memory and returns the problem to respond with. */
+        public Problem reject() {
+            return Problem.of(RejectedException.overBudget(account, MemoryUse.REQUESTS));
+        }
+
+        @Override
+        public void close() {
+            isClosed = true;
+            boolean unused = resize(heldBytes, 0);
+            heldBytes = 0;
+        }
+    }
+}

@@ -1,0 +1,93 @@
+package io.ternmq.http.call;
+
+import io.ternmq.broker.admin.MessageView;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A message in API responses.
+ *
+ * @param id the producer's message id, or the offset id if there is none
+ * @param offsetId the id that encodes the storage position
+ * @param broker the shard that stores the message; null with a single shard
+ * @param key the keys, separated by spaces
+ * @param sent the creation time by the producer's clock
+ * @param sender the producer's host and port
+ * @param attempts the number of failed deliveries
+ * @param bodyBytes the full length of the body, even if truncated
+ */
+public record MessageJson(
+        String id,
+        String offsetId,
+        String topic,
+        @Nullable String broker,
+        int partition,
+        long offset,
+        @Nullable String key,
+        @Nullable String tag,
+        Instant sent,
+        Instant stored,
+        String sender,
+        int attempts,
+        Map<String, String> properties,
+        int bodyBytes,
+        boolean truncated,
+        BodyText.Encoding encoding,
+        Object body) {
+
+    /** Converts a message, using the preferred body encoding if possible. */
+    public static MessageJson of(MessageView message, BodyText.@Nullable Encoding preferred) {
+        boolean isTruncated = message.body().length < message.bodyBytes();
+        // A truncated number is still valid JSON, but a different number.
+        BodyText body = BodyText.of(message.body(), isTruncated && preferred == BodyText.Encoding.JSON ? null : preferred);
+        return new MessageJson(
+                message.id(),
+                message.offsetId(),
+                message.topic(),
+                null,
+                message.partition(),
+                message.offset(),
+                message.key(),
+                message.tag(),
+                message.sent(),
+                message.stored(),
+                message.sender(),
+                message.attempts(),
+                message.properties(),
+                message.bodyBytes(),
+                isTruncated,
+                body.encoding(),
+                body.value());
+    }
+
+    /** Returns this message with its body embedded as JSON, if the body is single-line JSON text. */
+    public MessageJson withSingleLineJson() {
+        if (truncated
+                || encoding != BodyText.Encoding.TEXT
+                || !(body instanceof String text)
+                || text.strip().lines().count() > 1) {
+            return this;
+        }
+        BodyText json = BodyText.of(text.getBytes(StandardCharsets.UTF_8), BodyText.Encoding.JSON);
+        return new MessageJson(
+                id,
+                offsetId,
+                topic,
+                broker,
+                partition,
+                offset,
+                key,
+                tag,
+                sent,
+                stored,
+                sender,
+                attempts,
+                properties,
+                bodyBytes,
+                truncated,
+                json.encoding(),
+                json.value());
+    }
+}

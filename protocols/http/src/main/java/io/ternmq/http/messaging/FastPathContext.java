@@ -1,0 +1,84 @@
+package io.ternmq.http.messaging;
+
+import io.netty.channel.Channel;
+import io.ternmq.broker.account.Principal;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.broker.request.Client;
+import io.ternmq.broker.send.ProduceService;
+import io.ternmq.http.call.HttpCallers;
+import io.ternmq.http.call.HttpMemory;
+import io.ternmq.http.auth.CrossSiteFilter;
+import io.ternmq.http.auth.HttpAuthenticator;
+import java.util.function.Supplier;
+import org.agrona.concurrent.EpochClock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The dependencies of the send fast path. Simple sends are most of a busy server's HTTP traffic, and cost a third as
+ * much without Vert.x. Thread-safe.
+ */
+public final class FastPathContext {
+    private final ProduceService produceService;
+    private final CrossSiteFilter crossSiteFilter;
+    private final HttpAuthenticator httpAuthenticator;
+    private final HttpCallers httpCallers;
+    private final EpochClock clock;
+    private final SendRouter router;
+    private final HttpMemory memory;
+
+    /**
+     * @param clock supplies the creation time of messages
+     * @param router chooses the shard
+     * @param memory charged for bodies that arrive in parts
+     */
+    public FastPathContext(
+            ProduceService produceService,
+            CrossSiteFilter crossSiteFilter,
+            HttpAuthenticator httpAuthenticator,
+            HttpCallers httpCallers,
+            EpochClock clock,
+            SendRouter router,
+            HttpMemory memory) {
+        this.produceService = produceService;
+        this.crossSiteFilter = crossSiteFilter;
+        this.httpAuthenticator = httpAuthenticator;
+        this.httpCallers = httpCallers;
+        this.clock = clock;
+        this.router = router;
+        this.memory = memory;
+    }
+
+    HttpMemory memory() {
+        return memory;
+    }
+
+    ProduceService sending() {
+        return produceService;
+    }
+
+    /** Returns the sender; null if the request must take the regular path, which reports any rejection. */
+    @Nullable
+    Principal authenticate(Client client, FastPathHeaders headers) {
+        if (!crossSiteFilter.allowsHost(headers.host())) {
+            return null;
+        }
+        try {
+            Principal principal = httpAuthenticator.authenticateBearer(client.address(), headers.authorization());
+            return principal.isAuthenticated() ? principal : null;
+        } catch (RejectedException wrongToken) {
+            return null;
+        }
+    }
+
+    SendRouter router() {
+        return router;
+    }
+
+    Client client(Channel connection, Supplier<Principal> principal) {
+        return httpCallers.of(connection, principal);
+    }
+
+    long timeMs() {
+        return clock.time();
+    }
+}

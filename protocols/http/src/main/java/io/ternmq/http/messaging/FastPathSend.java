@@ -1,0 +1,145 @@
+package io.ternmq.http.messaging;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.LastHttpContent;
+import io.ternmq.shard.command.EncodedMessage;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.broker.request.Client;
+import io.ternmq.broker.send.ProduceCallback;
+import io.ternmq.broker.send.StoredMessages;
+import io.ternmq.http.call.Json;
+import io.ternmq.http.call.Problem;
+import io.ternmq.protocol.remoting.FrameBody;
+import java.nio.charset.StandardCharsets;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** One fast-path send: collects the body and writes the same response as {@link SendResource}. */
+final class FastPathSend implements ProduceCallback {
+    private static final String HEADERS =
+            "\r\nx-content-type-options: nosniff\r\ncache-control: no-store\r\ncontent-type: ";
+    private static final byte[] STORED = ("HTTP/1.1 201 Created" + HEADERS + "application/json\r\ncontent-length: ")
+            .getBytes(StandardCharsets.US_ASCII);
+    private static final int RESPONSE_BYTES_EXPECTED = 512;
+
+    private final FastPathHandler handler;
+    private final ChannelHandlerContext ctx;
+    private final FastPathContext sends;
+    private final Client client;
+    private final FastPathTarget target;
+    private final int contentBytes;
+    /** Null until the first part arrives. */
+    private @Nullable ByteBuf content;
+
+    private @Nullable ByteBuf record;
+
+    FastPathSend(
+            FastPathHandler handler,
+            ChannelHandlerContext ctx,
+            FastPathContext sends,
+            Client client,
+            FastPathTarget target,
+            int contentBytes) {
+        this.handler = handler;
+        this.ctx = ctx;
+        this.sends = sends;
+        this.client = client;
+        this.target = target;
+        this.contentBytes = contentBytes;
+    }
+
+    /** Consumes a part of the body and takes over releasing it. */
+    void read(HttpContent part) {
+        if (content == null && part instanceof LastHttpContent) {
+            content = part.content();
+            return;
+        }
+        if (content == null) {
+            content = ctx.alloc().buffer(contentBytes);
+        }
+        content.writeBytes(part.content());
+        part.release();
+    }
+
+    void send() {
+        ByteBuf whole = content == null ? Unpooled.EMPTY_BUFFER : content;
+        try {
+            sends.sending().send(client, new FastPathProduceRequest(target, whole, sends.timeMs()), this);
+        } finally {
+            release();
+        }
+    }
+
+    void release() {
+        if (content != null) {
+            content.release();
+            content = null;
+        }
+    }
+
+    @Override
+    public void allocate(UnsafeBuffer view, int bytes) {
+        if (record == null) {
+            record = ctx.alloc().directBuffer(bytes);
+        } else {
+            record.capacity(bytes);
+        }
+        record.writerIndex(bytes);
+        FrameBody.wrap(view, record);
+    }
+
+    @Override
+    public void onSuccess(StoredMessages stored) {
+        EncodedMessage message = stored.message(0);
+        StringBuilder json = new StringBuilder(RESPONSE_BYTES_EXPECTED).append("{\"id\":\"");
+        message.buffer().getStringWithoutLengthAscii(stored.uniqueKeyIndex(), stored.uniqueKeyLength(), json);
+        json.append("\",\"topic\":\"")
+                .append(target.topic())
+                .append("\",\"partition\":")
+                .append(stored.queueId(0))
+                .append(",\"offset\":")
+                .append(message.queueOffset());
+        String broker = sends.router().broker();
+        if (broker != null) {
+            json.append(",\"broker\":\"").append(broker).append('"');
+        }
+        json.append("}\n");
+        ByteBuf response = ctx.alloc().directBuffer(RESPONSE_BYTES_EXPECTED).writeBytes(STORED);
+        response.writeCharSequence(Integer.toString(json.length()), StandardCharsets.US_ASCII);
+        response.writeCharSequence("\r\n\r\n", StandardCharsets.US_ASCII);
+        response.writeCharSequence(json, StandardCharsets.US_ASCII);
+        end(response);
+    }
+
+    @Override
+    public void onRejected(RejectedException rejection) {
+        problem(Problem.of(rejection));
+    }
+
+    @Override
+    public void onUnknown(String detail) {
+        problem(HttpSendExecutor.unknownOutcome(500, detail));
+    }
+
+    private void problem(Problem problem) {
+        byte[] json = Json.bytes(problem);
+        String head = "HTTP/1.1 " + HttpResponseStatus.valueOf(problem.status()) + HEADERS + Problem.MEDIA_TYPE
+                + (problem.isRetriable() ? "\r\nretry-after: 1" : "")
+                + "\r\ncontent-length: " + (json.length + 1) + "\r\n\r\n";
+        ByteBuf response = ctx.alloc().directBuffer(head.length() + json.length + 1);
+        response.writeCharSequence(head, StandardCharsets.US_ASCII);
+        end(response.writeBytes(json).writeByte('\n'));
+    }
+
+    private void end(ByteBuf response) {
+        if (record != null) {
+            record.release();
+            record = null;
+        }
+        handler.respond(ctx, response);
+    }
+}

@@ -1,0 +1,174 @@
+package io.ternmq.mqtt;
+
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
+import io.netty.channel.IoHandlerFactory;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.WriteBufferWaterMark;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollServerSocketChannel;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.Future;
+import io.ternmq.broker.core.Broker;
+import io.ternmq.broker.core.CannotListenException;
+import io.ternmq.broker.core.RateLimitedLog;
+import io.ternmq.shard.catalog.SettingKey;
+import io.ternmq.mqtt.context.MqttContext;
+import io.ternmq.mqtt.connection.MqttConnections;
+import io.ternmq.mqtt.connection.MqttAuthenticator;
+import io.ternmq.mqtt.connection.PacketReader;
+import io.ternmq.mqtt.session.MqttSessions;
+import io.ternmq.tls.TlsDetector;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Serves MQTT clients on a single event loop. Its state is created lazily on the first connection, or at startup if
+ * there are persistent sessions to resume.
+ */
+public final class MqttServer implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(MqttServer.class);
+    private static final int BACKLOG = 1_024;
+
+    /** Small reads bound what a paused connection has buffered. */
+    private static final int READ_BYTES_MAX = 32 * 1024;
+
+    private static final int READ_BYTES_INITIAL = 2 * 1024;
+    private static final int READ_BYTES_MIN = 64;
+    private static final long SWEEP_MS = 1_000;
+    private static final long CLOSE_MS_MAX = 2_000;
+
+    private final MqttSettings settings;
+    private final Broker broker;
+    private final MultiThreadIoEventLoopGroup group;
+    private final EventLoop loop;
+    private final TlsDetector tls;
+    private final List<Channel> listeners = new ArrayList<>();
+    /** Null until first needed. Confined to the event loop. */
+    private @Nullable MqttConnections mqttConnections;
+
+    private MqttServer(MqttSettings settings, Broker broker) {
+        this.settings = settings;
+        this.broker = broker;
+        IoHandlerFactory handlers = Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
+        this.group = new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("tern-mqtt"), handlers);
+        this.loop = (EventLoop) group.iterator().next();
+        RateLimitedLog warnings = new RateLimitedLog(LOG, broker::timeMs);
+        this.tls = new TlsDetector(
+                settings.tls(),
+                broker::timeMs,
+                broker.readers()::offload,
+                line -> warnings.warn("plain text", line));
+    }
+
+    /**
+     * Starts the server.
+     *
+     * @throws CannotListenException if a port is in use and has no fallback, or the address is not local
+     */
+    public static MqttServer start(MqttSettings settings, Broker broker) {
+        MqttServer server = new MqttServer(settings, broker);
+        try {
+            if (server.hasSessions()) {
+                server.loop.submit(server::connections).syncUninterruptibly();
+            }
+            server.listen();
+            return server;
+        } catch (RuntimeException failure) {
+            server.close();
+            throw failure;
+        }
+    }
+
+    private boolean hasSessions() {
+        return broker.catalog().settings().keySet().stream()
+                .anyMatch(key -> key.namespace().equals(SettingKey.MQTT));
+    }
+
+    private MqttConnections connections() {
+        MqttConnections current = mqttConnections;
+        if (current == null) {
+            MqttContext mqttContext = MqttContext.of(broker, settings.sendOptions(), loop);
+            boolean isExposed =
+                    !new InetSocketAddress(settings.host(), 0).getAddress().isLoopbackAddress();
+            MqttConnections created = new MqttConnections(
+                    mqttContext,
+                    settings.connections(),
+                    new MqttAuthenticator(broker.authentication(), broker.authorizer(), isExposed),
+                    new MqttSessions(mqttContext, settings.sessions()));
+            Future<?> unused = loop.scheduleWithFixedDelay(created::sweep, SWEEP_MS, SWEEP_MS, TimeUnit.MILLISECONDS);
+            mqttConnections = created;
+            current = created;
+        }
+        return current;
+    }
+
+    private void listen() {
+        int highBytes = settings.connections().writeHighBytes();
+        ServerBootstrap bootstrap = new ServerBootstrap()
+                .group(group)
+                .channel(Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class)
+                .option(ChannelOption.SO_BACKLOG, BACKLOG)
+                .option(ChannelOption.SO_REUSEADDR, true)
+                .childOption(ChannelOption.TCP_NODELAY, true)
+                .childOption(ChannelOption.SO_KEEPALIVE, true)
+                .childOption(
+                        ChannelOption.RECVBUF_ALLOCATOR,
+                        new AdaptiveRecvByteBufAllocator(READ_BYTES_MIN, READ_BYTES_INITIAL, READ_BYTES_MAX))
+                .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, new WriteBufferWaterMark(highBytes / 2, highBytes))
+                .childHandler(new ChannelInitializer<>() {
+                    @Override
+                    protected void initChannel(Channel channel) {
+                        channel.pipeline().addLast(tls.newHandler());
+                        PacketReader.addTo(channel, connections());
+                    }
+                });
+        for (int port : settings.ports()) {
+            ChannelFuture binding = bind(bootstrap, port);
+            if (!binding.isSuccess() && settings.fallsBackToFreePort()) {
+                binding = bind(bootstrap, 0);
+            }
+            if (!binding.isSuccess()) {
+                throw new CannotListenException(settings.host(), port, binding.cause());
+            }
+            listeners.add(binding.channel());
+        }
+    }
+
+    private ChannelFuture bind(ServerBootstrap bootstrap, int port) {
+        return bootstrap.bind(new InetSocketAddress(settings.host(), port)).awaitUninterruptibly();
+    }
+
+    /** Returns the bound ports, in the order of the settings. */
+    public List<Integer> ports() {
+        return listeners.stream()
+                .map(channel -> ((InetSocketAddress) channel.localAddress()).getPort())
+                .toList();
+    }
+
+    /** Stops accepting connections, then closes all open ones. In-flight requests get no response. */
+    @Override
+    public void close() {
+        listeners.forEach(channel -> channel.close().syncUninterruptibly());
+        loop.submit(() -> {
+                    if (mqttConnections != null) {
+                        mqttConnections.close();
+                    }
+                })
+                .awaitUninterruptibly();
+        group.shutdownGracefully(0, CLOSE_MS_MAX, TimeUnit.MILLISECONDS).awaitUninterruptibly();
+    }
+}

@@ -1,0 +1,109 @@
+package io.ternmq.mqtt.connection;
+
+import io.ternmq.broker.account.Principal;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.memory.Charge;
+import io.ternmq.broker.request.Callback;
+import io.ternmq.mqtt.session.PendingWill;
+import io.ternmq.mqtt.session.MqttSession;
+import io.ternmq.mqtt.topic.TopicName;
+import java.util.Objects;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A connection's Will Message, charged to the memory budget from CONNECT until it is published or discarded. Event
+ * loop only.
+ */
+final class LastWill implements PendingWill, Callback<Boolean> {
+    private final MqttConnections mqttConnections;
+    private final Principal login;
+    private final Charge charge;
+    private @Nullable Will will;
+    private @Nullable MqttSession mqttSession;
+    private @Nullable Future<?> timer;
+
+    /**
+     * Creates the will.
+     *
+     * @param charge the will's memory, which this object releases
+     */
+    LastWill(MqttConnections mqttConnections, Principal login, Will will, Charge charge) {
+        this.mqttConnections = mqttConnections;
+        this.login = login;
+        this.will = will;
+        this.charge = charge;
+    }
+
+    /** Called when the connection is lost. Publishes the will now or after the Will Delay Interval. */
+    void trigger(MqttSession ended) {
+        mqttSession = ended;
+        long delayS = will == null ? 0 : Math.min(will.delayS(), ended.expiryS());
+        if (delayS == 0) {
+            publish();
+        } else {
+            timer = mqttConnections.access().loop().schedule(this::publish, delayS, TimeUnit.SECONDS);
+            ended.delayWill(this);
+        }
+    }
+
+    /** Checks the user's current permissions, not those at connect or disconnect time. */
+    @Override
+    public void publish() {
+        Will due = will;
+        if (due == null || mqttSession == null) {
+            return;
+        }
+        if (mqttConnections
+                .logins()
+                .refresh(login)
+                .maySend(TopicName.of(due.content().topic()).topic())) {
+            clear();
+            mqttConnections.publishing().publish(mqttConnections.access().internalClient(), mqttSession, due.content(), 0, this);
+        } else {
+            discard();
+        }
+    }
+
+    @Override
+    public void discard() {
+        if (will != null) {
+            clear();
+            charge.resize(0);
+        }
+    }
+
+    private void clear() {
+        will = null;
+        if (timer != null) {
+            timer.cancel(false);
+            timer = null;
+        }
+    }
+
+    @Override
+    public void onSuccess(Boolean stored) {
+        charge.resize(0);
+    }
+
+    @Override
+    public void onRejected(RejectedException rejection) {
+        failed("Dropped", rejection.detail());
+    }
+
+    @Override
+    public void onUnknown(String detail) {
+        failed("May have lost", detail);
+    }
+
+    private void failed(String verb, String detail) {
+        charge.resize(0);
+        mqttConnections
+                .warnings()
+                .warn(
+                        "will",
+                        verb + " the will of the MQTT client '"
+                                + Objects.requireNonNull(mqttSession).clientId() + "': " + detail);
+    }
+}

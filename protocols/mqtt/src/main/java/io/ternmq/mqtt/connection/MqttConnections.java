@@ -1,0 +1,166 @@
+package io.ternmq.mqtt.connection;
+
+import io.ternmq.broker.core.RateLimitedLog;
+import io.ternmq.shard.memory.Charge;
+import io.ternmq.shard.memory.MemoryAccount;
+import io.ternmq.shard.memory.MemoryUse;
+import io.ternmq.mqtt.context.MqttContext;
+import io.ternmq.mqtt.session.PublishService;
+import io.ternmq.mqtt.session.MqttSessions;
+import io.ternmq.mqtt.session.SubscriptionService;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** All MQTT connections and their shared state. Confined to the MQTT event loop. */
+public final class MqttConnections {
+    private static final Logger LOG = LoggerFactory.getLogger(MqttConnections.class);
+    /** Memberships expire after a minute, but MQTT clients may be idle for longer, so the server renews them. */
+    private static final int SWEEPS_PER_MEMBERSHIP_RENEWAL = 20;
+
+    /** Caps the subscribers listed as group members, to leave most of that list to other groups' consumers. */
+    private static final int LISTED_SUBSCRIBERS_MAX = 1_000;
+
+    private final MqttContext mqttContext;
+    private final MqttConnectionLimits limits;
+    private final MqttAuthenticator mqttAuthenticator;
+    private final MqttSessions mqttSessions;
+    private final PublishService publishService;
+    private final SubscriptionService subscriptionService;
+    private final MemoryAccount memory;
+    private final Charge requests;
+    private final RateLimitedLog warnings;
+    private final Set<MqttConnection> open = new LinkedHashSet<>();
+    private boolean requestsWait;
+    private int listedSubscribers;
+    private boolean isFull;
+    private int sweeps;
+
+    public MqttConnections(MqttContext mqttContext, MqttConnectionLimits limits, MqttAuthenticator mqttAuthenticator, MqttSessions mqttSessions) {
+        this.mqttContext = mqttContext;
+        this.limits = limits;
+        this.mqttAuthenticator = mqttAuthenticator;
+        this.mqttSessions = mqttSessions;
+        this.publishService = new PublishService(mqttContext, mqttSessions);
+        this.subscriptionService = new SubscriptionService(mqttSessions);
+        this.memory = mqttContext.broker().memory();
+        this.requests = memory.newCharge(MemoryUse.REQUESTS);
+        this.warnings = new RateLimitedLog(LOG, mqttContext::nowMs);
+    }
+
+    MqttContext access() {
+        return mqttContext;
+    }
+
+    MqttConnectionLimits limits() {
+        return limits;
+    }
+
+    MqttAuthenticator logins() {
+        return mqttAuthenticator;
+    }
+
+    MqttSessions sessions() {
+        return mqttSessions;
+    }
+
+    PublishService publishing() {
+        return publishService;
+    }
+
+    SubscriptionService subscribing() {
+        return subscriptionService;
+    }
+
+    /**
+     * Returns whether another subscriber may be listed as a member. If so, it counts until {@link #unlistSubscriber}.
+     */
+    boolean listSubscriber() {
+        boolean hasRoom = listedSubscribers < LISTED_SUBSCRIBERS_MAX;
+        listedSubscribers += hasRoom ? 1 : 0;
+        return hasRoom;
+    }
+
+    void unlistSubscriber() {
+        listedSubscribers--;
+    }
+
+    RateLimitedLog warnings() {
+        return warnings;
+    }
+
+    /** Registers a connection. Returns false if the connection or memory limit is reached. */
+    boolean opened(MqttConnection connection) {
+        if (open.size() >= limits.connectionsMax()) {
+            warnings.warn(
+                    "too many connections",
+                    "Rejected an MQTT client, open connections: " + open.size() + " (expected: at most "
+                            + limits.connectionsMax() + ")");
+            return false;
+        }
+        // The headroom keeps the connection open long enough to report the exhausted budget in a CONNACK.
+        if (!memory.hasHeadroom(MemoryUse.CONNECTIONS, MqttConnection.HEAP_BYTES)) {
+            String unused = memory.reportRejection(MemoryUse.CONNECTIONS);
+            return false;
+        }
+        connection.charge();
+        return open.add(connection);
+    }
+
+    void closed(MqttConnection connection) {
+        open.remove(connection);
+    }
+
+    /** Adjusts the memory of in-flight requests, and pauses or resumes publishers. */
+    void requestBytesChanged(long bytes) {
+        requests.add(bytes);
+        if (isFull && requests.bytes() <= limits.allPublishBytesMax() / 2) {
+            isFull = false;
+            mqttContext.internalClient().later(0, () -> List.copyOf(open).forEach(MqttConnection::resumeIfUnthrottled));
+        } else if (requests.bytes() > limits.allPublishBytesMax()) {
+            isFull = true;
+        }
+    }
+
+    /** Returns whether the in-flight requests plus one of this size use at most half of their reserved memory. */
+    boolean hasFewRequests(long moreBytes) {
+        return requests.bytes() + moreBytes <= memory.budget().reservedBytes(MemoryUse.REQUESTS) / 2;
+    }
+
+    /** Records that a packet is waiting for memory. */
+    void requestWaits() {
+        requestsWait = true;
+    }
+
+    /** Returns whether publishers are paused, which lasts until in-flight requests drop to half the limit. */
+    boolean isFull() {
+        return isFull;
+    }
+
+    /** Closes timed-out and stalled connections and ends expired sessions. Call once per second. */
+    public void sweep() {
+        sweeps++;
+        boolean renewsMembership = sweeps % SWEEPS_PER_MEMBERSHIP_RENEWAL == 0;
+        for (MqttConnection connection : List.copyOf(open)) {
+            connection.sweep(renewsMembership, requestsWait);
+        }
+        requestsWait = false;
+        mqttSessions.sweep();
+    }
+
+    /** Shuts down without publishing Will Messages, because clients reconnect immediately. */
+    public void close() {
+        for (MqttConnection connection : List.copyOf(open)) {
+            connection.discardWill();
+            connection.close();
+        }
+        mqttSessions.close();
+        mqttContext.remote().close();
+    }
+
+    public int count() {
+        return open.size();
+    }
+}

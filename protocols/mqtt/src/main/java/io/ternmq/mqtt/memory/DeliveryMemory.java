@@ -1,0 +1,43 @@
+package io.ternmq.mqtt.memory;
+
+import io.ternmq.shard.memory.Charge;
+import io.ternmq.shard.memory.MemoryAccount;
+import io.ternmq.shard.memory.MemoryUse;
+
+/**
+ * The memory held for subscribers: queued and unacknowledged deliveries, unsent bytes, and payloads being written.
+ * While it is {@linkplain #isTight tight}, routing pauses, in-flight windows shrink, and lagging subscribers are
+ * dropped. Event loop only.
+ */
+public final class DeliveryMemory {
+    /** How long a subscriber may lag while memory is tight, in milliseconds. */
+    public static final long LAG_MS_MAX = 5_000;
+
+    /** How often paused work checks whether memory is still tight, in milliseconds. */
+    public static final long RETRY_MS = 20;
+
+    private final MemoryAccount account;
+    private final Charge held;
+    private final long reservedBytes;
+
+    public DeliveryMemory(MemoryAccount account) {
+        this.account = account;
+        this.held = account.newCharge(MemoryUse.DELIVERIES);
+        this.reservedBytes = account.budget().reservedBytes(MemoryUse.DELIVERIES);
+    }
+
+    /** Charges bytes held for a subscriber. A negative number releases them. */
+    public void add(long bytes) {
+        held.add(bytes);
+    }
+
+    /** Returns whether the budget is nearly exhausted and subscribers hold a significant part of it. */
+    public boolean isTight() {
+        return held.bytes() > reservedBytes / 2 && !account.hasCapacity(MemoryUse.DELIVERIES, reservedBytes / 8);
+    }
+
+    /** Returns the bytes that each connection may keep while memory is tight, however slow it is. */
+    public long fairShareBytes(int connectionCount) {
+        return reservedBytes / 4 / Math.max(1, connectionCount);
+    }
+}

@@ -1,0 +1,166 @@
+package io.ternmq.mqtt.message;
+
+import io.ternmq.shard.catalog.Names;
+import io.ternmq.mqtt.topic.TopicName;
+import io.ternmq.protocol.message.BodyDecompression;
+import io.ternmq.protocol.message.MessageProperties;
+import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.message.MessageRecordLayout;
+import io.ternmq.protocol.message.PropertyNames;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A stored message as MQTT subscribers receive it, regardless of the protocol that produced it. Shared by all
+ * subscribers and must not be modified.
+ */
+public final class ApplicationMessage {
+    /** Holds the latest retained message of each MQTT topic. Only the server writes to it. */
+    public static final String RETAINED_TOPIC = "TERN_MQTT_RETAINED";
+
+    /** The heap overhead of an instance, excluding its payload. */
+    private static final int OBJECT_BYTES = 384;
+
+    private static final long SECOND_MS = 1_000;
+    private static final int QOS_MAX = 2;
+
+    private final String brokerTopic;
+    private final String topic;
+    private final byte[] payload;
+    private final int qos;
+    private final boolean retained;
+    private final @Nullable String publisher;
+    private final long location;
+    private final long queueOffset;
+    private final long expiresMs;
+    private final byte[] properties;
+
+    private ApplicationMessage(MessageRecord record, long location, Map<String, String> recordProperties) {
+        byte[] stored = record.body();
+        this.payload = BodyDecompression.decompress(record.sysFlag(), stored, MessageRecordLayout.BODY_BYTES_MAX);
+        String originalTopic = originalTopicOf(record);
+        this.topic = topicOf(record, originalTopic);
+        this.brokerTopic = originalTopic.equals(RETAINED_TOPIC) ? TopicName.of(topic).topic() : originalTopic;
+        this.publisher = recordProperties.get(MqttRecordProperties.CLIENT);
+        this.qos = publisher == null ? QOS_MAX : (int) number(recordProperties.get(MqttRecordProperties.QOS), QOS_MAX);
+        this.retained = recordProperties.containsKey(MqttRecordProperties.RETAIN);
+        this.location = location;
+        this.queueOffset = record.queueOffset();
+        String expiry = recordProperties.get(MqttRecordProperties.EXPIRY);
+        this.expiresMs = expiry == null
+                ? Long.MAX_VALUE
+                : record.storeTimestamp() + SECOND_MS * number(expiry, Integer.toUnsignedLong(-1));
+        this.properties = PropertyEncoder.encode(MqttRecordProperties.restore(recordProperties));
+    }
+
+    /** Returns the MQTT topic name of a record. */
+    public static String topicOf(MessageRecord record) {
+        return topicOf(record, originalTopicOf(record));
+    }
+
+    /** Returns the original topic, which differs from the record's for a message in a retry topic. */
+    private static String originalTopicOf(MessageRecord record) {
+        String topic = record.topic();
+        String originalTopic = Names.isRetryTopic(topic) ? record.property(PropertyNames.RETRY_TOPIC) : null;
+        return originalTopic == null ? topic : originalTopic;
+    }
+
+    private static String topicOf(MessageRecord record, String topic) {
+        String name = record.property(MqttRecordProperties.TOPIC);
+        return name != null && isNameOf(name, topic) ? name : TopicName.of(topic, record.property(PropertyNames.TAGS));
+    }
+
+    /** Any client can set the property, so it must not redirect into a topic that the client may not send to. */
+    private static boolean isNameOf(String name, String topic) {
+        return TopicName.validate(name) == null
+                && (topic.equals(RETAINED_TOPIC) || TopicName.of(name).topic().equals(topic));
+    }
+
+    /** Copies a record of the metadata shard. The record may be reused afterwards. */
+    public static ApplicationMessage of(MessageRecord record) {
+        return of(record, 0);
+    }
+
+    /** Copies a record of the given shard. The record may be reused afterwards. */
+    public static ApplicationMessage of(MessageRecord record, int shard) {
+        return at(record, MessageLocation.of(shard, record.position()));
+    }
+
+    /** Copies a record, keeping the location it was looked up by even if compaction has moved it. */
+    public static ApplicationMessage at(MessageRecord record, long location) {
+        return new ApplicationMessage(
+                record,
+                location,
+                MessageProperties.parse(record.buffer(), record.propertiesIndex(), record.propertiesLength()));
+    }
+
+    /** Tolerates invalid values, because any client can set the property. */
+    private static long number(@Nullable String text, long max) {
+        try {
+            return text == null ? 0 : Math.max(0, Math.min(max, Long.parseLong(text)));
+        } catch (NumberFormatException malformed) {
+            return max;
+        }
+    }
+
+    /** Returns the MQTT topic name. */
+    public String topic() {
+        return topic;
+    }
+
+    /** Returns the payload, which must not be modified. */
+    public byte[] payload() {
+        return payload;
+    }
+
+    /** Returns the publish QoS. Messages from other protocols report 2, so that each subscription's QoS applies. */
+    public int qos() {
+        return qos;
+    }
+
+    public boolean isRetained() {
+        return retained;
+    }
+
+    /** Returns whether the given client published this message. */
+    public boolean isPublishedBy(String clientId) {
+        return clientId.equals(publisher);
+    }
+
+    /**
+     * Returns the broker topic that it was sent to, even for a retained copy. Subscribers need permission on this
+     * topic.
+     */
+    public String brokerTopic() {
+        return brokerTopic;
+    }
+
+    /** Returns the location, encoded by {@link MessageLocation}. */
+    public long location() {
+        return location;
+    }
+
+    public long queueOffset() {
+        return queueOffset;
+    }
+
+    /** Returns the seconds until expiry, at least 0, or {@link Long#MAX_VALUE} if it never expires. */
+    public long secondsLeft(long nowMs) {
+        return expiresMs == Long.MAX_VALUE
+                ? Long.MAX_VALUE
+                : Math.max(0, (expiresMs - nowMs + SECOND_MS - 1) / SECOND_MS);
+    }
+
+    /** Returns the encoded MQTT 5 properties common to all subscribers, which must not be modified. */
+    public byte[] properties() {
+        return properties;
+    }
+
+    /** Returns the estimated heap size. */
+    public int heldBytes() {
+        return OBJECT_BYTES
+                + payload.length
+                + properties.length
+                + Character.BYTES * (topic.length() + (publisher == null ? 0 : publisher.length()));
+    }
+}

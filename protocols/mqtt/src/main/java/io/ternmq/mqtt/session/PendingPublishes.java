@@ -1,0 +1,55 @@
+package io.ternmq.mqtt.session;
+
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.broker.request.Callback;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One client's QoS 2 messages that are being stored. If the client reconnects and resends one in the meantime, it is
+ * stored once and both connections get the result. Confined to the MQTT event loop.
+ */
+final class PendingPublishes {
+    private final Map<Integer, List<Callback<Boolean>>> waiting = new HashMap<>();
+
+    /**
+     * Returns a callback that completes all waiters for this packet id, or null if the message is already being
+     * stored.
+     */
+    @Nullable
+    Callback<Boolean> begin(int packetId, Callback<Boolean> callback) {
+        List<Callback<Boolean>> known = waiting.get(packetId);
+        if (known != null) {
+            known.add(callback);
+            return null;
+        }
+        waiting.put(packetId, new ArrayList<>(List.of(callback)));
+        return new Callback<>() {
+            @Override
+            public void onSuccess(Boolean result) {
+                end(packetId, each -> each.onSuccess(result));
+            }
+
+            @Override
+            public void onRejected(RejectedException rejection) {
+                end(packetId, each -> each.onRejected(rejection));
+            }
+
+            @Override
+            public void onUnknown(String detail) {
+                end(packetId, each -> each.onUnknown(detail));
+            }
+        };
+    }
+
+    private void end(int packetId, Consumer<Callback<Boolean>> outcome) {
+        List<Callback<Boolean>> all = waiting.remove(packetId);
+        if (all != null) {
+            all.forEach(outcome);
+        }
+    }
+}

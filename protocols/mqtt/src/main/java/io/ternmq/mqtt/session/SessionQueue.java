@@ -1,0 +1,372 @@
+package io.ternmq.mqtt.session;
+
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.broker.member.TopicSubscription;
+import io.ternmq.shard.memory.MemoryUse;
+import io.ternmq.broker.receive.ResponseCollector;
+import io.ternmq.broker.receive.OffsetReadRequest;
+import io.ternmq.broker.receive.OffsetReadResult;
+import io.ternmq.broker.request.Callback;
+import io.ternmq.broker.send.AtomicBatch;
+import io.ternmq.log.RecordSink;
+import io.ternmq.mqtt.context.MqttContext;
+import io.ternmq.mqtt.tail.LogTailers;
+import io.ternmq.protocol.message.MessageRecord;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A persistent session's queue and the client's progress in it. A message's packet id is derived from its offset, so a
+ * resend after a restart has the same id and the client can detect the duplicate.
+ *
+ * <p>A QoS 2 receipt (PUBREC) is persisted before PUBREL is sent. Other acknowledgements are persisted asynchronously,
+ * so a crash may cause redeliveries, as QoS 1 allows.
+ */
+final class SessionQueue implements ResponseCollector<RecordSink, OffsetReadResult> {
+    /** Packet ids up to this value are for queued messages, higher ones for in-memory messages. */
+    static final int PACKET_IDS = 32_767;
+
+    private static final int READ_COUNT_MAX = 128;
+    private static final int READ_BYTES_MAX = 64 * 1024;
+    private static final int AHEAD_COUNT_MAX = 512;
+    private static final int READ_COUNT_WHILE_TIGHT = 4;
+
+    /** The out-of-order acknowledgements that a session may track while the memory budget is exhausted. */
+    private static final int TRACKED_MAX_WHILE_FULL = 32;
+
+    static final long RETRY_MS = 500;
+
+    private final SessionContext context;
+    private final String clientId;
+    private final String topic;
+
+    /** Null while the client is offline, like {@link #readAhead}, because there may be very many offline sessions. */
+    private @Nullable Outbox outbox;
+
+    private @Nullable Queue<MqttDelivery> readAhead;
+    private List<MqttDelivery> readResult = List.of();
+    private InFlightState inFlightState;
+    /** The offset up to which references have been read into {@link #readAhead}. */
+    private long readTo;
+
+    private long readingFrom;
+    private long end;
+    private long sentTo;
+    private long aheadBytes;
+
+    private boolean isSending;
+    private boolean isReading;
+    private boolean isDirty;
+    private boolean isStoring;
+    private boolean isEnded;
+
+    /** Offsets of QoS 2 receipts that are not persisted yet. */
+    private Set<Long> unpersistedReceipts = Set.of();
+
+    /**
+     * Creates the queue.
+     *
+     * @param topic the topic that stores the queue
+     * @param inFlightState the client's progress
+     * @param end the offset that the next message will get
+     */
+    SessionQueue(SessionContext context, String clientId, String topic, InFlightState inFlightState, long end) {
+        this.context = context;
+        this.clientId = clientId;
+        this.topic = topic;
+        this.inFlightState = inFlightState;
+        this.readTo = inFlightState.low();
+        this.end = end;
+        this.sentTo = Math.min(inFlightState.sentTo(), end);
+        this.isDirty = inFlightState.sentTo() == InFlightState.ANY;
+    }
+
+    String topic() {
+        return topic;
+    }
+
+    static int packetId(long offset) {
+        return (int) (offset % PACKET_IDS) + 1;
+    }
+
+    /**
+     * Persists that the client is connecting, instead of recording each send. After a crash, any queued message counts
+     * as possibly sent.
+     */
+    void connecting(AtomicBatch atomicBatch) {
+        isSending = true;
+        context.store().putFlight(atomicBatch, clientId, stateToPersist());
+    }
+
+    private InFlightState stateToPersist() {
+        return inFlightState.sentTo(isSending ? InFlightState.ANY : sentTo);
+    }
+
+    /** Attaches a new connection, which gets all unacknowledged messages again. */
+    void connected(Outbox newOutbox) {
+        disconnected();
+        outbox = newOutbox;
+        isSending = true;
+        isDirty = true; // An earlier connection may have ended since this one was persisted.
+    }
+
+    /** Drops all read-ahead state, so that an offline client holds no memory. */
+    void disconnected() {
+        isDirty |= isSending;
+        outbox = null;
+        isSending = false;
+        readAhead = null;
+        aheadBytes = 0;
+        readTo = inFlightState.low();
+    }
+
+    /** Called once a message reference has been appended to the queue. */
+    void stored(MqttDelivery mqttDelivery) {
+        end = mqttDelivery.offset() + 1;
+        if (outbox != null && !isReading && readTo == mqttDelivery.offset() && ahead().size() < aheadCountMax()) {
+            add(mqttDelivery);
+        }
+    }
+
+    private int aheadCountMax() {
+        return context.memory().isTight() ? READ_COUNT_WHILE_TIGHT : AHEAD_COUNT_MAX;
+    }
+
+    /** Returns the next message to send, or null if there is none or it has not been read yet. */
+    @Nullable
+    MqttDelivery next() {
+        MqttDelivery next = readAhead == null ? null : readAhead.peek();
+        while (next != null && inFlightState.isDone(next.offset())) {
+            next = removeFirst();
+        }
+        if (next == null) {
+            read();
+            return null;
+        }
+        boolean isIdFree = next.offset() - inFlightState.low() < PACKET_IDS;
+        boolean mayGrow = inFlightState.size() < TRACKED_MAX_WHILE_FULL
+                || next.offset() < sentTo
+                || context.account().hasCapacity(MemoryUse.METADATA, MqttDelivery.HEAP_BYTES);
+        return isIdFree && mayGrow ? next : null;
+    }
+
+    /** Removes the first delivery and returns the new first one, or null. */
+    private @Nullable MqttDelivery removeFirst() {
+        Queue<MqttDelivery> queue = Objects.requireNonNull(readAhead);
+        aheadBytes -= queue.remove().heapBytes();
+        readAhead = queue.isEmpty() ? null : queue;
+        return queue.peek();
+    }
+
+    /** Removes the next delivery for sending. Returns whether it may be a duplicate. */
+    boolean dequeue(MqttDelivery next) {
+        MqttDelivery unused = removeFirst();
+        boolean isDuplicate = next.offset() < sentTo;
+        if (!isDuplicate) {
+            sentTo = next.offset() + 1;
+        }
+        return isDuplicate;
+    }
+
+    Collection<MqttDelivery> ahead() {
+        return readAhead == null ? List.of() : readAhead;
+    }
+
+    long aheadBytes() {
+        return aheadBytes;
+    }
+
+    /** Returns the estimated heap use beyond that of an idle session. */
+    long inFlightStateBytes() {
+        return inFlightState.heapBytes();
+    }
+
+    /** Skips a deleted message, unless the client has received it and still needs its PUBREL. */
+    void onDeleted(long location) {
+        for (MqttDelivery mqttDelivery : ahead()) {
+            if (mqttDelivery.location() == location && !inFlightState.isReceived(mqttDelivery.offset())) {
+                done(mqttDelivery.offset());
+            }
+        }
+    }
+
+    boolean isReceived(long offset) {
+        return inFlightState.isReceived(offset);
+    }
+
+    /** Records a PUBREC, so the message is not resent. Notifies the outbox once that is persisted. */
+    void received(long offset) {
+        if (unpersistedReceipts.contains(offset)) {
+            return;
+        }
+        if (inFlightState.isReceived(offset)) {
+            receiptStored(offset);
+            return;
+        }
+        inFlightState = inFlightState.received(offset);
+        unpersistedReceipts = unpersistedReceipts.isEmpty() ? new LinkedHashSet<>() : unpersistedReceipts;
+        unpersistedReceipts.add(offset);
+        isDirty = true;
+        persist();
+    }
+
+    private void receiptStored(long offset) {
+        if (outbox != null) {
+            outbox.receiptStored(offset);
+        }
+    }
+
+    private void pump() {
+        if (outbox != null) {
+            outbox.pump();
+        }
+    }
+
+    /** Marks a message as acknowledged. */
+    void done(long offset) {
+        inFlightState = inFlightState.done(offset);
+        isDirty = true;
+    }
+
+    /** Persists the client's progress if it has changed. */
+    void persist() {
+        if (!isDirty || isStoring || isEnded) {
+            return;
+        }
+        isDirty = false;
+        isStoring = true;
+        List<Long> receipts = List.copyOf(unpersistedReceipts);
+        MqttContext mqttContext = context.mqttContext();
+        AtomicBatch atomicBatch = mqttContext.sending().newBatch();
+        context.store().putFlight(atomicBatch, clientId, stateToPersist());
+        mqttContext.sending().store(mqttContext.internalClient(), atomicBatch, new Callback<>() {
+            @Override
+            public void onSuccess(AtomicBatch stored) {
+                isStoring = false;
+                for (long offset : receipts) {
+                    unpersistedReceipts.remove(offset);
+                    receiptStored(offset);
+                }
+                unpersistedReceipts = unpersistedReceipts.isEmpty() ? Set.of() : unpersistedReceipts;
+                persist();
+            }
+
+            @Override
+            public void onRejected(RejectedException rejection) {
+                tryAgain();
+            }
+
+            @Override
+            public void onUnknown(String detail) {
+                tryAgain();
+            }
+
+            private void tryAgain() {
+
+                isDirty = true;
+                mqttContext.internalClient().later(RETRY_MS, () -> {
+                    isStoring = false;
+                    persist();
+                });
+            }
+        });
+    }
+
+    void end() {
+        isEnded = true;
+    }
+
+    private void read() {
+        long countMax = context.limits().messagesMax();
+        if (end - readTo > countMax) {
+            inFlightState = inFlightState.skipTo(end - countMax);
+            isDirty = true;
+            readTo = end - countMax;
+        }
+        if (isReading || isEnded || readTo >= end) {
+            return;
+        }
+        isReading = true;
+        readingFrom = readTo;
+        MqttContext mqttContext = context.mqttContext();
+        TopicSubscription everything = TopicSubscription.parse(topic, TopicSubscription.TYPE_TAG, TopicSubscription.EVERYTHING, 0);
+        mqttContext.receiving()
+                .read(
+                        mqttContext.internalClient(),
+                        new OffsetReadRequest(
+                                LogTailers.GROUP,
+                                everything.topic(),
+                                0,
+                                everything,
+                                false,
+                                readTo,
+                                Math.min(READ_COUNT_MAX, aheadCountMax()),
+                                READ_BYTES_MAX,
+                                0,
+                                OffsetReadRequest.NOTHING_COMMITTED),
+                        this);
+    }
+
+    @Override
+    public RecordSink begin(int bytesExpected, boolean isQuick) {
+        readResult = new ArrayList<>();
+        MessageRecord record = new MessageRecord();
+        return (buffer, index, length, offset) ->
+                readResult.add(MqttDelivery.decode(record.wrap(buffer, index, length).body(), offset));
+    }
+
+    @Override
+    public void discard() {
+        readResult = List.of();
+    }
+
+    @Override
+    public void onSuccess(OffsetReadResult read) {
+        isReading = false;
+        List<MqttDelivery> found = readResult;
+        readResult = List.of();
+        if (outbox != null && readingFrom == readTo) { // Otherwise the client reconnected in the meantime.
+            found.forEach(this::add);
+            if (read.kind() == OffsetReadResult.Kind.OUT_OF_RANGE) {
+                inFlightState = inFlightState.skipTo(read.nextOffset()); // Retention deleted the earlier entries.
+            }
+            skipTo(read.nextOffset());
+        }
+        pump();
+    }
+
+    private void add(MqttDelivery found) {
+        skipTo(found.offset());
+        readAhead = readAhead == null ? new ArrayDeque<>() : readAhead;
+        readAhead.add(found);
+        aheadBytes += found.heapBytes();
+        readTo = found.offset() + 1;
+    }
+
+    /** Marks unreadable offsets as acknowledged, so that they do not block progress. */
+    private void skipTo(long nextOffset) {
+        for (; readTo < nextOffset; readTo++) {
+            done(readTo);
+        }
+    }
+
+    @Override
+    public void onRejected(RejectedException rejection) {
+        context.mqttContext().internalClient().later(RETRY_MS, () -> {
+            isReading = false;
+            pump();
+        });
+    }
+
+    @Override
+    public void onUnknown(String detail) {
+        onRejected(RejectedException.busy());
+    }
+}

@@ -1,0 +1,213 @@
+package io.ternmq.mqtt.session;
+
+import io.ternmq.shard.command.EncodedMessage;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.memory.MemoryUse;
+import io.ternmq.broker.request.Callback;
+import io.ternmq.broker.send.AtomicBatch;
+import io.ternmq.mqtt.context.MqttContext;
+import io.ternmq.mqtt.tail.TailListener;
+import io.ternmq.mqtt.tail.TailSource;
+import io.ternmq.mqtt.memory.DeliveryMemory;
+import io.ternmq.mqtt.message.ApplicationMessage;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
+/**
+ * Routes messages to matching sessions. QoS 0 messages and those for non-persistent sessions are delivered directly;
+ * the others are first appended as references to the session queues. References are stored atomically with the read
+ * position, so a crash does not queue a message twice.
+ */
+final class SubscriptionRouter implements TailListener {
+    /** After routing this many bytes of deliveries and payloads, the router yields to client I/O. */
+    private static final long TURN_BYTES_MAX = 1024 * 1024;
+
+    /** The heap size of a reference until it is stored. */
+    private static final int REFERENCE_HEAP_BYTES = 512;
+
+    private static final long REFERENCES_BYTES_MAX = 2 * 1024 * 1024;
+
+    private static final long BATCH_BYTES_MAX = 4 * 1024 * 1024;
+    private static final long RETRY_MS = 500;
+
+    private final MqttContext mqttContext;
+    private final SessionContext context;
+    private final Subscriptions subscriptions;
+    private long referenceBytes;
+
+    SubscriptionRouter(SessionContext context, Subscriptions subscriptions) {
+        this.mqttContext = context.mqttContext();
+        this.context = context;
+        this.subscriptions = subscriptions;
+    }
+
+    /** The combined options of one session's filters that match a message. */
+    private static final class Match {
+        private int qos;
+        private boolean isRetainAsPublished;
+        private final List<Integer> identifiers = new ArrayList<>(1);
+
+        void add(MqttSessionStore.Options options) {
+            qos = Math.max(qos, options.qos());
+            isRetainAsPublished |= options.isRetainAsPublished();
+            if (options.identifier() > 0) {
+                identifiers.add(options.identifier());
+            }
+        }
+
+        MqttDelivery delivery(ApplicationMessage message, int topicId) {
+            return MqttDelivery.of(
+                    message.location(),
+                    topicId,
+                    Math.min(qos, message.qos()),
+                    isRetainAsPublished && message.isRetained(),
+                    identifiers.stream().mapToInt(Integer::intValue).toArray());
+        }
+    }
+
+    /** A message reference to append to a session's queue. */
+    private record QueuedReference(MqttSession session, MqttDelivery delivery, ApplicationMessage message) {}
+
+    @Override
+    public void onMessages(TailSource from, List<ApplicationMessage> messages, Runnable next) {
+        // Routing may pause, and a topic may be deleted and recreated meanwhile.
+        int[] topicIds = messages.stream().mapToInt(context.topicIds()::of).toArray();
+        route(from, messages, topicIds, 0, next);
+    }
+
+    private void route(TailSource from, List<ApplicationMessage> messages, int[] topicIds, int begin, Runnable next) {
+        if (context.memory().isTight()
+                || (referenceBytes > 0 && !context.account().hasCapacity(MemoryUse.DELIVERIES, REFERENCES_BYTES_MAX))) {
+            mqttContext.internalClient().later(DeliveryMemory.RETRY_MS, () -> route(from, messages, topicIds, begin, next));
+            return;
+        }
+        List<QueuedReference> references = new ArrayList<>();
+        Set<MqttSession> touched = new LinkedHashSet<>();
+        long nowMs = mqttContext.nowMs();
+        long bytes = 0;
+        long newReferenceBytes = 0;
+        int at = begin;
+        while (at < messages.size() && bytes < TURN_BYTES_MAX && newReferenceBytes < REFERENCES_BYTES_MAX) {
+            int topicId = topicIds[at];
+            ApplicationMessage message = messages.get(at++);
+            long bytesBefore = bytes;
+            for (Map.Entry<MqttSession, Match> match : matches(message).entrySet()) {
+                MqttSession mqttSession = match.getKey();
+                MqttDelivery mqttDelivery = match.getValue().delivery(message, topicId);
+                if (mqttDelivery.qos() > 0 && mqttSession.isPersistent()) {
+                    references.add(new QueuedReference(mqttSession, mqttDelivery, message));
+                    newReferenceBytes += REFERENCE_HEAP_BYTES + 2L * Integer.BYTES * mqttDelivery.identifiers().length;
+                } else {
+                    mqttSession.deliver(mqttDelivery, nowMs);
+                    touched.add(mqttSession);
+                    bytes += mqttDelivery.heapBytes();
+                }
+            }
+            if (bytes > bytesBefore) {
+                context.cache().put(message);
+                bytes += message.heldBytes();
+            }
+        }
+        touched.forEach(MqttSession::pump);
+        int end = at;
+        Runnable continuation = end == messages.size()
+                ? next
+                : () -> mqttContext.internalClient().later(0, () -> route(from, messages, topicIds, end, next));
+        if (references.isEmpty()) {
+            continuation.run();
+        } else {
+            long chargedBytes = newReferenceBytes;
+            chargeReferences(chargedBytes);
+            store(from, messages.get(end - 1), references, 0, () -> {
+                chargeReferences(-chargedBytes);
+                continuation.run();
+            });
+        }
+    }
+
+    private void chargeReferences(long bytes) {
+        referenceBytes += bytes;
+        context.account().charge(MemoryUse.DELIVERIES, bytes);
+    }
+
+    private void cache(QueuedReference reference) {
+        if (reference.session.connection() != null && context.cache().get(reference.message.location()) == null) {
+            context.cache().put(reference.message);
+        }
+    }
+
+    private Map<MqttSession, Match> matches(ApplicationMessage message) {
+        Map<MqttSession, Match> matches = new LinkedHashMap<>();
+        subscriptions.match(message.topic(), subscriber -> {
+            MqttSession mqttSession = subscriber.session();
+            boolean isEcho = subscriber.options().isNoLocal() && message.isPublishedBy(mqttSession.clientId());
+            if (!isEcho && isPermitted(mqttSession, message.brokerTopic())) {
+                matches.computeIfAbsent(mqttSession, missing -> new Match()).add(subscriber.options());
+            }
+        });
+        return matches;
+    }
+
+    /**
+     * Keeps out of the queues messages that {@link Outbox} would not deliver, and those sent before a permission was
+     * granted.
+     */
+    private boolean isPermitted(MqttSession mqttSession, String topic) {
+        return mqttSession.principal().mayReceiveWithoutGroup(topic);
+    }
+
+    /**
+     * One message can have more references than fit in a command. They are then stored in parts, with the offset in
+     * the last one. A crash in between queues that message twice for some sessions but loses nothing.
+     */
+    private void store(TailSource from, ApplicationMessage last, List<QueuedReference> all, int begin, Runnable next) {
+        AtomicBatch atomicBatch = mqttContext.sending().newBatch();
+        List<EncodedMessage> stored = new ArrayList<>();
+        while (begin + stored.size() < all.size() && atomicBatch.bytes() < BATCH_BYTES_MAX) {
+            QueuedReference reference = all.get(begin + stored.size());
+            stored.add(atomicBatch.add(
+                    Objects.requireNonNull(reference.session.queue()).topic(), reference.delivery.encode(), "", Map.of()));
+        }
+        int end = begin + stored.size();
+        List<QueuedReference> references = all.subList(begin, end);
+        if (end == all.size()) {
+            from.checkpointAfter(last, atomicBatch);
+        }
+        mqttContext.sending().store(mqttContext.internalClient(), atomicBatch, new Callback<>() {
+            @Override
+            public void onSuccess(AtomicBatch committed) {
+                Set<MqttSession> touched = new LinkedHashSet<>();
+                for (int i = 0; i < references.size(); i++) {
+                    QueuedReference reference = references.get(i);
+                    long offset = stored.get(i).queueOffset();
+                    if (offset >= 0) { // Otherwise the session ended in the meantime.
+                        reference.session.stored(reference.delivery.at(offset));
+                        touched.add(reference.session);
+                        cache(reference);
+                    }
+                }
+                touched.forEach(MqttSession::pump);
+                if (end == all.size()) {
+                    next.run();
+                } else {
+                    store(from, last, all, end, next);
+                }
+            }
+
+            @Override
+            public void onRejected(RejectedException rejection) {
+                mqttContext.internalClient().later(RETRY_MS, () -> store(from, last, all, begin, next));
+            }
+
+            @Override
+            public void onUnknown(String detail) {
+                // The log has failed. The next start recovers from its contents.
+            }
+        });
+    }
+}

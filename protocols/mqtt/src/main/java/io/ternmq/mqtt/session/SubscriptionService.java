@@ -1,0 +1,351 @@
+package io.ternmq.mqtt.session;
+
+import io.ternmq.broker.account.Principal;
+import io.ternmq.shard.catalog.Catalog;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.command.EncodedMessage;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.memory.Charge;
+import io.ternmq.shard.memory.MemoryUse;
+import io.ternmq.broker.request.Callback;
+import io.ternmq.broker.send.AtomicBatch;
+import io.ternmq.mqtt.context.MqttContext;
+import io.ternmq.mqtt.topic.SharedFilter;
+import io.ternmq.mqtt.topic.TopicName;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+
+/** Adds subscriptions to sessions, and removes them. Event loop only. */
+public final class SubscriptionService {
+    private static final long WAIT_MS = 100;
+    private static final int WAITS_MAX = 100;
+
+    /** The filters of a persistent session are stored as one record. */
+    private static final int FILTER_CHARS_PER_SESSION_MAX = 512 * 1024;
+
+    private static final int REFERENCES_PER_BATCH = 512;
+    private static final int REFERENCE_HEAP_BYTES = 512;
+
+    /** The heap estimate of a new group, its retry topic and its offsets in a typical topic. */
+    private static final int GROUP_HEAP_BYTES = 4_096;
+
+    private static final int OFFSET_HEAP_BYTES = 16;
+
+    private final SessionContext context;
+    private final MqttContext mqttContext;
+    private final MqttSessions mqttSessions;
+
+    public SubscriptionService(MqttSessions mqttSessions) {
+        this.context = mqttSessions.context();
+        this.mqttContext = context.mqttContext();
+        this.mqttSessions = mqttSessions;
+    }
+
+    /**
+     * Adds or replaces subscriptions. They receive every message published after the callback completes.
+     *
+     * @param callback receives one string per filter: empty if granted, or else the limit that was exceeded
+     */
+    public void subscribe(MqttSession mqttSession, List<SubscriptionRequest> all, Callback<List<String>> callback) {
+        subscribe(mqttSession, all, callback, WAITS_MAX);
+    }
+
+    private void subscribe(MqttSession mqttSession, List<SubscriptionRequest> all, Callback<List<String>> callback, int waitsLeft) {
+        if (!mqttSessions.isActive(mqttSession)) {
+            callback.onUnknown("the session has ended");
+        } else if (mqttSessions.tailers().isReady() && (waitsLeft == 0 || hasMemoryForRetained(all))) {
+            new Request(mqttSession, callback).start(all);
+        } else if (waitsLeft == 0) {
+            callback.onRejected(new RejectedException(
+                    ErrorCode.BUSY, "this node has not opened all shards yet; try again in a moment"));
+        } else {
+            mqttContext.internalClient().later(WAIT_MS, () -> subscribe(mqttSession, all, callback, waitsLeft - 1));
+        }
+    }
+
+    /** When many clients subscribe at once, those whose retained messages do not fit wait for the others' to drain. */
+    private boolean hasMemoryForRetained(List<SubscriptionRequest> all) {
+        long count = all.stream()
+                        .anyMatch(requested ->
+                                requested.filter().contains("#") || requested.filter().contains("+"))
+                ? mqttSessions.retained().count()
+                : 0;
+        long bytesMax = context.account().budget().reservedBytes(MemoryUse.DELIVERIES) / 2;
+        return context.account().hasCapacity(MemoryUse.DELIVERIES, Math.min(bytesMax, count * RetainedMatches.MATCH_BYTES));
+    }
+
+    /** Removes subscriptions. The result says, for each filter in order, whether it existed. */
+    public void unsubscribe(MqttSession mqttSession, List<String> filters, Callback<List<Boolean>> callback) {
+        List<Boolean> existed = new ArrayList<>();
+        for (String filter : filters) {
+            Subscriber before = mqttSession.subscribers().remove(filter);
+            existed.add(before != null);
+            if (before != null) {
+                mqttSessions.unregister(before);
+            }
+        }
+        AtomicBatch atomicBatch = mqttContext.sending().newBatch();
+        mqttSessions.putRow(mqttSession, atomicBatch);
+        mqttSessions.store(atomicBatch, callback.after(stored -> callback.onSuccess(existed)));
+    }
+
+    /** The topics whose retained messages are still to be queued for a subscription. */
+    private record Matches(Iterator<String> topics, MqttSessionStore.Options options) {}
+
+    /** The state of one SUBSCRIBE packet until its response. */
+    private final class Request implements Callback<AtomicBatch> {
+        private final MqttSession mqttSession;
+        private final Callback<List<String>> callback;
+        private final Charge rowReserve = context.account().newCharge(MemoryUse.METADATA);
+        private final Charge retainedReserve = context.account().newCharge(MemoryUse.DELIVERIES);
+        private final List<String> rejections = new ArrayList<>();
+        private final List<Subscriber> added = new ArrayList<>();
+        private final Map<String, Subscriber> shared = new LinkedHashMap<>();
+        private final Queue<Matches> queuedMatches = new ArrayDeque<>();
+        private final AtomicBatch groups = mqttContext.sending().newBatch();
+        private long filterChars;
+
+        Request(MqttSession mqttSession, Callback<List<String>> callback) {
+            this.mqttSession = mqttSession;
+            this.callback = callback;
+            this.filterChars = mqttSession.subscribers().keySet().stream()
+                    .mapToLong(String::length)
+                    .sum();
+        }
+
+        void start(List<SubscriptionRequest> all) {
+            for (SubscriptionRequest requested : all) {
+                if (!mqttSessions.isActive(mqttSession)) { // The client was too slow for its retained messages and was disconnected.
+                    onUnknown("the session has ended");
+                    return;
+                }
+                try {
+                    add(requested);
+                    rejections.add("");
+                } catch (RejectedException rejection) {
+                    rejections.add(rejection.detail().intern()); // One packet can produce thousands of identical strings.
+                }
+            }
+            mqttSessions.store(groups, after(stored -> storeSession()));
+        }
+
+        private void add(SubscriptionRequest requested) {
+            Subscriber before = mqttSession.subscribers().get(requested.filter());
+            Subscriber subscriber = new Subscriber(mqttSession, requested.options());
+            if (before == null) {
+                admit(subscriber);
+            }
+            boolean wantsRetained = !subscriber.isShared()
+                    && (requested.retainHandling() == SubscriptionRequest.RetainHandling.ALWAYS
+                            || (requested.retainHandling() == SubscriptionRequest.RetainHandling.WHEN_NEW && before == null));
+            List<String> retainedTopics = wantsRetained ? admitRetained(subscriber) : List.of();
+            if (subscriber.isShared()) {
+                startGroup(subscriber);
+            } else {
+                mqttSessions.tailers().addFilter(subscriber.filter(), mqttSession.isPersistent());
+            }
+            mqttSession.subscribers().put(requested.filter(), subscriber);
+            mqttSessions.subscriptions().add(subscriber);
+            if (before == null) {
+                added.add(subscriber);
+                filterChars += requested.filter().length();
+            } else {
+                mqttSessions.unregister(before);
+            }
+            deliverRetained(retainedTopics, subscriber.options());
+        }
+
+        private void admit(Subscriber subscriber) {
+            String filter = subscriber.options().filter();
+            if (mqttSession.subscribers().size() >= context.limits().subscriptionsMax()) {
+                throw new RejectedException(
+                        ErrorCode.BUSY,
+                        "too many subscriptions of one client (expected: at most "
+                                + context.limits().subscriptionsMax() + ")");
+            }
+            if (filterChars + filter.length() > FILTER_CHARS_PER_SESSION_MAX) {
+                throw new RejectedException(
+                        ErrorCode.BUSY,
+                        "filters of one client: too long (expected: at most " + FILTER_CHARS_PER_SESSION_MAX
+                                + " characters together)");
+            }
+            long storedBytes = (mqttSession.isPersistent() ? MqttSessionStore.heapBytesMax(filter) : 0)
+                    + (subscriber.isShared() ? groupBytes(subscriber) : 0);
+            MemoryUse use = Subscriptions.useOf(mqttSession);
+            if (!context.account()
+                    .hasCapacity(use, Subscriptions.heapBytesMax(subscriber) + (mqttSession.isPersistent() ? storedBytes : 0))) {
+                throw RejectedException.overBudget(context.account(), use);
+            }
+            if (!rowReserve.tryAdd(storedBytes)) {
+                throw RejectedException.overBudget(context.account(), MemoryUse.METADATA);
+            }
+        }
+
+        private long groupBytes(Subscriber subscriber) {
+            SharedFilter filter = SharedFilter.of(subscriber.options().filter());
+            Catalog catalog = mqttContext.broker().catalog();
+            Topic topic = catalog.topic(String.valueOf(filter.filter().brokerTopic()));
+            return catalog.group(filter.group()) != null
+                    ? 0
+                    : GROUP_HEAP_BYTES + (long) OFFSET_HEAP_BYTES * (topic == null ? 0 : topic.queueCount());
+        }
+
+        /**
+         * Starts the group at the end only if it has no members. Otherwise a partition without an offset is newer than
+         * the members and must be read from the beginning.
+         */
+        private void startGroup(Subscriber subscriber) {
+            SharedFilter filter = SharedFilter.of(subscriber.options().filter());
+            shared.put(subscriber.options().filter(), subscriber);
+            if (!mqttSessions.subscriptions().hasMembers(filter.group())) {
+                AtomicBatch unused = groups.createGroup(filter.group())
+                        .startAtEnd(
+                                filter.group(), String.valueOf(filter.filter().brokerTopic()));
+            }
+        }
+
+        private List<String> admitRetained(Subscriber subscriber) {
+            Principal user = mqttSession.principal();
+            List<String> topics = mqttSessions.retained().match(subscriber.filter()).stream()
+                    .filter(topic -> user.mayUseAll()
+                            || user.mayReceiveWithoutGroup(TopicName.of(topic).topic()))
+                    .toList();
+            boolean isQueued = isQueued(subscriber.options());
+            long bytes = (long) RetainedMatches.MATCH_BYTES * topics.size()
+                    + (isQueued ? (long) REFERENCE_HEAP_BYTES * Math.min(topics.size(), REFERENCES_PER_BATCH) : 0);
+            // With the headroom, a server that is full of retained messages can still deliver all of them.
+            if (!context.account().hasHeadroom(MemoryUse.DELIVERIES, bytes)) {
+                throw RejectedException.overBudget(context.account(), MemoryUse.DELIVERIES);
+            }
+            retainedReserve.add(isQueued ? bytes : 0);
+            return topics;
+        }
+
+        private boolean isQueued(MqttSessionStore.Options options) {
+            return mqttSession.isPersistent() && options.qos() > 0;
+        }
+
+        private void deliverRetained(List<String> topics, MqttSessionStore.Options options) {
+            if (topics.isEmpty()) {
+                return;
+            }
+            if (isQueued(options)) {
+                queuedMatches.add(new Matches(topics.iterator(), options));
+            } else {
+                mqttSession.deliver(
+                        MqttDelivery.placeholder(new RetainedMatches(mqttSessions.retained(), topics, options)),
+                        mqttContext.nowMs());
+            }
+        }
+
+        private void storeSession() {
+            if (!mqttSession.isPersistent()) {
+                joinGroups();
+                return;
+            }
+            Map<MqttDelivery, EncodedMessage> references = new LinkedHashMap<>();
+            mqttSessions.tailers()
+                    .persistOffsets(
+                            atomicBatch -> {
+                                mqttSessions.putRow(mqttSession, atomicBatch);
+                                addReferences(atomicBatch, references);
+                            },
+                            after(stored -> {
+                                added.clear(); // The subscriptions are persisted and must no longer be rolled back.
+                                onReferencesStored(references);
+                            }));
+        }
+
+        /**
+         * Looks up the positions again, so that a later batch never queues a retained message that has been replaced.
+         */
+        private void addReferences(AtomicBatch atomicBatch, Map<MqttDelivery, EncodedMessage> references) {
+            String queue = Objects.requireNonNull(mqttSession.queue()).topic();
+            while (references.size() < REFERENCES_PER_BATCH && !queuedMatches.isEmpty()) {
+                Matches match = queuedMatches.element();
+                RetainedIndex.Entry entry = mqttSessions.retained().get(match.topics.next());
+                if (!match.topics.hasNext()) {
+                    queuedMatches.remove();
+                }
+                if (entry != null) {
+                    MqttDelivery mqttDelivery = MqttDelivery.ofRetained(entry, match.options);
+                    references.put(mqttDelivery, atomicBatch.add(queue, mqttDelivery.encode(), "", Map.of()));
+                }
+            }
+        }
+
+        private void onReferencesStored(Map<MqttDelivery, EncodedMessage> references) {
+            references.forEach((mqttDelivery, reference) -> {
+                if (reference.queueOffset() >= 0) {
+                    mqttSession.stored(mqttDelivery.at(reference.queueOffset()));
+                }
+            });
+            if (queuedMatches.isEmpty()) {
+                joinGroups();
+                return;
+            }
+            AtomicBatch atomicBatch = mqttContext.sending().newBatch();
+            Map<MqttDelivery, EncodedMessage> nextReferences = new LinkedHashMap<>();
+            addReferences(atomicBatch, nextReferences);
+            mqttSessions.store(atomicBatch, after(stored -> onReferencesStored(nextReferences)));
+        }
+
+        private void joinGroups() {
+            int[] pending = {1};
+            Runnable joined = () -> {
+                if (--pending[0] == 0) {
+                    onSuccess(groups);
+                }
+            };
+            for (Subscriber subscriber : shared.values()) {
+                if (mqttSession.subscribers().get(subscriber.options().filter()) == subscriber) {
+                    mqttSession.joinShared(subscriber);
+                    pending[0]++;
+                    context.bridges()
+                            .of(SharedFilter.of(subscriber.options().filter()))
+                            .whenTailing(joined);
+                }
+            }
+            joined.run();
+        }
+
+        @Override
+        public void onSuccess(AtomicBatch stored) {
+            release();
+            callback.onSuccess(rejections);
+        }
+
+        /** Rolls back the subscriptions, because they were not persisted. */
+        @Override
+        public void onRejected(RejectedException rejection) {
+            for (Subscriber subscriber : added) {
+                Subscriber current = mqttSessions.isActive(mqttSession)
+                        ? mqttSession.subscribers().remove(subscriber.options().filter())
+                        : null;
+                if (current != null) {
+                    mqttSessions.unregister(current);
+                }
+            }
+            release();
+            callback.onRejected(rejection);
+        }
+
+        @Override
+        public void onUnknown(String detail) {
+            release();
+            callback.onUnknown(detail);
+        }
+
+        private void release() {
+            rowReserve.resize(0);
+            retainedReserve.resize(0);
+        }
+    }
+}

@@ -1,0 +1,105 @@
+package io.ternmq.mqtt.session;
+
+import io.ternmq.shard.memory.Charge;
+import io.ternmq.shard.memory.MemoryAccount;
+import io.ternmq.shard.memory.MemoryUse;
+import io.ternmq.mqtt.topic.FilterTree;
+import io.ternmq.mqtt.topic.SharedFilter;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * The subscriptions of all sessions, with memory accounting. Those of persistent sessions are charged as stored
+ * metadata, because they survive a restart. Event loop only.
+ */
+final class Subscriptions {
+    private static final int SUBSCRIPTION_BYTES = 200;
+
+    /** The heap estimate of a shared subscription's group member and cross-shard bridge. */
+    private static final int SHARED_BYTES = 1_500;
+
+    /** The heap estimate of the entries that count the filters of one first level. */
+    private static final int FIRST_LEVEL_BYTES = 100;
+
+    private final Kind persistent;
+    private final Kind transitory;
+    private final Map<String, Integer> sharedCounts = new HashMap<>();
+
+    private static final class Kind {
+        private final FilterTree<Subscriber> tree = new FilterTree<>();
+        private final Charge charge;
+        private long subscriptionBytes;
+
+        Kind(Charge charge) {
+            this.charge = charge;
+        }
+
+        void changed(long bytes) {
+            subscriptionBytes += bytes;
+            charge.resize(subscriptionBytes + tree.heapBytes());
+        }
+    }
+
+    Subscriptions(MemoryAccount memory) {
+        this.persistent = new Kind(memory.newCharge(MemoryUse.METADATA));
+        this.transitory = new Kind(memory.newCharge(MemoryUse.SUBSCRIPTIONS));
+    }
+
+    static MemoryUse useOf(MqttSession mqttSession) {
+        return mqttSession.isPersistent() ? MemoryUse.METADATA : MemoryUse.SUBSCRIPTIONS;
+    }
+
+    /** Returns an upper bound of the memory charged for adding the subscription. */
+    static long heapBytesMax(Subscriber subscriber) {
+        return ownBytes(subscriber) + FilterTree.heapBytesMax(subscriber.filter());
+    }
+
+    private static long ownBytes(Subscriber subscriber) {
+        long textBytes = (long) Character.BYTES * subscriber.options().filter().length();
+        return SUBSCRIPTION_BYTES
+                + textBytes
+                + (subscriber.isShared()
+                        ? SHARED_BYTES + FilterTree.heapBytesMax(subscriber.filter())
+                        : FIRST_LEVEL_BYTES);
+    }
+
+    void add(Subscriber subscriber) {
+        Kind kind = kindOf(subscriber);
+        if (subscriber.isShared()) {
+            sharedCounts.merge(groupOf(subscriber), 1, Integer::sum);
+        } else {
+            kind.tree.add(subscriber.filter(), subscriber);
+        }
+        kind.changed(ownBytes(subscriber));
+    }
+
+    void remove(Subscriber subscriber) {
+        Kind kind = kindOf(subscriber);
+        if (subscriber.isShared()) {
+            sharedCounts.computeIfPresent(groupOf(subscriber), (group, count) -> count == 1 ? null : count - 1);
+        } else {
+            kind.tree.remove(subscriber.filter(), subscriber);
+        }
+        kind.changed(-ownBytes(subscriber));
+    }
+
+    /** Returns whether any session, connected or not, has a shared subscription of the group. */
+    boolean hasMembers(String group) {
+        return sharedCounts.containsKey(group);
+    }
+
+    /** Passes each matching non-shared subscription to the consumer. */
+    void match(String topic, Consumer<Subscriber> found) {
+        persistent.tree.match(topic, found);
+        transitory.tree.match(topic, found);
+    }
+
+    private Kind kindOf(Subscriber subscriber) {
+        return subscriber.session().isPersistent() ? persistent : transitory;
+    }
+
+    private static String groupOf(Subscriber subscriber) {
+        return SharedFilter.of(subscriber.options().filter()).group();
+    }
+}

@@ -1,0 +1,57 @@
+package io.ternmq.mqtt;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.ternmq.shard.catalog.SettingKey;
+import io.ternmq.shard.command.StateCommands;
+import io.ternmq.mqtt.message.ApplicationMessage;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Retained messages are freed with their topic, also those stored without a topic id by earlier versions. */
+class DeletedTopicTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void retainedMessagesLastAsLongAsTheirTopic(boolean isLegacy, @TempDir Path folder) throws Exception {
+        try (var server = new MqttFixture(folder)) {
+            try (var sender = TestClient.connect(server.uri(), "sender")) {
+                for (String topic : List.of("tenant/key", "other/key")) {
+                    sender.client.publish(topic, "old".getBytes(UTF_8), 1, true);
+                    String row = server.broker().catalog().setting(key(topic));
+                    String stored = isLegacy ? row.substring(0, row.indexOf(' ')) : row;
+                    server.<String>commit(outcome -> StateCommands.putSetting(key(topic), stored, outcome));
+                }
+            }
+            server.restart();
+
+            server.<Boolean>commit(outcome -> StateCommands.deleteTopic("tenant", outcome));
+            try (var sender = TestClient.connect(server.uri(), "sender")) {
+                sender.publish("tenant/again", "recreates the topic", 1);
+            }
+
+            await().atMost(PATIENCE).until(() -> server.broker().catalog().setting(key("tenant/key")) == null);
+            assertThat(server.stored(ApplicationMessage.RETAINED_TOPIC))
+                    .as("two messages and a tombstone")
+                    .isEqualTo(3);
+            server.restart();
+            try (var reader = TestClient.connect(server.uri(), "reader")) {
+                reader.client.subscribe("tenant/#", 1);
+                reader.client.subscribe("other/#", 1);
+                await().atMost(PATIENCE).until(() -> !reader.received.isEmpty());
+                assertThat(reader.received).containsExactly("other/key=old");
+            }
+        }
+    }
+
+    private static SettingKey key(String topic) {
+        return new SettingKey(SettingKey.MQTT, "retained/" + topic);
+    }
+}

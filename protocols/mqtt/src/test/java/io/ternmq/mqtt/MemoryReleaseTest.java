@@ -1,0 +1,97 @@
+package io.ternmq.mqtt;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.ternmq.shard.catalog.SettingKey;
+import io.ternmq.shard.catalog.SystemTopics;
+import io.ternmq.shard.catalog.TopicConfig;
+import io.ternmq.shard.memory.MemoryBudget;
+import io.ternmq.shard.memory.MemoryUse;
+import io.ternmq.mqtt.connection.MqttConnectionLimits;
+import io.ternmq.mqtt.session.SessionLimits;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A charge that is never released would slowly lock all clients out. */
+class MemoryReleaseTest {
+    private static final int ROUNDS = 50;
+
+    @Test
+    void clientsThatComeAndGoLeaveNothingCharged(@TempDir Path folder) throws Exception {
+        try (var server = new MqttFixture(folder)) {
+            MemoryBudget budget = server.broker().memory().budget();
+            churn(server, 0);
+            long storedBytes = awaitReleased(server, budget);
+
+            for (int round = 1; round <= ROUNDS; round++) {
+                churn(server, round);
+            }
+
+            assertThat(awaitReleased(server, budget)).isLessThanOrEqualTo(storedBytes + 1_000);
+        }
+    }
+
+    @Test
+    void sessionsThatAreReplacedForEverAreRejectedBeforeTheirIndexRowsFillTheDirectMemory(@TempDir Path folder)
+            throws Exception {
+        int ownCount = SystemTopics.configs().stream()
+                .mapToInt(TopicConfig::queueCount)
+                .sum();
+        MemoryBudget budget = MemoryBudget.ofHeap().withDirectMemory(2L * 40 * (ownCount + 20));
+        try (var server = new MqttFixture(folder, MqttConnectionLimits.DEFAULT, SessionLimits.DEFAULT, List.of(), budget)) {
+            List<Integer> reasonCodes = new ArrayList<>();
+            for (int i = 0; i < 21; i++) {
+                reasonCodes.add(connect(server, true, 60));
+            }
+
+            assertThat(reasonCodes).startsWith(0).endsWith(0x97).isSorted();
+            assertThat(connect(server, false, 60)).as("the existing session").isZero();
+            assertThat(connect(server, true, 0))
+                    .as("a client without a session")
+                    .isZero();
+        }
+    }
+
+    private static int connect(MqttFixture server, boolean isCleanStart, int expiryS) throws IOException {
+        try (var client = new PacketClient(server.port())) {
+            return client.connect("device", isCleanStart, 0, expiryS).connackReason();
+        }
+    }
+
+    /** Subscribes, leaves QoS 2 messages unfinished in both directions, and drops the connections. */
+    private static void churn(MqttFixture server, int round) throws IOException {
+        for (int expiryS : new int[] {0, 1}) {
+            try (var client = new PacketClient(server.port())) {
+                client.connect("client" + round + "-" + expiryS, true, 0, expiryS)
+                        .subscribe("churn/" + round + "/#")
+                        .subscribe("#")
+                        .subscribe("$share/g/churn/#");
+                client.publish("churn/" + round + "/x", 7, false);
+                PacketClient.Packet last = client.next();
+                while (last.type() != PacketClient.PUBLISH) {
+                    last = client.next();
+                }
+            }
+        }
+    }
+
+    /** @return what stays charged for stored state */
+    private static long awaitReleased(MqttFixture server, MemoryBudget budget) {
+        await().atMost(Duration.ofMinutes(2)).untilAsserted(() -> {
+            server.clock.advance(2_000);
+            assertThat(server.broker().catalog().settings().keySet())
+                    .noneMatch(key -> key.namespace().equals(SettingKey.MQTT));
+            for (MemoryUse use :
+                    List.of(MemoryUse.CONNECTIONS, MemoryUse.SUBSCRIPTIONS, MemoryUse.REQUESTS, MemoryUse.DELIVERIES)) {
+                assertThat(budget.usedBytes(use)).as("%s", use).isZero();
+            }
+        });
+        return budget.usedBytes(MemoryUse.METADATA);
+    }
+}

@@ -1,0 +1,242 @@
+package io.ternmq.remoting;
+
+import io.netty.handler.ssl.SslContext;
+import io.ternmq.broker.account.Principal;
+import io.ternmq.protocol.remoting.NameCache;
+import io.ternmq.protocol.remoting.RequestCode;
+import io.ternmq.protocol.remoting.ResponseCode;
+import io.ternmq.remoting.context.RemotingContext;
+import io.ternmq.remoting.admin.AclRequests;
+import io.ternmq.remoting.admin.AccountHandler;
+import io.ternmq.remoting.admin.BrokerRequests;
+import io.ternmq.remoting.admin.ConsumerRequests;
+import io.ternmq.remoting.admin.GroupRequests;
+import io.ternmq.remoting.admin.MessageRequests;
+import io.ternmq.remoting.admin.GroupOffsetRequests;
+import io.ternmq.remoting.admin.ScheduleHandler;
+import io.ternmq.remoting.admin.TopicRequests;
+import io.ternmq.remoting.client.AssignmentRequests;
+import io.ternmq.remoting.client.HeartbeatHandler;
+import io.ternmq.remoting.client.LockHandler;
+import io.ternmq.remoting.client.OffsetRequests;
+import io.ternmq.remoting.client.UnregisterHandler;
+import io.ternmq.remoting.connection.MetadataShardForwarder;
+import io.ternmq.remoting.connection.RemotingHandler;
+import io.ternmq.remoting.lease.ChangeInvisibleTimeHandler;
+import io.ternmq.remoting.lease.PopAckHandler;
+import io.ternmq.remoting.lease.NotificationHandler;
+import io.ternmq.remoting.lease.PopHandler;
+import io.ternmq.remoting.pull.RemotingPullHandler;
+import io.ternmq.remoting.route.RouteRequests;
+import io.ternmq.remoting.send.RemotingRecallHandler;
+import io.ternmq.remoting.send.ReplyHandler;
+import io.ternmq.remoting.send.SendBackHandler;
+import io.ternmq.remoting.send.RemotingSendHandler;
+import io.ternmq.remoting.transaction.RemotingEndTransactionHandler;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Maps request codes to handlers for one event loop. Unmapped codes get a 'not supported' response. */
+final class RequestTable {
+    private final Map<Integer, RemotingHandler> handlers = new HashMap<>();
+
+    private RequestTable() {}
+
+    /**
+     * Builds the table.
+     *
+     * @param peerTls the TLS context for requests forwarded to other nodes; empty for plaintext
+     */
+    static Map<Integer, RemotingHandler> forLoop(
+            RemotingContext context, NameCache names, Supplier<Optional<SslContext>> peerTls) {
+        RequestTable table = new RequestTable();
+        table.messages(context, names);
+        table.leases(context);
+        table.clients(context);
+        table.routes(context);
+        table.topics(context);
+        table.groups(context);
+        table.operations(context);
+        table.metadataShard(context, peerTls);
+        UnsupportedRequests.REASONS.forEach((code, reason) -> table.handlers.putIfAbsent(
+                code,
+                (exchange, request) -> exchange.respond(
+                        ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
+                        "request " + request.code() + " is not supported: " + reason)));
+        return table.handlers;
+    }
+
+    private void messages(RemotingContext context, NameCache names) {
+        add(
+                new RemotingSendHandler(context, names),
+                RequestCode.SEND_MESSAGE,
+                RequestCode.SEND_MESSAGE_V2,
+                RequestCode.SEND_BATCH_MESSAGE);
+        add(new SendBackHandler(context), RequestCode.CONSUMER_SEND_MSG_BACK);
+        add(new RemotingEndTransactionHandler(context), RequestCode.END_TRANSACTION);
+        add(new RemotingRecallHandler(context), RequestCode.RECALL_MESSAGE);
+        add(new ReplyHandler(context, names), RequestCode.SEND_REPLY_MESSAGE, RequestCode.SEND_REPLY_MESSAGE_V2);
+        add(new RemotingPullHandler(context, names), RequestCode.PULL_MESSAGE, RequestCode.LITE_PULL_MESSAGE);
+        MessageRequests messages = new MessageRequests(context);
+        add(Principal::requireRead, messages::byKey, RequestCode.QUERY_MESSAGE);
+        add(Principal::requireRead, messages::byPosition, RequestCode.VIEW_MESSAGE_BY_ID);
+        add(Principal::requireRead, messages::peek, RequestCode.PEEK_MESSAGE);
+        add(Principal::requireRead, messages::timers, RequestCode.TERN_LIST_TIMERS);
+        add(Principal::requireRead, messages::timerCounts, RequestCode.GET_TIMER_METRICS);
+        ConsumerRequests consumers = new ConsumerRequests(context, messages);
+        add(Principal::requireRead, consumers::forward, RequestCode.GET_CONSUMER_RUNNING_INFO);
+        add(Principal::requireOperator, consumers::forward, RequestCode.CONSUME_MESSAGE_DIRECTLY);
+        add(Principal::requireRead, consumers::memberOffsets, RequestCode.INVOKE_BROKER_TO_GET_CONSUMER_STATUS);
+    }
+
+    private void leases(RemotingContext context) {
+        add(new PopHandler(context), RequestCode.POP_MESSAGE);
+        add(new PopAckHandler(context), RequestCode.ACK_MESSAGE, RequestCode.BATCH_ACK_MESSAGE);
+        add(new ChangeInvisibleTimeHandler(context), RequestCode.CHANGE_MESSAGE_INVISIBLETIME);
+        NotificationHandler notifications = new NotificationHandler(context);
+        add(notifications, RequestCode.NOTIFICATION);
+        add(notifications::countWaiting, RequestCode.POLLING_INFO);
+    }
+
+    private void clients(RemotingContext context) {
+        HeartbeatHandler heartbeats = new HeartbeatHandler(context);
+        add(heartbeats, RequestCode.HEART_BEAT);
+        add(heartbeats::check, RequestCode.CHECK_CLIENT_CONFIG);
+        add(new UnregisterHandler(context), RequestCode.UNREGISTER_CLIENT);
+        add(new LockHandler(context), RequestCode.LOCK_BATCH_MQ, RequestCode.UNLOCK_BATCH_MQ);
+        AssignmentRequests assignments = new AssignmentRequests(context);
+        add(assignments::queues, RequestCode.QUERY_ASSIGNMENT);
+        add(assignments::mode, RequestCode.SET_MESSAGE_REQUEST_MODE);
+        OffsetRequests offsets = new OffsetRequests(context);
+        add(offsets::committed, RequestCode.QUERY_CONSUMER_OFFSET);
+        add(offsets::commit, RequestCode.UPDATE_CONSUMER_OFFSET);
+        add(offsets::minOffset, RequestCode.GET_MIN_OFFSET);
+        add(offsets::maxOffset, RequestCode.GET_MAX_OFFSET);
+        add(offsets::offsetForTime, RequestCode.SEARCH_OFFSET_BY_TIMESTAMP);
+        add(offsets::earliestStoreTime, RequestCode.GET_EARLIEST_MSG_STORETIME);
+    }
+
+    private void routes(RemotingContext context) {
+        RouteRequests routes = new RouteRequests(context);
+        add(routes::route, RequestCode.GET_ROUTEINFO_BY_TOPIC);
+        add(routes::cluster, RequestCode.GET_BROKER_CLUSTER_INFO);
+        add(Principal::requireRead, routes::topics, RequestCode.GET_ALL_TOPIC_LIST_FROM_NAMESERVER);
+        add(Principal::requireRead, routes::topicsOfCluster, RequestCode.GET_TOPICS_BY_CLUSTER);
+        add(Principal::requireRead, routes::systemTopics, RequestCode.GET_SYSTEM_TOPIC_LIST_FROM_BROKER);
+        add(routes::clusterAndBrokerTopics, RequestCode.GET_SYSTEM_TOPIC_LIST_FROM_NS);
+        add(
+                routes::noTopics,
+                RequestCode.GET_UNIT_TOPIC_LIST,
+                RequestCode.GET_HAS_UNIT_SUB_TOPIC_LIST,
+                RequestCode.GET_HAS_UNIT_SUB_UNUNIT_TOPIC_LIST);
+    }
+
+    private void topics(RemotingContext context) {
+        TopicRequests topics = new TopicRequests(context);
+        add(topics::put, RequestCode.UPDATE_AND_CREATE_TOPIC);
+        add(topics::put, RequestCode.UPDATE_AND_CREATE_STATIC_TOPIC); // A broker's queues never move, so every topic is static.
+        add(topics::putAll, RequestCode.UPDATE_AND_CREATE_TOPIC_LIST);
+        add(topics::delete, RequestCode.DELETE_TOPIC_IN_BROKER);
+        add(topics::get, RequestCode.GET_TOPIC_CONFIG);
+        add(topics::list, RequestCode.GET_ALL_TOPIC_CONFIG);
+        add(topics::stats, RequestCode.GET_TOPIC_STATS_INFO);
+        add(Principal::requireRead, topics::index, RequestCode.QUERY_CONSUME_QUEUE);
+    }
+
+    private void groups(RemotingContext context) {
+        GroupRequests groups = new GroupRequests(context);
+        add(groups::put, RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP);
+        add(groups::putAll, RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST);
+        add(groups::delete, RequestCode.DELETE_SUBSCRIPTIONGROUP);
+        add(groups::get, RequestCode.GET_SUBSCRIPTIONGROUP_CONFIG);
+        add(groups::list, RequestCode.GET_ALL_SUBSCRIPTIONGROUP_CONFIG);
+        add(Principal::requireRead, groups::consumersOfTopic, RequestCode.QUERY_TOPIC_CONSUME_BY_WHO);
+        add(Principal::requireRead, groups::topicsOfGroup, RequestCode.QUERY_TOPICS_BY_CONSUMER);
+        add(groups::subscription, RequestCode.QUERY_SUBSCRIPTION_BY_CONSUMER);
+        add(groups::consumerIds, RequestCode.GET_CONSUMER_LIST_BY_GROUP);
+        add(groups::consumers, RequestCode.GET_CONSUMER_CONNECTION_LIST);
+        add(Principal::requireRead, groups::producers, RequestCode.GET_PRODUCER_CONNECTION_LIST);
+        add(Principal::requireRead, groups::allProducers, RequestCode.GET_ALL_PRODUCER_INFO);
+        GroupOffsetRequests progress = new GroupOffsetRequests(context);
+        add(Principal::requireRead, progress::ofGroup, RequestCode.GET_CONSUME_STATS);
+        add(Principal::requireRead, progress::ofAllGroups, RequestCode.GET_BROKER_CONSUME_STATS);
+        add(Principal::requireRead, progress::timeSpans, RequestCode.QUERY_CONSUME_TIME_SPAN);
+        add(Principal::requireRead, progress::allOffsets, RequestCode.GET_ALL_CONSUMER_OFFSET);
+        add(Principal::requireRead, progress::smallestOffsets, RequestCode.QUERY_CORRECTION_OFFSET);
+        add(Principal::requireOperator, progress::copy, RequestCode.CLONE_GROUP_OFFSET);
+        add(progress::reset, RequestCode.INVOKE_BROKER_TO_RESET_OFFSET);
+    }
+
+    /**
+     * Registers requests for cluster-wide data, which the metadata shard holds: users, schedules and key-value
+     * settings.
+     */
+    private void metadataShard(RemotingContext context, Supplier<Optional<SslContext>> peerTls) {
+        RequestTable local = new RequestTable();
+        local.add(new AccountHandler(context), RequestCode.TERN_ACCOUNTS);
+        AclRequests users = new AclRequests(context);
+        local.add(users::createUser, RequestCode.AUTH_CREATE_USER);
+        local.add(users::updateUser, RequestCode.AUTH_UPDATE_USER);
+        local.add(users::deleteUser, RequestCode.AUTH_DELETE_USER);
+        local.add(users::getUser, RequestCode.AUTH_GET_USER);
+        local.add(users::listUsers, RequestCode.AUTH_LIST_USER);
+        local.add(users::putAcl, RequestCode.AUTH_CREATE_ACL, RequestCode.AUTH_UPDATE_ACL);
+        local.add(users::deleteAcl, RequestCode.AUTH_DELETE_ACL);
+        local.add(users::getAcl, RequestCode.AUTH_GET_ACL);
+        local.add(users::listAcls, RequestCode.AUTH_LIST_ACL);
+        local.add(new ScheduleHandler(context), RequestCode.TERN_SCHEDULES);
+        BrokerRequests broker = new BrokerRequests(context);
+        local.add(broker::putValue, RequestCode.PUT_KV_CONFIG);
+        local.add(broker::getValue, RequestCode.GET_KV_CONFIG);
+        local.add(broker::deleteValue, RequestCode.DELETE_KV_CONFIG);
+        local.add(broker::listValues, RequestCode.GET_KVLIST_BY_NAMESPACE);
+        local.handlers.forEach((code, handler) ->
+                add(new MetadataShardForwarder(context.broker()::metadataShard, peerTls, handler), code));
+    }
+
+    private void operations(RemotingContext context) {
+        BrokerRequests broker = new BrokerRequests(context);
+        add(Principal::requireRead, broker::runtimeStats, RequestCode.GET_BROKER_RUNTIME_INFO);
+        add(Principal::requireRead, broker::settings, RequestCode.GET_BROKER_CONFIG, RequestCode.GET_NAMESRV_CONFIG);
+        add(Principal::requireRead, broker::traffic, RequestCode.VIEW_BROKER_STATS_DATA);
+        add(Principal::requireOperator, broker::disableWrites, RequestCode.WIPE_WRITE_PERM_OF_BROKER);
+        add(Principal::requireOperator, broker::enableWrites, RequestCode.ADD_WRITE_PERM_OF_BROKER);
+        add(
+                (exchange, request) -> exchange.respond(
+                        ResponseCode.NO_PERMISSION, "server settings cannot be changed through this request; change the startup configuration"),
+                RequestCode.UPDATE_BROKER_CONFIG,
+                RequestCode.UPDATE_NAMESRV_CONFIG);
+        add(
+                (exchange, request) -> exchange.succeed(), // No-ops: the broker does all of this automatically.
+                RequestCode.DELETE_TOPIC_IN_NAMESRV,
+                RequestCode.REGISTER_TOPIC_IN_NAMESRV,
+                RequestCode.CLEAN_EXPIRED_CONSUMEQUEUE,
+                RequestCode.CLEAN_UNUSED_TOPIC,
+                RequestCode.DELETE_EXPIRED_COMMITLOG);
+    }
+
+    /**
+     * Registers a handler that needs a permission check here, because the broker API does not check access to
+     * server-wide and connection data.
+     *
+     * @param authorization throws if the principal lacks the permission
+     */
+    private void add(Consumer<Principal> authorization, RemotingHandler handler, int... codes) {
+        add(
+                (exchange, request) -> {
+                    authorization.accept(exchange.connection().principal());
+                    handler.handle(exchange, request);
+                },
+                codes);
+    }
+
+    /** Registers a handler for authenticated callers. The broker API or the handler performs authorization. */
+    private void add(RemotingHandler handler, int... codes) {
+        for (int code : codes) {
+            handlers.put(code, handler);
+        }
+    }
+}

@@ -1,0 +1,120 @@
+package io.ternmq.remoting.admin;
+
+import io.ternmq.broker.account.AccountChange;
+import io.ternmq.broker.account.Grant;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.broker.admin.AccountView;
+import io.ternmq.broker.admin.Accounts;
+import io.ternmq.broker.admin.Topics;
+import io.ternmq.protocol.remoting.RemotingFrame;
+import io.ternmq.remoting.context.RemotingContext;
+import io.ternmq.remoting.body.AclBody;
+import io.ternmq.remoting.body.JsonArray;
+import io.ternmq.remoting.body.UserRow;
+import io.ternmq.remoting.connection.Exchange;
+import java.util.List;
+import java.util.Objects;
+
+/** Handles RocketMQ's user and ACL requests. Passwords are accepted but never returned. */
+public final class AclRequests {
+    private final RemotingContext context;
+
+    public AclRequests(RemotingContext context) {
+        this.context = context;
+    }
+
+    public void createUser(Exchange exchange, RemotingFrame request) {
+        putUser(exchange, request, Topics.Mode.CREATE);
+    }
+
+    public void updateUser(Exchange exchange, RemotingFrame request) {
+        putUser(exchange, request, Topics.Mode.CHANGE);
+    }
+
+    private void putUser(Exchange exchange, RemotingFrame request, Topics.Mode mode) {
+        String name = request.getRequired("username");
+        AccountChange change = UserRow.parse(request.body()).change();
+        context.update(exchange, adminService -> {
+            AccountView unused = adminService.accounts().put(name, change, mode);
+        });
+    }
+
+    public void deleteUser(Exchange exchange, RemotingFrame request) {
+        String name = request.getRequired("username");
+        context.update(exchange, adminService -> {
+            AccountView unused = adminService.accounts().delete(name);
+        });
+    }
+
+    public void getUser(Exchange exchange, RemotingFrame request) {
+        String name = request.getRequired("username");
+        context.query(exchange, adminService -> UserRow.of(adminService.accounts().get(name)));
+    }
+
+    /** Lists the users whose names contain the filter text. */
+    public void listUsers(Exchange exchange, RemotingFrame request) {
+        String text = text(request, "filter");
+        context.query(
+                exchange,
+                adminService -> new JsonArray(adminService.accounts().list().stream()
+                        .filter(user -> user.name().contains(text))
+                        .map(UserRow::of)
+                        .toList()));
+    }
+
+    /** Grants permissions to a user, replacing existing ones on the same topics or groups. */
+    public void putAcl(Exchange exchange, RemotingFrame request) {
+        String name = AclBody.user(request.getRequired("subject"));
+        List<Grant> grants = AclBody.parse(request.body());
+        if (grants.isEmpty()) {
+            throw new RejectedException(ErrorCode.ILLEGAL, "policies: none (expected: one with an entry)");
+        }
+        context.update(exchange, adminService -> {
+            Accounts accounts = adminService.accounts();
+            for (Grant grant : grants) {
+                AccountView unused = accounts.grant(name, grant);
+            }
+        });
+    }
+
+    /** Revokes a user's permissions on one resource, or all of them if no resource is given. */
+    public void deleteAcl(Exchange exchange, RemotingFrame request) {
+        String name = AclBody.user(request.getRequired("subject"));
+        String resource = text(request, "resource");
+        context.update(exchange, adminService -> {
+            AccountView unused;
+            if (resource.isEmpty()) {
+                AccountChange nothingGranted = new AccountChange(null, null, null, null, List.of());
+                unused = adminService.accounts().put(name, nothingGranted, Topics.Mode.CHANGE);
+            } else {
+                Grant.Resource subject = AclBody.subject(resource);
+                unused = adminService.accounts().revoke(name, subject.kind(), subject.pattern());
+            }
+        });
+    }
+
+    public void getAcl(Exchange exchange, RemotingFrame request) {
+        String name = AclBody.user(request.getRequired("subject"));
+        context.query(exchange, adminService -> AclBody.of(adminService.accounts().get(name)));
+    }
+
+    /** Lists the ACLs that match both the subject filter and the resource filter (substring match). */
+    public void listAcls(Exchange exchange, RemotingFrame request) {
+        String subject = text(request, "subjectFilter");
+        String resource = text(request, "resourceFilter");
+        context.query(
+                exchange,
+                adminService -> new JsonArray(adminService.accounts().list().stream()
+                        .filter(user -> ("User:" + user.name()).contains(subject))
+                        .filter(user -> user.grants().stream()
+                                .anyMatch(
+                                        grant -> AclBody.resource(grant).contains(resource)))
+                        .map(AclBody::of)
+                        .toList()));
+    }
+
+    private static String text(RemotingFrame request, String field) {
+        return Objects.requireNonNullElse(request.get(field), "");
+    }
+}

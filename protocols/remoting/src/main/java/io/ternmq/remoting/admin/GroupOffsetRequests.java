@@ -1,0 +1,202 @@
+package io.ternmq.remoting.admin;
+
+import io.ternmq.shard.catalog.GroupConfig;
+import io.ternmq.shard.catalog.TopicConfig;
+import io.ternmq.broker.admin.Consumption;
+import io.ternmq.broker.admin.Consumption.PartitionOffsets;
+import io.ternmq.broker.admin.AdminService;
+import io.ternmq.broker.admin.OffsetResets;
+import io.ternmq.protocol.remoting.RemotingFrame;
+import io.ternmq.remoting.context.RemotingContext;
+import io.ternmq.remoting.body.JsonBody;
+import io.ternmq.remoting.body.JsonObjectBody;
+import io.ternmq.remoting.body.QueueName;
+import io.ternmq.remoting.connection.Exchange;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Handles admin requests that query or change the offsets of consumer groups. */
+public final class GroupOffsetRequests {
+    private static final long TO_THE_END = -1;
+
+    private final RemotingContext context;
+
+    public GroupOffsetRequests(RemotingContext context) {
+        this.context = context;
+    }
+
+    /** Returns a group's offsets in the requested topics, or in all its topics if none is given. */
+    public void ofGroup(Exchange exchange, RemotingFrame request) {
+        String group = request.getRequired("consumerGroup");
+        List<String> requested = requestedTopics(request.get("topic"), request.get("topicList"));
+        context.query(
+                exchange,
+                adminService -> stats(
+                        adminService,
+                        group,
+                        adminService.consumption()
+                                .of(group, requested.isEmpty() ? adminService.consumption().consumed(group) : requested)));
+    }
+
+    private static List<String> requestedTopics(@Nullable String topic, @Nullable String topicList) {
+        if (topicList != null && !topicList.isBlank()) {
+            return List.of(topicList.split(";"));
+        }
+        return topic == null || topic.isBlank() ? List.of() : List.of(topic);
+    }
+
+    /** Returns the offsets of all groups, per topic. */
+    public void ofAllGroups(Exchange exchange, RemotingFrame request) {
+        boolean orderedOnly = request.getBoolean("isOrder", false);
+        context.query(exchange, adminService -> {
+            List<JsonBody> rows = new ArrayList<>();
+            long lag = 0;
+            for (GroupConfig group : adminService.groups().configs()) {
+                List<JsonBody> topics = new ArrayList<>();
+                for (String topic : adminService.consumption().consumed(group.name())) {
+                    List<PartitionOffsets> queues = adminService.consumption().of(group.name(), List.of(topic));
+                    if (!queues.isEmpty()
+                            && (!orderedOnly || adminService.topics().config(topic).ordered())) {
+                        topics.add(stats(adminService, group.name(), queues));
+                        lag += queues.stream().mapToLong(PartitionOffsets::lag).sum();
+                    }
+                }
+                rows.add(JsonObjectBody.of(group.name(), topics));
+            }
+            return JsonObjectBody.of("brokerAddr", context.identity().address())
+                    .with("consumeStatsList", rows)
+                    .with("totalDiff", lag)
+                    .with("totalInflightDiff", 0);
+        });
+    }
+
+    private JsonBody stats(AdminService adminService, String group, List<PartitionOffsets> queues) {
+        Map<QueueName, JsonBody> rows = new LinkedHashMap<>();
+        for (PartitionOffsets queue : queues) {
+            rows.put(
+                    context.queue(queue.topic(), queue.partition()),
+                    JsonObjectBody.of("brokerOffset", queue.end())
+                            .with("consumerOffset", queue.next())
+                            .with(
+                                    "lastTimestamp",
+                                    Math.max(0, adminService.consumption().storedMs(queue, queue.next() - 1)))
+                            .with("pullOffset", queue.next() + queue.inFlight()));
+        }
+        Set<String> topics = queues.stream().map(PartitionOffsets::topic).collect(Collectors.toSet());
+        return JsonObjectBody.of("consumeTps", adminService.groups().deliveredPerSecond(group, topics))
+                .with("offsetTable", rows);
+    }
+
+    /** Returns the time range of each queue of a topic and the group's lag in time. */
+    public void timeSpans(Exchange exchange, RemotingFrame request) {
+        String topic = request.getRequired("topic");
+        String group = request.getRequired("group");
+        context.query(exchange, adminService -> {
+            List<JsonBody> spans = new ArrayList<>();
+            Consumption consumption = adminService.consumption();
+            TopicConfig unused = adminService.topics().config(topic);
+            for (PartitionOffsets queue : consumption.of(group, List.of(topic))) {
+                long oldestMs = consumption.storedMs(queue, queue.begin());
+                spans.add(JsonObjectBody.of(
+                                "consumeTimeStamp",
+                                queue.committed() > 0 ? consumption.storedMs(queue, queue.committed() - 1) : oldestMs)
+                        .with("delayTime", consumption.waitingMs(queue))
+                        .with("maxTimeStamp", consumption.storedMs(queue, queue.end() - 1))
+                        .with("messageQueue", context.queue(topic, queue.partition()))
+                        .with("minTimeStamp", oldestMs));
+            }
+            return JsonObjectBody.of("consumeTimeSpanSet", spans);
+        });
+    }
+
+    /** Returns the committed offsets of all groups, keyed by topic@group and then by queue. */
+    public void allOffsets(Exchange exchange, RemotingFrame request) {
+        context.query(exchange, adminService -> {
+            Map<String, Map<Integer, Long>> offsets = new TreeMap<>();
+            for (GroupConfig group : adminService.groups().configs()) {
+                Set<String> topics = adminService.consumption().topics(group.name());
+                for (PartitionOffsets queue : adminService.consumption().of(group.name(), topics)) {
+                    if (queue.hasCommitted()) {
+                        offsets.computeIfAbsent(queue.topic() + "@" + group.name(), key -> new TreeMap<>())
+                                .put(queue.partition(), queue.committed());
+                    }
+                }
+            }
+            return JsonObjectBody.of("dataVersion", GroupRequests.NO_VERSION).with("offsetTable", offsets);
+        });
+    }
+
+    /**
+     * Returns the minimum committed offset of all groups for each queue of a topic, or Long.MAX_VALUE where that is
+     * ahead of the comparison group.
+     */
+    public void smallestOffsets(Exchange exchange, RemotingFrame request) {
+        String topic = request.getRequired("topic");
+        String compareGroup = request.get("compareGroup");
+        String filterGroups = request.get("filterGroups");
+        Set<String> excluded = filterGroups == null ? Set.of() : Set.of(filterGroups.split(","));
+        context.query(exchange, adminService -> {
+            Map<Integer, Long> offsets = new TreeMap<>();
+            for (String group : adminService.consumption().groups(topic)) {
+                for (PartitionOffsets queue : adminService.consumption().of(group, List.of(topic))) {
+                    if (queue.hasCommitted() && !excluded.contains(group)) {
+                        offsets.merge(queue.partition(), queue.committed(), Math::min);
+                    }
+                }
+            }
+            if (compareGroup != null) {
+                for (PartitionOffsets queue : adminService.consumption().of(compareGroup, List.of(topic))) {
+                    offsets.computeIfPresent(
+                            queue.partition(),
+                            (queueId, offset) -> offset > queue.committed() ? Long.MAX_VALUE : offset);
+                }
+            }
+            return JsonObjectBody.of("correctionOffsets", offsets);
+        });
+    }
+
+    /** Copies one group's offsets to another group. */
+    public void copy(Exchange exchange, RemotingFrame request) {
+        String from = request.getRequired("srcGroup");
+        String to = request.getRequired("destGroup");
+        String topic = request.get("topic");
+        context.update(exchange, adminService -> adminService.resets().copy(from, to, topic == null || topic.isBlank() ? null : topic));
+    }
+
+    /**
+     * Resets a group's offsets to a timestamp, or one queue to an exact offset. Persists the offsets first, then
+     * notifies online members, which would otherwise keep their current positions.
+     */
+    public void reset(Exchange exchange, RemotingFrame request) {
+        String topic = request.getRequired("topic");
+        String group = request.getRequired("group");
+        int queueId = request.getInt("queueId", -1);
+        long offset = request.getLong("offset", -1);
+        long timeMs = request.getLong("timestamp");
+        boolean isForced = request.getBoolean("isForce", false);
+        boolean isExact = queueId >= 0 && offset >= 0;
+        OffsetResets.Target target = new OffsetResets.Target(
+                topic,
+                queueId < 0 ? null : queueId,
+                !isExact && timeMs == TO_THE_END ? OffsetResets.Edge.LATEST : null,
+                isExact || timeMs == TO_THE_END ? null : Instant.ofEpochMilli(timeMs),
+                isExact ? offset : null);
+        context.runAdmin(exchange, adminService -> adminService.resets().resetReaders(group, target, isForced || isExact), result -> {
+            Map<QueueName, Long> offsets = new LinkedHashMap<>();
+            Map<Integer, Long> partitionOffsets = new LinkedHashMap<>();
+            result.partitions().forEach(queue -> {
+                offsets.put(context.queue(topic, queue.partition()), queue.to());
+                partitionOffsets.put(queue.partition(), queue.to());
+            });
+            context.broker().consumerInspector().resetOffsets(group, topic, partitionOffsets);
+            exchange.succeed(JsonObjectBody.of("offsetTable", offsets));
+        });
+    }
+}

@@ -1,0 +1,191 @@
+package io.ternmq.remoting.admin;
+
+import io.ternmq.shard.catalog.GroupConfig;
+import io.ternmq.shard.catalog.RetryPolicy;
+import io.ternmq.broker.member.ConsumerGroupView;
+import io.ternmq.broker.member.Member;
+import io.ternmq.broker.member.TopicSubscription;
+import io.ternmq.protocol.remoting.RemotingFrame;
+import io.ternmq.protocol.remoting.ResponseCode;
+import io.ternmq.remoting.context.RemotingContext;
+import io.ternmq.remoting.body.ConsumerEnumNames;
+import io.ternmq.remoting.body.GroupRow;
+import io.ternmq.remoting.body.JsonBody;
+import io.ternmq.remoting.body.JsonObjectBody;
+import io.ternmq.remoting.body.SubscriptionJson;
+import io.ternmq.remoting.connection.Exchange;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+
+/** Handles admin requests for consumer and producer groups and their members. */
+public final class GroupRequests {
+    /**
+     * A placeholder for the table version that RocketMQ brokers exchange. Clients require the field but ignore its
+     * value.
+     */
+    static final JsonBody NO_VERSION =
+            JsonObjectBody.of("counter", 0).with("stateVersion", 0).with("timestamp", 0);
+
+    private final RemotingContext context;
+
+    public GroupRequests(RemotingContext context) {
+        this.context = context;
+    }
+
+    /** Creates or updates a group. */
+    public void put(Exchange exchange, RemotingFrame request) {
+        put(exchange, List.of(GroupRow.parse(request.body())));
+    }
+
+    public void putAll(Exchange exchange, RemotingFrame request) {
+        put(exchange, GroupRow.parseList(request.body()));
+    }
+
+    /** Applies the rows in order; the first rejection becomes the response. */
+    private void put(Exchange exchange, List<GroupRow> rows) {
+        context.update(
+                exchange,
+                adminService -> rows.forEach(row -> {
+                    GroupConfig unused = adminService.groups().put(config(row));
+                }));
+    }
+
+    private GroupConfig config(GroupRow row) {
+        GroupConfig existing = context.catalog().group(row.name());
+        Map<String, String> attributes = existing == null ? Map.of() : existing.attributes();
+        RetryPolicy retryPolicy = existing == null ? RetryPolicy.CLASSIC : existing.retryPolicy();
+        return new GroupConfig(
+                row.name(),
+                row.consumeEnabled(),
+                row.broadcastEnabled(),
+                row.ordered(),
+                row.retryQueues(),
+                row.retryMax(),
+                row.notifyMembers(),
+                AttributeChanges.apply(attributes, row.attributes()),
+                row.retryPolicy() == null ? retryPolicy : row.retryPolicy());
+    }
+
+    /** Deletes a group if it exists. */
+    public void delete(Exchange exchange, RemotingFrame request) {
+        String group = request.getRequired("groupName");
+        boolean withOffsets = request.getBoolean("cleanOffset", request.getBoolean("removeOffset", false));
+        context.update(exchange, adminService -> {
+            boolean unused = adminService.groups().remove(group, withOffsets);
+        });
+    }
+
+    public void get(Exchange exchange, RemotingFrame request) {
+        String group = request.getRequired("group");
+        context.query(exchange, adminService -> GroupRow.of(adminService.groups().config(group)));
+    }
+
+    public void list(Exchange exchange, RemotingFrame request) {
+        context.query(exchange, adminService -> {
+            Map<String, JsonBody> groups = new LinkedHashMap<>();
+            adminService.groups().configs().forEach(group -> groups.put(group.name(), GroupRow.of(group)));
+            return JsonObjectBody.of("dataVersion", NO_VERSION)
+                    .with("forbiddenTable", Map.of())
+                    .with("subscriptionGroupTable", groups);
+        });
+    }
+
+    /** Lists the groups that consume a topic. */
+    public void consumersOfTopic(Exchange exchange, RemotingFrame request) {
+        String topic = request.getRequired("topic");
+        context.query(
+                exchange, adminService -> JsonObjectBody.of("groupList", adminService.consumption().groups(topic)));
+    }
+
+    /** Lists the topics that a group consumes. */
+    public void topicsOfGroup(Exchange exchange, RemotingFrame request) {
+        String group = request.getRequired("group");
+        context.query(
+                exchange,
+                adminService -> JsonObjectBody.of("brokerAddr", context.identity().address())
+                        .with("topicList", new TreeSet<>(adminService.consumption().topics(group))));
+    }
+
+    public void subscription(Exchange exchange, RemotingFrame request) {
+        String group = request.getRequired("group");
+        String topic = request.getRequired("topic");
+        exchange.connection().principal().requireViewGroup(group);
+        TopicSubscription found = context.membership().subscription(group, topic);
+        exchange.succeed(JsonObjectBody.of("group", group)
+                .with("subscriptionData", found == null ? null : SubscriptionJson.of(found))
+                .with("topic", topic));
+    }
+
+    /** Lists the client ids of a group's consumers, for client-side rebalancing. */
+    public void consumerIds(Exchange exchange, RemotingFrame request) {
+        String name = request.getRequired("consumerGroup");
+        exchange.connection().principal().requireViewGroup(name);
+        ConsumerGroupView group = context.membership().consumers(name);
+        if (group == null) {
+            exchange.respond(ResponseCode.SYSTEM_ERROR, "no consumer of the group '" + name + "' is online");
+            return;
+        }
+        exchange.succeed(JsonObjectBody.of(
+                "consumerIdList",
+                group.members().stream()
+                        .map(Member::clientId)
+                        .distinct()
+                        .sorted()
+                        .toList()));
+    }
+
+    public void consumers(Exchange exchange, RemotingFrame request) {
+        String name = request.getRequired("consumerGroup");
+        exchange.connection().principal().requireViewGroup(name);
+        ConsumerGroupView group = context.membership().consumers(name);
+        if (group == null) {
+            exchange.respond(ResponseCode.CONSUMER_NOT_ONLINE, "no consumer of the group '" + name + "' is online");
+            return;
+        }
+        Map<String, JsonBody> subscriptions = new LinkedHashMap<>();
+        group.subscriptions().forEach(each -> subscriptions.put(each.topic(), SubscriptionJson.of(each)));
+        exchange.succeed(JsonObjectBody.of("connectionSet", connections(group.members()))
+                .with("consumeFromWhere", ConsumerEnumNames.of(group.kind().start()))
+                .with("consumeType", ConsumerEnumNames.of(group.kind().fetch()))
+                .with("messageModel", ConsumerEnumNames.of(group.kind().sharing()))
+                .with("subscriptionTable", subscriptions));
+    }
+
+    public void producers(Exchange exchange, RemotingFrame request) {
+        String name = request.getRequired("producerGroup");
+        List<Member> members = context.membership().producers(name);
+        if (members.isEmpty()) {
+            exchange.respond(ResponseCode.SYSTEM_ERROR, "no producer of the group '" + name + "' is online");
+        } else {
+            exchange.succeed(JsonObjectBody.of("connectionSet", connections(members)));
+        }
+    }
+
+    private static List<JsonObjectBody> connections(List<Member> members) {
+        return members.stream()
+                .map(member -> JsonObjectBody.of("clientAddr", member.connection().remoteAddress())
+                        .with("clientId", member.clientId())
+                        .with("language", member.language())
+                        .with("version", member.version()))
+                .toList();
+    }
+
+    public void allProducers(Exchange exchange, RemotingFrame request) {
+        long nowMs = context.clock().time();
+        Map<String, List<JsonObjectBody>> groups = new LinkedHashMap<>();
+        context.membership()
+                .producerGroups()
+                .forEach((group, members) -> groups.put(
+                        group,
+                        members.stream()
+                                .map(member -> JsonObjectBody.of("clientId", member.clientId())
+                                        .with("language", member.language())
+                                        .with("lastUpdateTimestamp", nowMs)
+                                        .with("remoteIP", member.connection().remoteAddress())
+                                        .with("version", member.version()))
+                                .toList()));
+        exchange.succeed(JsonObjectBody.of("data", groups));
+    }
+}

@@ -1,0 +1,182 @@
+package io.ternmq.remoting.admin;
+
+import io.netty.buffer.ByteBuf;
+import io.ternmq.broker.admin.AdminService;
+import io.ternmq.broker.admin.MessageKeyQuery;
+import io.ternmq.broker.receive.LeaseRequest;
+import io.ternmq.shard.timer.NextTimers;
+import io.ternmq.shard.timer.RecallHandle;
+import io.ternmq.protocol.remoting.RemotingFrame;
+import io.ternmq.protocol.remoting.ResponseCode;
+import io.ternmq.remoting.context.RemotingContext;
+import io.ternmq.remoting.context.RecordBuffer;
+import io.ternmq.remoting.body.JsonBody;
+import io.ternmq.remoting.body.JsonObjectBody;
+import io.ternmq.remoting.connection.Exchange;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
+
+/** Handles message queries. Messages are returned in their log record format. */
+public final class MessageRequests {
+    /** The index type that clients since 5.5 send for a query by tag. */
+    private static final String BY_TAG = "T";
+
+    private static final int FOUND_MAX = 64;
+    private static final int BYTES_EXPECTED = 8 * 1024;
+    private static final int PEEKED_COUNT_MAX = 256;
+    private static final int PEEKED_BYTES_MAX = 256 * 1024;
+
+    private final RemotingContext context;
+
+    public MessageRequests(RemotingContext context) {
+        this.context = context;
+    }
+
+    /** Finds a topic's messages by key or tag, newest first. */
+    public void byKey(Exchange exchange, RemotingFrame request) {
+        boolean unique = request.getBoolean("_UNIQUE_KEY_QUERY", false);
+        MessageKeyQuery query = new MessageKeyQuery(
+                request.getRequired("topic"),
+                BY_TAG.equals(request.get("indexType")),
+                request.getRequired("key"),
+                request.getLong("beginTimestamp"),
+                request.getLong("endTimestamp"),
+                unique ? FOUND_MAX : Math.max(1, Math.min(request.getInt("maxNum"), FOUND_MAX)));
+        readRecords(
+                exchange,
+                (adminService, records) -> {
+                    adminService.messages().find(query, records);
+                    return 0L;
+                },
+                (records, rest) -> {
+                    if (!records.isReadable()) {
+                        records.release();
+                        exchange.respond(ResponseCode.QUERY_NOT_FOUND, "no message with that key or tag in the time range");
+                        return;
+                    }
+                    exchange.begin(ResponseCode.SUCCESS, null)
+                            .field("indexLastUpdateTimestamp", context.clock().time())
+                            .field(
+                                    "indexLastUpdatePhyoffset",
+                                    context.broker().stats().committedPosition());
+                    exchange.end(records);
+                });
+    }
+
+    /** Returns the message at a log position, as encoded in an offset message id. */
+    public void byPosition(Exchange exchange, RemotingFrame request) {
+        byPosition(exchange, request.getLong("offset"), record -> {
+            exchange.begin(ResponseCode.SUCCESS, null);
+            exchange.end(record);
+        });
+    }
+
+    /**
+     * Passes the record at the position to {@code next}, which must release it. Sends an error response if there is
+     * none.
+     */
+    void byPosition(Exchange exchange, long position, Consumer<ByteBuf> next) {
+        readRecords(exchange, (adminService, records) -> adminService.messages().read(position, records) ? 1L : 0L, (record, found) -> {
+            if (found > 0) {
+                next.accept(record);
+            } else {
+                record.release();
+                exchange.respond(ResponseCode.SYSTEM_ERROR, "no message at position " + position);
+            }
+        });
+    }
+
+    /** Returns messages from the group's committed offset on, including in-flight ones, without delivering them. */
+    public void peek(Exchange exchange, RemotingFrame request) {
+        String group = request.getRequired("consumerGroup");
+        String topic = request.getRequired("topic");
+        int queueId = request.getInt("queueId");
+        int count = Math.max(1, Math.min(request.getInt("maxMsgNums"), PEEKED_COUNT_MAX));
+        context.receiving().check(exchange.connection(), group, topic, queueId);
+        readRecords(
+                exchange,
+                (adminService, records) -> adminService.messages()
+                        .peek(
+                                group,
+                                topic,
+                                queueId == LeaseRequest.ANY_QUEUE ? null : queueId,
+                                count,
+                                PEEKED_BYTES_MAX,
+                                records),
+                (records, rest) -> {
+                    exchange.begin(records.isReadable() ? ResponseCode.SUCCESS : ResponseCode.PULL_NOT_FOUND, null)
+                            .field("popTime", context.broker().timeMs())
+                            .field("invisibleTime", 0)
+                            .field("reviveQid", 0)
+                            .field("restNum", rest);
+                    exchange.end(records);
+                });
+    }
+
+    /** The records read, plus a request-specific number. */
+    private record RecordsRead(ByteBuf records, long number) {}
+
+    /** Reads records on an admin thread. {@code next} must release them. */
+    private void readRecords(
+            Exchange exchange, BiFunction<AdminService, RecordBuffer, Long> reader, ObjLongConsumer<ByteBuf> next) {
+        context.runAdmin(
+                exchange,
+                adminService -> {
+                    RecordBuffer records = new RecordBuffer(exchange.connection(), BYTES_EXPECTED);
+                    boolean succeeded = false;
+                    try {
+                        RecordsRead result = new RecordsRead(records.buffer(), reader.apply(adminService, records));
+                        succeeded = true;
+                        return result;
+                    } finally {
+                        if (!succeeded) {
+                            records.buffer().release();
+                        }
+                    }
+                },
+                result -> next.accept(result.records, result.number));
+    }
+
+    /**
+     * Lists the next scheduled messages (a TernMQ extension). The {@code topic} and {@code id} fields are optional.
+     */
+    public void timers(Exchange exchange, RemotingFrame request) {
+        int count = request.getInt("count");
+        String topic = Objects.requireNonNullElse(request.get("topic"), "");
+        String id = Objects.requireNonNullElse(request.get("id"), "");
+        context.query(exchange, adminService -> {
+            NextTimers.Found found = adminService.timedMessages().find(topic, id, count);
+            return JsonObjectBody.of("complete", found.complete())
+                    .with("timers", found.timers().stream().map(this::timer).toList());
+        });
+    }
+
+    private JsonBody timer(NextTimers.PendingTimer timer) {
+        String handle = timer.isTimer()
+                ? new RecallHandle(context.identity().brokerName(), timer.key()).encode()
+                : null; // A message with a delay level cannot be recalled.
+        return JsonObjectBody.of("topic", timer.key().topic())
+                .with("id", timer.key().uniqueKey())
+                .with("dueMs", timer.key().dueMs())
+                .with("bytes", timer.bytes())
+                .with("offsetId", timer.offsetId())
+                .with("recallHandle", handle);
+    }
+
+    /** Returns the number of pending scheduled messages per topic. */
+    public void timerCounts(Exchange exchange, RemotingFrame request) {
+        long nowMs = context.clock().time();
+        context.query(exchange, adminService -> {
+            Map<String, JsonBody> counts = new LinkedHashMap<>();
+            adminService.timedMessages()
+                    .counts()
+                    .forEach((topic, count) ->
+                            counts.put(topic, JsonObjectBody.of("count", count).with("timeStamp", nowMs)));
+            return JsonObjectBody.of("timingCount", counts);
+        });
+    }
+}

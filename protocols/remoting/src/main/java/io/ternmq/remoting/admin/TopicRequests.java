@@ -1,0 +1,161 @@
+package io.ternmq.remoting.admin;
+
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.catalog.TopicConfig;
+import io.ternmq.broker.admin.Messages;
+import io.ternmq.broker.admin.PartitionView;
+import io.ternmq.broker.member.TopicSubscription;
+import io.ternmq.broker.traffic.Traffic;
+import io.ternmq.protocol.remoting.RemotingFrame;
+import io.ternmq.protocol.remoting.ResponseCode;
+import io.ternmq.remoting.context.RemotingContext;
+import io.ternmq.remoting.body.JsonBody;
+import io.ternmq.remoting.body.JsonObjectBody;
+import io.ternmq.remoting.body.QueueName;
+import io.ternmq.remoting.body.SubscriptionJson;
+import io.ternmq.remoting.body.TopicRow;
+import io.ternmq.remoting.connection.Exchange;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Handles admin requests for topics. */
+public final class TopicRequests {
+    /** Maximum number of index entries per response. */
+    private static final int INDEX_ROWS_MAX = 1_024;
+
+    private final RemotingContext context;
+
+    public TopicRequests(RemotingContext context) {
+        this.context = context;
+    }
+
+    /** Creates or updates a topic. */
+    public void put(Exchange exchange, RemotingFrame request) {
+        put(
+                exchange,
+                List.of(new TopicRow(
+                        request.getRequired("topic"),
+                        request.getInt("readQueueNums"),
+                        request.getInt("writeQueueNums"),
+                        request.getInt("perm"),
+                        request.getBoolean("order", false),
+                        AttributeChanges.parse(request.get("attributes")))));
+    }
+
+    public void putAll(Exchange exchange, RemotingFrame request) {
+        put(exchange, TopicRow.parseList(request.body()));
+    }
+
+    /** Applies the rows in order; the first rejection becomes the response. */
+    private void put(Exchange exchange, List<TopicRow> rows) {
+        context.update(
+                exchange,
+                adminService -> rows.forEach(row -> {
+                    Topic existing = context.catalog().topic(row.name());
+                    Map<String, String> attributes =
+                            existing == null ? Map.of() : existing.config().attributes();
+                    TopicConfig unused = adminService.topics()
+                            .put(new TopicConfig(
+                                    row.name(),
+                                    row.readQueues(),
+                                    row.writeQueues(),
+                                    row.permission(),
+                                    row.ordered(),
+                                    AttributeChanges.apply(attributes, row.attributes())));
+                }));
+    }
+
+    /** Deletes a topic if it exists. */
+    public void delete(Exchange exchange, RemotingFrame request) {
+        String topic = request.getRequired("topic");
+        context.update(exchange, adminService -> {
+            boolean unused = adminService.topics().remove(topic);
+        });
+    }
+
+    public void get(Exchange exchange, RemotingFrame request) {
+        String topic = request.getRequired("topic");
+        context.query(exchange, adminService -> TopicRow.of(adminService.topics().config(topic)));
+    }
+
+    public void list(Exchange exchange, RemotingFrame request) {
+        context.query(exchange, adminService -> {
+            Map<String, JsonBody> topics = new LinkedHashMap<>();
+            adminService.topics().configs().forEach(topic -> topics.put(topic.name(), TopicRow.of(topic)));
+            return JsonObjectBody.of("dataVersion", GroupRequests.NO_VERSION)
+                    .with("mappingDataVersion", GroupRequests.NO_VERSION)
+                    .with("topicConfigTable", topics)
+                    .with("topicQueueMappingDetailMap", Map.of())
+                    .with("topicQueueMappingInfoMap", Map.of());
+        });
+    }
+
+    /** Returns the offset range of each queue of a topic. */
+    public void stats(Exchange exchange, RemotingFrame request) {
+        String topic = request.getRequired("topic");
+        context.query(exchange, adminService -> {
+            Map<QueueName, JsonBody> queues = new LinkedHashMap<>();
+            for (PartitionView queue : adminService.topics().partitions(topic)) {
+                queues.put(
+                        context.queue(topic, queue.partition()),
+                        JsonObjectBody.of(
+                                        "lastUpdateTimestamp",
+                                        queue.newest() == null
+                                                ? 0
+                                                : queue.newest().toEpochMilli())
+                                .with("maxOffset", queue.endOffset())
+                                .with("minOffset", queue.firstOffset()));
+            }
+            double sentPerSecond = context.traffic()
+                    .stats(Traffic.Direction.SENT, topic, "")
+                    .minute()
+                    .messagesPerSecond();
+            return JsonObjectBody.of("offsetTable", queues).with("topicPutTps", sentPerSecond);
+        });
+    }
+
+    /**
+     * Returns a queue's index entries without reading the messages, and whether each may match a group's subscription.
+     */
+    public void index(Exchange exchange, RemotingFrame request) {
+        String topic = request.getRequired("topic");
+        int queueId = request.getInt("queueId");
+        Topic existing = context.catalog().topic(topic);
+        if (existing == null || !existing.hasQueue(queueId)) {
+            exchange.respond(
+                    ResponseCode.SYSTEM_ERROR, "there is no queue " + queueId + " of the topic '" + topic + "'");
+            return;
+        }
+        long from = request.getLong("index");
+        int count = Math.max(1, Math.min(request.getInt("count"), INDEX_ROWS_MAX));
+        String group =
+                Objects.requireNonNullElse(request.get("consumerGroup"), "").trim();
+        TopicSubscription topicSubscription = group.isEmpty() ? null : context.membership().subscription(group, topic);
+        String remark =
+                !group.isEmpty() && topicSubscription == null ? "no consumer of the group '" + group + "' is online" : null;
+        context.query(exchange, adminService -> {
+            Messages.Indexed found = adminService.messages().index(topic, queueId, from, count);
+            return JsonObjectBody.of("filterData", remark)
+                    .with("maxQueueIndex", found.end())
+                    .with("minQueueIndex", found.begin())
+                    .with(
+                            "queueData",
+                            found.messages().stream()
+                                    .map(message -> row(message, topicSubscription))
+                                    .toList())
+                    .with("subscriptionData", topicSubscription == null ? null : SubscriptionJson.of(topicSubscription));
+        });
+    }
+
+    private static JsonBody row(Messages.IndexedMessage message, @Nullable TopicSubscription topicSubscription) {
+        boolean exists = message.sizeBytes() > 0;
+        return JsonObjectBody.of("eval", exists && topicSubscription != null && topicSubscription.mayMatch(message.tagHash()))
+                .with("msg", exists ? null : "the message at this offset no longer exists")
+                .with("physicOffset", message.position())
+                .with("physicSize", message.sizeBytes())
+                .with("tagsCode", message.tagHash());
+    }
+}

@@ -1,0 +1,98 @@
+package io.ternmq.remoting.body;
+
+import com.fasterxml.jackson.core.JsonParser;
+import io.ternmq.shard.catalog.RetryPolicy;
+import java.io.IOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A retry policy in RocketMQ's JSON format. Omitted values use RocketMQ's defaults: 5 s doubling up to 2 h
+ * (exponential), or the classic delay levels (customized).
+ */
+final class RetryPolicyJson {
+    private static final String EXPONENTIAL = "EXPONENTIAL";
+    private static final String CUSTOMIZED = "CUSTOMIZED";
+
+    private RetryPolicyJson() {}
+
+    static JsonBody of(RetryPolicy policy) {
+        if (policy instanceof RetryPolicy.Exponential exponential) {
+            return JsonObjectBody.of(
+                            "exponentialRetryPolicy",
+                            JsonObjectBody.of("initial", exponential.initialMs())
+                                    .with("max", exponential.maxMs())
+                                    .with("multiplier", exponential.multiplier()))
+                    .with("type", EXPONENTIAL);
+        }
+        return JsonObjectBody.of(
+                        "customizedRetryPolicy",
+                        policy instanceof RetryPolicy.Custom custom ? JsonObjectBody.of("next", custom.delaysMs()) : null)
+                .with("type", CUSTOMIZED);
+    }
+
+    /**
+     * Parses a policy.
+     *
+     * @throws BodyFormatException if the policy is invalid
+     */
+    static RetryPolicy parse(JsonParser json) throws IOException {
+        Builder builder = new Builder();
+        try {
+            JsonStreams.readFields(json, builder::field);
+            return builder.toPolicy();
+        } catch (IllegalArgumentException e) {
+            throw new BodyFormatException("groupRetryPolicy: " + e.getMessage(), e);
+        }
+    }
+
+    private static final class Builder {
+        private String type = CUSTOMIZED;
+        private RetryPolicy.@Nullable Exponential exponential;
+        private RetryPolicy.@Nullable Custom custom;
+
+        void field(String field, JsonParser value) throws IOException {
+            switch (field) {
+                case "type" -> type = value.getText();
+                case "exponentialRetryPolicy" -> exponential = parseExponential(value);
+                case "customizedRetryPolicy" -> custom = parseCustom(value);
+                default -> {}
+            }
+        }
+
+        RetryPolicy toPolicy() {
+            RetryPolicy chosen = switch (type) {
+                case EXPONENTIAL -> exponential;
+                case CUSTOMIZED -> custom;
+                default ->
+                    throw new IllegalArgumentException(
+                            "type: '" + type + "' (expected: " + EXPONENTIAL + " or " + CUSTOMIZED + ")");
+            };
+            return chosen == null ? RetryPolicy.CLASSIC : chosen;
+        }
+    }
+
+    private static RetryPolicy.Exponential parseExponential(JsonParser json) throws IOException {
+        long[] values = {5_000, 7_200_000, 2};
+        JsonStreams.readFields(json, (name, value) -> {
+            switch (name) {
+                case "initial" -> values[0] = value.getValueAsLong();
+                case "max" -> values[1] = value.getValueAsLong();
+                case "multiplier" -> values[2] = value.getValueAsLong();
+                default -> {}
+            }
+        });
+        return new RetryPolicy.Exponential(values[0], values[1], values[2]);
+    }
+
+    private static RetryPolicy.@Nullable Custom parseCustom(JsonParser json) throws IOException {
+        RetryPolicy.@Nullable Custom[] custom = {null};
+        JsonStreams.readFields(json, (name, value) -> {
+            if (name.equals("next")) {
+                List<Long> delaysMs = JsonStreams.readArray(value, JsonParser::getValueAsLong);
+                custom[0] = new RetryPolicy.Custom(delaysMs);
+            }
+        });
+        return custom[0];
+    }
+}

@@ -1,0 +1,104 @@
+package io.ternmq.remoting.client;
+
+import io.ternmq.broker.core.GroupAutoCreator;
+import io.ternmq.shard.catalog.GroupConfig;
+import io.ternmq.broker.member.ConsumerJoin;
+import io.ternmq.broker.member.ConsumerKind;
+import io.ternmq.broker.member.Member;
+import io.ternmq.broker.member.TopicSubscription;
+import io.ternmq.protocol.remoting.LanguageCode;
+import io.ternmq.protocol.remoting.RemotingFrame;
+import io.ternmq.protocol.remoting.ResponseCode;
+import io.ternmq.remoting.context.RemotingContext;
+import io.ternmq.remoting.body.HeartbeatRequestBody;
+import io.ternmq.remoting.connection.Exchange;
+import io.ternmq.remoting.connection.RemotingHandler;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Registers a client from its heartbeat. Unknown groups are auto-created first, each with its retry topic. */
+public final class HeartbeatHandler implements RemotingHandler {
+    private final RemotingContext context;
+    private final GroupAutoCreator groupCreator;
+
+    public HeartbeatHandler(RemotingContext context) {
+        this.context = context;
+        this.groupCreator = new GroupAutoCreator(context.broker(), context.creation());
+    }
+
+    @Override
+    public void handle(Exchange exchange, RemotingFrame request) {
+        HeartbeatRequestBody heartbeat = HeartbeatRequestBody.parse(request.body());
+        exchange.connection().setClientId(heartbeat.clientId());
+        Member member = new Member(
+                heartbeat.clientId(),
+                LanguageCode.name(request.language()),
+                request.version(),
+                exchange.connection(),
+                exchange.connection().principal());
+        Map<String, List<TopicSubscription>> consumers = new HashMap<>();
+        heartbeat.consumers().forEach(consumer -> consumers.put(consumer.group(), consumer.subscriptions()));
+        consumers.keySet().forEach(member.principal()::requireReceive);
+        if (mayJoin(exchange, consumers, heartbeat)) {
+            groupCreator.createMissing(exchange.replies(), consumers.keySet(), () -> {
+                // Check again: later heartbeats may have overtaken this one while its groups were being created.
+                if (mayJoin(exchange, consumers, heartbeat)) {
+                    join(exchange, heartbeat, member);
+                }
+            });
+        }
+    }
+
+    /** Validates a consumer's subscription before the consumer starts. */
+    public void check(Exchange exchange, RemotingFrame request) {
+        TopicSubscription topicSubscription = HeartbeatRequestBody.subscriptionOf(request.body());
+        String problem = topicSubscription == null ? null : topicSubscription.problem();
+        if (problem == null) {
+            exchange.succeed();
+        } else {
+            exchange.respond(ResponseCode.SUBSCRIPTION_PARSE_FAILED, problem);
+        }
+    }
+
+    /** Returns false and sends an error response if the client would exceed the membership limits. */
+    private boolean mayJoin(Exchange exchange, Map<String, List<TopicSubscription>> consumers, HeartbeatRequestBody heartbeat) {
+        String rejectionReason = context.membership()
+                .checkJoinLimits(exchange.connection(), heartbeat.clientId(), consumers, heartbeat.producerGroups());
+        if (rejectionReason != null) {
+            exchange.respond(ResponseCode.SYSTEM_ERROR, "heartbeat: " + rejectionReason);
+        }
+        return rejectionReason == null;
+    }
+
+    private void join(Exchange exchange, HeartbeatRequestBody heartbeat, Member member) {
+        boolean needsSubscriptions = heartbeat.fingerprint() == 0;
+        if (exchange.connection().isOpen()) {
+            for (HeartbeatRequestBody.Consumer consumer : heartbeat.consumers()) {
+                needsSubscriptions |= joinConsumers(heartbeat, consumer, member);
+            }
+            for (String group : heartbeat.producerGroups()) {
+                context.membership().joinProducers(member, group);
+            }
+        }
+        exchange.begin(ResponseCode.SUCCESS, null)
+                .field("IS_SUPPORT_HEART_BEAT_V2", true)
+                .field("IS_SUB_CHANGE", needsSubscriptions);
+        exchange.end();
+    }
+
+    private boolean joinConsumers(HeartbeatRequestBody heartbeat, HeartbeatRequestBody.Consumer consumer, Member member) {
+        GroupConfig group = context.catalog().group(consumer.group());
+        if (group == null) {
+            return false;
+        }
+        ConsumerJoin join = new ConsumerJoin(
+                consumer.group(),
+                consumer.kind(),
+                consumer.subscriptions(),
+                heartbeat.abridged(),
+                heartbeat.fingerprint(),
+                group.notifyMembers() && consumer.kind().sharing() == ConsumerKind.Sharing.CLUSTERING);
+        return context.membership().joinConsumers(member, join).wantsSubscriptions();
+    }
+}

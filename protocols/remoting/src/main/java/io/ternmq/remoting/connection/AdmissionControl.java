@@ -1,0 +1,94 @@
+package io.ternmq.remoting.connection;
+
+import io.ternmq.shard.memory.MemoryAccount;
+import io.ternmq.shard.memory.MemoryUse;
+import io.ternmq.broker.request.MemoryLimit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/** Enforces the limits on resources held by all connections together. Thread-safe. */
+public final class AdmissionControl {
+    /**
+     * One client may use a quarter of the response memory, so a client that does not read cannot starve the others.
+     */
+    private static final int SHARES = 4;
+
+    /** The heap estimate of an idle connection, with TLS. */
+    private static final int CONNECTION_BYTES = 6 * 1024;
+
+    private final RemotingLimits limits;
+    private final AtomicInteger connections = new AtomicInteger();
+    private final AtomicLong bytesInFlight = new AtomicLong();
+    private final AtomicLong unparsedBytes = new AtomicLong();
+    private final MemoryLimit outbound;
+    private final MemoryAccount memory;
+
+    /**
+     * Creates the admission control.
+     *
+     * @param memory the account that is charged for each connection
+     */
+    public AdmissionControl(RemotingLimits limits, MemoryAccount memory) {
+        this.memory = memory;
+        this.limits = limits;
+        this.outbound = new MemoryLimit(limits.outboundBytesMax(), Math.max(1, limits.outboundBytesMax() / SHARES));
+    }
+
+    public RemotingLimits limits() {
+        return limits;
+    }
+
+    /**
+     * Admits a connection, which counts until released. Returns null on success, or else the reason for the rejection.
+     */
+    @Nullable
+    String admitConnection() {
+        if (connections.incrementAndGet() > limits.connectionsMax()) {
+            return "there are " + connections.decrementAndGet() + " connections (expected: at most "
+                    + limits.connectionsMax() + ")";
+        }
+        if (!memory.tryCharge(MemoryUse.CONNECTIONS, CONNECTION_BYTES)) {
+            connections.decrementAndGet();
+            return memory.reportRejection(MemoryUse.CONNECTIONS);
+        }
+        return null;
+    }
+
+    void releaseConnection() {
+        memory.release(MemoryUse.CONNECTIONS, CONNECTION_BYTES);
+        connections.decrementAndGet();
+    }
+
+    /** Returns whether a request of this size is admitted. If so, its bytes count until released. */
+    boolean admitRequest(long bytes) {
+        if (bytesInFlight.addAndGet(bytes) > limits.bytesInFlightMax()) {
+            bytesInFlight.addAndGet(-bytes);
+            return false;
+        }
+        return true;
+    }
+
+    void releaseRequest(long bytes) {
+        bytesInFlight.addAndGet(-bytes);
+    }
+
+    /** Records a change in size of a connection's incomplete frame. Returns whether the total is within the limit. */
+    boolean unparsedChanged(long byBytes) {
+        return unparsedBytes.addAndGet(byBytes) <= limits.unparsedBytesMax();
+    }
+
+    /** Returns the limit on records that clients have not read yet. */
+    public MemoryLimit outbound() {
+        return outbound;
+    }
+
+    public int connections() {
+        return connections.get();
+    }
+
+    /** Returns the total size of the in-flight requests. */
+    public long bytesInFlight() {
+        return bytesInFlight.get();
+    }
+}

@@ -1,0 +1,90 @@
+package io.ternmq.remoting.connection;
+
+import io.ternmq.broker.core.RateLimitedLog;
+import io.ternmq.broker.account.Authentication;
+import io.ternmq.broker.account.Principal;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.protocol.remoting.BadFieldException;
+import io.ternmq.protocol.remoting.RemotingFrame;
+import io.ternmq.protocol.remoting.RequestCode;
+import io.ternmq.protocol.remoting.ResponseCode;
+import io.ternmq.remoting.body.BodyFormatException;
+import java.util.Map;
+import org.agrona.collections.Int2ObjectHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Dispatches each request to the handler for its code. Confined to one event loop. */
+public final class Dispatcher {
+    private static final Logger LOG = LoggerFactory.getLogger(Dispatcher.class);
+
+    private final Int2ObjectHashMap<RemotingHandler> handlers = new Int2ObjectHashMap<>();
+    private final RateLimitedLog warnings;
+    private final SignatureAuthenticator signatureAuthenticator;
+
+    public Dispatcher(Map<Integer, RemotingHandler> handlers, Authentication authentication, RateLimitedLog warnings) {
+        this.signatureAuthenticator = new SignatureAuthenticator(authentication);
+        this.handlers.putAll(handlers);
+        this.warnings = warnings;
+    }
+
+    /** Logs authentication and authorization failures, rate-limited because push consumers retry every second. */
+    void logRejection(RemotingConnection connection, RejectedException rejection) {
+        if (rejection.errorCode() == ErrorCode.NOT_PERMITTED || rejection.errorCode() == ErrorCode.UNAUTHENTICATED) {
+            warnings.warn(
+                    rejection.errorCode().name(),
+                    "Rejected request from " + connection.remoteAddress() + " (" + connection.id() + "): " + rejection.detail());
+        }
+    }
+
+    /**
+     * Authenticates a request. An unauthenticated client may only look up a route, which reveals just the server's
+     * address. Clients do not report a rejected route lookup to the user, but they do report the rejection of the next
+     * request.
+     */
+    private Principal authenticate(RemotingConnection connection, RemotingFrame request) {
+        boolean isRoute = request.code() == RequestCode.GET_ROUTEINFO_BY_TOPIC;
+        try {
+            Principal principal = signatureAuthenticator.signer(connection, request);
+            if (!isRoute) {
+                principal.requireAuthenticated();
+            }
+            return principal;
+        } catch (RejectedException authFailure) {
+            if (isRoute) {
+                return Principal.UNAUTHENTICATED;
+            }
+            throw authFailure;
+        }
+    }
+
+    /** Dispatches the request and turns any failure into an error response. */
+    void dispatch(Exchange exchange, RemotingFrame request) {
+        try {
+            exchange.connection().setPrincipal(authenticate(exchange.connection(), request));
+        } catch (RejectedException rejection) {
+            exchange.reject(rejection);
+            return;
+        }
+        RemotingHandler handler = handlers.get(request.code());
+        if (handler == null) {
+            String remark = "request code " + request.code() + " is not supported";
+            warnings.warn(
+                    "code " + request.code(),
+                    remark + ", sent by " + exchange.connection().remoteAddress());
+            exchange.respond(ResponseCode.REQUEST_CODE_NOT_SUPPORTED, remark);
+            return;
+        }
+        try {
+            handler.handle(exchange, request);
+        } catch (BadFieldException | BodyFormatException e) {
+            exchange.respond(ResponseCode.SYSTEM_ERROR, e.getMessage());
+        } catch (RejectedException rejection) {
+            exchange.reject(rejection);
+        } catch (RuntimeException e) {
+            LOG.error("Request {} from {} failed", request, exchange.connection().remoteAddress(), e);
+            exchange.respondIfOpen(ResponseCode.SYSTEM_ERROR, "internal error: " + e);
+        }
+    }
+}

@@ -1,0 +1,120 @@
+package io.ternmq.remoting.connection;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.broker.request.LoopReplies;
+import io.ternmq.protocol.remoting.HeaderFormat;
+import io.ternmq.protocol.remoting.RemotingFrame;
+import io.ternmq.protocol.remoting.RemotingFrameEncoder;
+import io.ternmq.protocol.remoting.ResponseCode;
+import io.ternmq.remoting.body.JsonBody;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One request and its response. Counts against the connection's limits until completed. The response must be written
+ * on the connection's event loop; other threads get there through {@link #replies}.
+ *
+ * <p>To respond with header fields, call {@code exchange.begin(SUCCESS, null).field(…)} and then {@link #end()}.
+ * One-way requests are completed in the same way, but nothing is written.
+ */
+public final class Exchange {
+    private final RemotingConnection connection;
+    private final HeaderFormat format;
+    private final int opaque;
+    private final boolean oneway;
+    private final int code;
+    private final int heldBytes;
+    private boolean open = true;
+
+    Exchange(RemotingConnection connection, RemotingFrame request, int heldBytes) {
+        this.connection = connection;
+        this.format = request.format();
+        this.opaque = request.opaque();
+        this.oneway = request.isOneway();
+        this.code = request.code();
+        this.heldBytes = heldBytes;
+    }
+
+    public RemotingConnection connection() {
+        return connection;
+    }
+
+    /** Returns the queue through which other threads reach the connection's event loop. */
+    public LoopReplies replies() {
+        return connection.loop().replies();
+    }
+
+    public int code() {
+        return code;
+    }
+
+    /** Begins the response. The encoder is shared, so no other response may begin on this loop until this one ends. */
+    public RemotingFrameEncoder begin(int responseCode, @Nullable String remark) {
+        return connection.loop().encoder().beginResponse(format, opaque, responseCode, remark);
+    }
+
+    public void end() {
+        end(Unpooled.EMPTY_BUFFER);
+    }
+
+    /** Ends the response with a body, which is released once written. */
+    public void end(ByteBuf body) {
+        if (!open) {
+            body.release();
+            throw new IllegalStateException("request " + code + " already has a response");
+        }
+        open = false;
+        try {
+            if (oneway) {
+                body.release();
+            } else {
+                connection.write(connection.loop().encoder(), body);
+            }
+        } finally {
+            connection.requestCompleted(heldBytes); // Release the request's memory even if the write failed.
+        }
+    }
+
+    /** Completes without a response, for requests where clients handle an error worse than a timeout. */
+    public void endWithoutResponse() {
+        open = false;
+        connection.requestCompleted(heldBytes);
+    }
+
+    /** Responds with only a code and a remark. */
+    public void respond(int responseCode, @Nullable String remark) {
+        begin(responseCode, remark);
+        end();
+    }
+
+    public void reject(RejectedException rejection) {
+        connection.loop().dispatcher().logRejection(connection, rejection);
+        respond(RemotingErrorCodes.code(rejection.errorCode()), rejection.detail());
+    }
+
+    public void succeed() {
+        respond(ResponseCode.SUCCESS, null);
+    }
+
+    public void succeed(JsonBody body) {
+        succeed(body.toBytes());
+    }
+
+    public void succeed(byte[] body) {
+        begin(ResponseCode.SUCCESS, null);
+        end(Unpooled.wrappedBuffer(body));
+    }
+
+    /** Responds with an internal error, unless a response was already sent. The cause must have been logged. */
+    public void fail() {
+        respondIfOpen(ResponseCode.SYSTEM_ERROR, "internal error");
+    }
+
+    /** Like {@link #respond}, but does nothing if a response was already sent. */
+    void respondIfOpen(int responseCode, String remark) {
+        if (open) {
+            respond(responseCode, remark);
+        }
+    }
+}

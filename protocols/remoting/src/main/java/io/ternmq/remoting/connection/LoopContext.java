@@ -1,0 +1,144 @@
+package io.ternmq.remoting.connection;
+
+import io.netty.channel.EventLoop;
+import io.netty.util.concurrent.Future;
+import io.ternmq.shard.command.Command;
+import io.ternmq.broker.request.ClientLoop;
+import io.ternmq.broker.request.LoopReplies;
+import io.ternmq.protocol.remoting.RemotingFrameEncoder;
+import java.util.ArrayDeque;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** An event loop and the state shared by its connections. Confined to that loop, except for {@link #replies}. */
+public final class LoopContext {
+    private static final Logger LOG = LoggerFactory.getLogger(LoopContext.class);
+    private static final long SWEEP_MS = 1_000;
+
+    private final EventLoop loop;
+    private final ClientLoop shard;
+    private final AdmissionControl admissionControl;
+    private final Dispatcher dispatcher;
+    private final RemotingFrameEncoder encoder = new RemotingFrameEncoder();
+    private final Set<RemotingConnection> connections = new LinkedHashSet<>();
+    private final Queue<RemotingConnection> unflushed = new ArrayDeque<>();
+    private boolean isClosing;
+
+    /**
+     * Creates the context.
+     *
+     * @param admissionControl the limits shared by all loops
+     * @param dispatcher the dispatcher with this loop's handlers
+     * @param shard creates the loop's link to the shard, given the flush action to run before the shard processes
+     *     commands
+     */
+    public LoopContext(
+            EventLoop loop, AdmissionControl admissionControl, Dispatcher dispatcher, Function<Runnable, ClientLoop> shard) {
+        this.loop = loop;
+        this.admissionControl = admissionControl;
+        this.dispatcher = dispatcher;
+        this.shard = shard.apply(this::flush);
+    }
+
+    /** Starts the periodic check for idle and stalled connections. */
+    public void start() {
+        Future<?> unused = loop.scheduleWithFixedDelay(this::sweep, SWEEP_MS, SWEEP_MS, TimeUnit.MILLISECONDS);
+    }
+
+    /** Like {@link #disconnectClients}, but blocks until the connections are closed. Must not be called on the event loop. */
+    public void closeConnections() {
+        loop.submit(this::closeAll).awaitUninterruptibly();
+    }
+
+    /**
+     * Closes all current and future connections of this loop, ahead of any task submitted later. Callable from any
+     * thread.
+     */
+    public void disconnectClients() {
+        try {
+            loop.execute(this::closeAll);
+        } catch (RejectedExecutionException e) {
+            LOG.debug("The event loop has already stopped and closed its connections");
+        }
+    }
+
+    private void closeAll() {
+        isClosing = true;
+        List.copyOf(connections).forEach(RemotingConnection::close);
+    }
+
+    /** Returns the queue through which other threads reach this loop. */
+    public LoopReplies replies() {
+        return shard.replies();
+    }
+
+    /** Returns whether the shard accepted the command. It is processed in {@link #drain}. */
+    boolean submit(Command command) {
+        return shard.submit(command);
+    }
+
+    EventLoop loop() {
+        return loop;
+    }
+
+    AdmissionControl admission() {
+        return admissionControl;
+    }
+
+    Dispatcher dispatcher() {
+        return dispatcher;
+    }
+
+    RemotingFrameEncoder encoder() {
+        return encoder;
+    }
+
+    void opened(RemotingConnection connection) {
+        connections.add(connection);
+        if (isClosing) {
+            connection.close();
+        }
+    }
+
+    void closed(RemotingConnection connection) {
+        connections.remove(connection);
+    }
+
+    /** Registers a connection for the next {@link #flush}. */
+    void markUnflushed(RemotingConnection connection) {
+        unflushed.add(connection);
+    }
+
+    /**
+     * Schedules {@link #drain} for after the loop has read all ready connections, so that their commands form one
+     * batch.
+     */
+    void scheduleDrain() {
+        shard.scheduleWork();
+    }
+
+    /** Flushes pending responses and lets the shard process the submitted commands. */
+    void drain() {
+        shard.work();
+    }
+
+    /** Reentrant: a write can make a channel writable and trigger more responses. */
+    private void flush() {
+        for (RemotingConnection next = unflushed.poll(); next != null; next = unflushed.poll()) {
+            next.flush();
+        }
+    }
+
+    private void sweep() {
+        for (RemotingConnection connection : List.copyOf(connections)) {
+            connection.sweep(SWEEP_MS);
+        }
+    }
+}

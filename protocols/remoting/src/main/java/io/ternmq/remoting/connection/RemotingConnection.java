@@ -1,0 +1,504 @@
+package io.ternmq.remoting.connection;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.util.concurrent.Future;
+import io.ternmq.broker.account.Principal;
+import io.ternmq.shard.claim.Connection;
+import io.ternmq.shard.command.Command;
+import io.ternmq.broker.request.Client;
+import io.ternmq.broker.request.Completion;
+import io.ternmq.broker.request.LoopReplies;
+import io.ternmq.broker.request.MemoryLimit;
+import io.ternmq.broker.traffic.ClientThrottles;
+import io.ternmq.broker.traffic.Throttle;
+import io.ternmq.protocol.message.HostAddress;
+import io.ternmq.protocol.remoting.HeaderFormat;
+import io.ternmq.protocol.remoting.RemotingFrame;
+import io.ternmq.protocol.remoting.RemotingFrameEncoder;
+import io.ternmq.protocol.remoting.RequestCode;
+import java.util.ArrayDeque;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A client's connection. Confined to its event loop, except for {@link #call} and the thread-safe methods of
+ * {@link Connection}.
+ *
+ * <p>Small responses are coalesced in one buffer, which is flushed when the loop has no more responses ready. For
+ * back-pressure, reading pauses while too many requests are in flight or too many bytes await writing.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // A failed write or close surfaces as a closed connection.
+public final class RemotingConnection implements Connection, Client {
+    private static final int BUFFER_BYTES = 4 * 1024;
+    private static final int BUFFER_BYTES_MAX = 32 * 1024;
+    private static final int COPIED_BYTES_MAX = 2 * 1024;
+
+    /** The memory overhead of a queued call, excluding its body. */
+    private static final int CALL_BYTES = 1024;
+
+    private final Channel channel;
+    private final LoopContext loop;
+    private final HostAddress peer;
+    private final String remoteAddress;
+    private final PendingCalls calls = new PendingCalls();
+    private final Queue<Completion> awaitingWritable = new ArrayDeque<>();
+    private final ClientThrottles throttles;
+    private final MemoryLimit.Share outbound;
+    private final BiConsumer<RemotingConnection, RemotingFrame> receiver;
+    private @Nullable ByteBuf buffer;
+    private boolean unflushed;
+    private boolean readPaused;
+    private int requestsInFlight;
+    private long requestBytes;
+    private boolean disconnected;
+    private int waitingPulls;
+    private Principal principal = Principal.UNAUTHENTICATED;
+    /** Empty until the first heartbeat. */
+    private volatile String id = "";
+
+    /** Groups with membership changes that the client has not been notified of. */
+    private final Set<String> changedGroups = ConcurrentHashMap.newKeySet();
+    /** Frames that were already decoded when the client was throttled or the channel became unwritable. */
+    private final Queue<RemotingFrame> deferredFrames = new ArrayDeque<>();
+
+    private @Nullable Future<?> sendPause;
+    private boolean active;
+    private long idleMs;
+    private long stalledMs;
+
+    /**
+     * Creates the connection.
+     *
+     * @param receiver processes the client's frames
+     */
+    RemotingConnection(
+            Channel channel, LoopContext loop, HostAddress peer, BiConsumer<RemotingConnection, RemotingFrame> receiver) {
+        this.receiver = receiver;
+        this.channel = channel;
+        this.loop = loop;
+        this.peer = peer;
+        this.remoteAddress = peer.toString();
+        this.throttles = new ClientThrottles(loop.admission().limits().sends(), 0);
+        this.outbound = loop.admission().outbound().newShare();
+    }
+
+    /** Returns the client's address. */
+    public HostAddress peer() {
+        return peer;
+    }
+
+    @Override
+    public String remoteAddress() {
+        return remoteAddress;
+    }
+
+    @Override
+    public boolean isOpen() {
+        return channel.isActive();
+    }
+
+    /** Allocates a buffer to be written to this connection. */
+    public ByteBuf allocate(int bytes) {
+        return channel.alloc().directBuffer(bytes);
+    }
+
+    /** A long poll does not count as an in-flight request. */
+    @Override
+    public boolean beginWaiting() {
+        if (waitingPulls >= loop.admission().limits().waitingPullsMax()) {
+            return false;
+        }
+        waitingPulls++;
+        requestsInFlight--;
+        resumeReading();
+        return true;
+    }
+
+    @Override
+    public void endWaiting() {
+        waitingPulls--;
+        requestsInFlight++;
+    }
+
+    /** Runs the work now or as soon as the channel is writable; never after the client has disconnected. */
+    public void whenWritable(Completion work) {
+        if (isWritable()) {
+            work.finish();
+        } else {
+            awaitingWritable.add(work);
+        }
+    }
+
+    /** Returns whether the channel is writable and no work is queued for it. */
+    public boolean isWritable() {
+        return channel.isWritable() && awaitingWritable.isEmpty();
+    }
+
+    @Override
+    public ClientThrottles throttles() {
+        return throttles;
+    }
+
+    @Override
+    public void later(long delayMs, Completion work) {
+        Future<?> unused = schedule(work::finish, delayMs);
+    }
+
+    /** Processes a frame in order, after any frames deferred by throttling or an unwritable channel. */
+    void receiveInOrder(RemotingFrame frame) {
+        if (sendPause == null && deferredFrames.isEmpty() && channel.isWritable()) {
+            receiver.accept(this, frame);
+        } else {
+            frame.body().retain();
+            deferredFrames.add(frame);
+        }
+    }
+
+    /**
+     * Throttles a client that sends too fast by pausing reads, for at most {@link RemotingLimits#sendPauseMsMax}.
+     */
+    @Override
+    public void onSent(int messages, long bytes, long nowMs) {
+        Throttle sending = throttles.sending();
+        if (sending == Throttle.UNLIMITED) {
+            return;
+        }
+        sending.charge(messages, bytes, nowMs);
+        long waitMs = sending.waitMs(nowMs);
+        if (waitMs > 0) {
+            pauseReading();
+            endSendPause();
+            long pauseMs = Math.min(waitMs, loop.admission().limits().sendPauseMsMax());
+            sendPause = schedule(this::onSendPauseExpired, pauseMs);
+        }
+    }
+
+    /** Returns whether outbound memory is available. If not, no more records should be read for this client. */
+    public boolean hasOutboundCapacity() {
+        return outbound.hasCapacity();
+    }
+
+    @Override
+    public String id() {
+        return id;
+    }
+
+    /** Returns the principal of the latest request. Each request may have a different one. */
+    @Override
+    public Principal principal() {
+        return principal;
+    }
+
+    /** Sets the principal of the request being dispatched. Event loop only. */
+    void setPrincipal(Principal newPrincipal) {
+        principal = newPrincipal;
+    }
+
+    /** Sets the client id reported by the client. Event loop only. */
+    public void setClientId(String newId) {
+        id = newId;
+    }
+
+    @Override
+    public HostAddress address() {
+        return peer;
+    }
+
+    @Override
+    public Connection member() {
+        return this;
+    }
+
+    @Override
+    public boolean isReady() {
+        return isWritable();
+    }
+
+    @Override
+    public void whenReady(Completion step) {
+        whenWritable(step);
+    }
+
+    @Override
+    public boolean submit(Command command) {
+        return loop.submit(command);
+    }
+
+    @Override
+    public LoopReplies replies() {
+        return loop.replies();
+    }
+
+    @Override
+    public MemoryLimit.Share memory() {
+        return outbound;
+    }
+
+    @Override
+    public void membersChanged(String group) {
+        if (changedGroups.add(group)) { // Otherwise a notification is already pending. Thousands of members may join or leave at once.
+            execute(this::notifyMembershipChanges);
+        }
+    }
+
+    private void notifyMembershipChanges() {
+        for (Iterator<String> groups = changedGroups.iterator(); channel.isWritable() && groups.hasNext(); ) {
+            String group = groups.next();
+            groups.remove();
+            loop.encoder()
+                    .beginOneway(HeaderFormat.JSON, calls.nextOpaque(), RequestCode.NOTIFY_CONSUMER_IDS_CHANGED)
+                    .field("consumerGroup", group);
+            write(loop.encoder(), Unpooled.EMPTY_BUFFER);
+        }
+    }
+
+    @Override
+    public void close() {
+        channel.close();
+    }
+
+    /** Sends a request to the client from any thread. The listener runs on this connection's event loop. */
+    public void call(ClientCall call, ClientCall.ResponseListener listener) {
+        execute(() -> {
+            int opaque = calls.nextOpaque();
+            if (!isOpen() || !calls.register(opaque, listener)) {
+                listener.onComplete(null);
+            } else if (sendWhenWritable(call, () -> loop.encoder().beginRequest(HeaderFormat.JSON, opaque, call.code()))) {
+                Future<?> unused = schedule(() -> calls.fail(opaque), ClientCall.RESPONSE_TIMEOUT_MS);
+            } else {
+                calls.fail(opaque);
+            }
+        });
+    }
+
+    /** Sends a one-way request to the client from any thread. */
+    public void callOneway(ClientCall call) {
+        callOneway(call, () -> {});
+    }
+
+    /**
+     * Sends a one-way request to the client from any thread.
+     *
+     * @param afterSend runs on the event loop once the request has been written, queued or dropped
+     */
+    public void callOneway(ClientCall call, Runnable afterSend) {
+        execute(() -> {
+            try {
+                if (isOpen()) {
+                    boolean unused = sendWhenWritable(
+                            call, () -> loop.encoder().beginOneway(HeaderFormat.JSON, calls.nextOpaque(), call.code()));
+                }
+            } finally {
+                afterSend.run();
+            }
+        });
+    }
+
+    LoopContext loop() {
+        return loop;
+    }
+
+    /** Counts a new in-flight request that holds the given number of bytes. */
+    void requestStarted(int heldBytes) {
+        requestBytes += heldBytes;
+        requestsInFlight++;
+        if (requestsInFlight >= loop.admission().limits().requestsInFlightMax()) {
+            pauseReading();
+        }
+    }
+
+    void requestCompleted(int heldBytes) {
+        if (!disconnected) {
+            requestBytes -= heldBytes;
+            loop.admission().releaseRequest(heldBytes);
+        }
+        requestsInFlight--;
+        resumeReading();
+    }
+
+    void onResponse(RemotingFrame response) {
+        calls.onResponse(response);
+    }
+
+    void markActive() {
+        active = true;
+    }
+
+    /** Completes the frame begun in the encoder and takes ownership of the body. */
+    void write(RemotingFrameEncoder encoder, ByteBuf body) {
+        ByteBuf out = buffer;
+        if (out == null) {
+            out = channel.alloc().directBuffer(BUFFER_BYTES);
+            buffer = out;
+        }
+        encoder.end(out, body.readableBytes());
+        if (body.readableBytes() > COPIED_BYTES_MAX) {
+            writeBuffer();
+            writeCounted(body);
+        } else {
+            out.writeBytes(body);
+            body.release();
+            if (out.readableBytes() >= BUFFER_BYTES_MAX) {
+                writeBuffer();
+            }
+        }
+        if (!unflushed) {
+            unflushed = true;
+            loop.markUnflushed(this);
+        }
+    }
+
+    void flush() {
+        unflushed = false;
+        writeBuffer();
+        channel.flush();
+    }
+
+    void writabilityChanged() {
+        if (channel.isWritable()) {
+            stalledMs = 0;
+            while (channel.isWritable() && !awaitingWritable.isEmpty()) {
+                awaitingWritable.remove().finish();
+            }
+            notifyMembershipChanges();
+            processDeferred();
+            resumeReading();
+        } else {
+            pauseReading();
+        }
+    }
+
+    /** Closes the connection if the client is idle or has stopped reading responses. */
+    void sweep(long passedMs) {
+        idleMs = active || waitingPulls > 0 ? 0 : idleMs + passedMs;
+        active = false;
+        stalledMs = channel.isWritable() ? 0 : stalledMs + passedMs;
+        RemotingLimits limits = loop.admission().limits();
+        if (idleMs >= limits.idleMs() || stalledMs >= outbound.stallTimeoutMs(limits.stalledMs())) {
+            channel.close();
+        }
+    }
+
+    /**
+     * Releases the memory of all in-flight requests here, because some never complete, such as those waiting for
+     * writability.
+     */
+    void closed() {
+        disconnected = true;
+        loop.admission().releaseRequest(requestBytes);
+        outbound.close();
+        endSendPause();
+        deferredFrames.forEach(RemotingFrame::release);
+        deferredFrames.clear();
+        awaitingWritable.clear();
+        calls.failAll();
+        if (buffer != null) {
+            buffer.release();
+            buffer = null;
+        }
+    }
+
+    /** Writes the call once the channel is writable. Returns false if too much is already queued. */
+    private boolean sendWhenWritable(ClientCall call, Supplier<RemotingFrameEncoder> begin) {
+        int waitingBytes = CALL_BYTES + call.body().length;
+        if (!outbound.tryHold(waitingBytes)) {
+            return false;
+        }
+        whenWritable(() -> {
+            outbound.release(waitingBytes);
+            send(begin.get(), call);
+        });
+        return true;
+    }
+
+    private void send(RemotingFrameEncoder encoder, ClientCall call) {
+        for (Map.Entry<String, String> field : call.fields().entrySet()) {
+            encoder.field(field.getKey(), field.getValue());
+        }
+        write(encoder, Unpooled.wrappedBuffer(call.body()));
+    }
+
+    private void execute(Runnable step) {
+        loop.loop().execute(() -> run(step));
+    }
+
+    private Future<?> schedule(Runnable step, long delayMs) {
+        return loop.loop().schedule(() -> run(step), delayMs, TimeUnit.MILLISECONDS);
+    }
+
+    /** Runs an event loop task. A failure closes the connection, as it does when processing a frame. */
+    private void run(Runnable step) {
+        try {
+            step.run();
+        } catch (Throwable e) { // Top of the task: the event loop would swallow the exception.
+            channel.pipeline().fireExceptionCaught(e);
+        } finally {
+            loop.drain();
+        }
+    }
+
+    private void writeCounted(ByteBuf body) {
+        int bytes = body.readableBytes();
+        outbound.hold(bytes);
+        channel.write(body).addListener(written -> outbound.release(bytes));
+    }
+
+    private void writeBuffer() {
+        ByteBuf full = buffer;
+        if (full != null) {
+            buffer = null;
+            channel.write(full, channel.voidPromise());
+        }
+    }
+
+    private void onSendPauseExpired() {
+        sendPause = null;
+        processDeferred();
+        resumeReading();
+    }
+
+    private void processDeferred() {
+        while (sendPause == null && channel.isWritable() && !deferredFrames.isEmpty()) {
+            RemotingFrame frame = deferredFrames.remove();
+            try {
+                receiver.accept(this, frame);
+            } finally {
+                frame.release();
+            }
+        }
+    }
+
+    private void endSendPause() {
+        if (sendPause != null) {
+            sendPause.cancel(false);
+            sendPause = null;
+        }
+    }
+
+    private void pauseReading() {
+        if (!readPaused) {
+            readPaused = true;
+            channel.config().setAutoRead(false);
+        }
+    }
+
+    /** Waits until half of the limit is free, so that reading does not toggle on every request. */
+    private void resumeReading() {
+        if (readPaused
+                && sendPause == null
+                && channel.isWritable()
+                && requestsInFlight <= loop.admission().limits().requestsInFlightMax() / 2) {
+            readPaused = false;
+            channel.config().setAutoRead(true);
+        }
+    }
+}

@@ -1,0 +1,153 @@
+package io.ternmq.remoting.connection;
+
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.DecoderException;
+import io.ternmq.broker.core.RateLimitedLog;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.broker.member.Membership;
+import io.ternmq.protocol.message.HostAddress;
+import io.ternmq.protocol.message.MessageRecordLayout;
+import io.ternmq.protocol.remoting.MalformedFrameException;
+import io.ternmq.protocol.remoting.RemotingFrame;
+import io.ternmq.protocol.remoting.RemotingFrameDecoder;
+import io.ternmq.protocol.remoting.ResponseCode;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The last handler of a connection's pipeline: receives frames, enforces limits and reports disconnects. */
+@SuppressWarnings("FutureReturnValueIgnored") // A failed write or close surfaces as a closed connection.
+public final class RemotingConnectionHandler extends ChannelInboundHandlerAdapter {
+    private static final Logger LOG = LoggerFactory.getLogger(RemotingConnectionHandler.class);
+
+    private final LoopContext loop;
+    private final RemotingFrameDecoder decoder;
+    private final Membership membership;
+    private final RateLimitedLog warnings;
+    private @Nullable RemotingConnection connection;
+    private long unparsedBytes;
+
+    /**
+     * Creates the handler.
+     *
+     * @param loop the channel's event loop
+     * @param decoder the decoder that precedes this handler in the pipeline
+     */
+    public RemotingConnectionHandler(
+            LoopContext loop, RemotingFrameDecoder decoder, Membership membership, RateLimitedLog warnings) {
+        this.loop = loop;
+        this.decoder = decoder;
+        this.membership = membership;
+        this.warnings = warnings;
+    }
+
+    @Override
+    public void channelActive(ChannelHandlerContext ctx) {
+        HostAddress peer = HostAddress.of((InetSocketAddress) ctx.channel().remoteAddress());
+        String rejectionReason = loop.admission().admitConnection();
+        if (rejectionReason != null) {
+            warnings.warn("too many connections", "Rejected connection from " + peer + ": " + rejectionReason);
+            ctx.close();
+            return;
+        }
+        connection = new RemotingConnection(ctx.channel(), loop, peer, this::received);
+        loop.opened(connection);
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext ctx) {
+        if (connection != null) {
+            loop.admission().unparsedChanged(-unparsedBytes);
+            loop.admission().releaseConnection();
+            loop.closed(connection);
+            connection.closed();
+            membership.connectionLost(connection);
+            connection = null;
+            loop.scheduleDrain(); // The last bytes before an abrupt disconnect may have contained a request.
+        }
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object message) {
+        RemotingFrame frame = (RemotingFrame) message;
+        try {
+            if (connection != null) {
+                connection.receiveInOrder(frame);
+            }
+        } finally {
+            frame.release();
+        }
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext ctx) {
+        long unparsedNow = decoder.unparsedBytes();
+        if (unparsedNow != unparsedBytes && connection != null) {
+            boolean admitted = loop.admission().unparsedChanged(unparsedNow - unparsedBytes);
+            unparsedBytes = unparsedNow;
+            if (!admitted) {
+                warnings.warn(
+                        "incomplete frames",
+                        "Closed connection from " + connection.remoteAddress()
+                                + ": the total size of incomplete frames is too large (expected: at most "
+                                + loop.admission().limits().unparsedBytesMax() + " bytes)");
+                ctx.close();
+            }
+        }
+        loop.scheduleDrain();
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext ctx) {
+        if (connection != null) {
+            connection.writabilityChanged();
+            loop.drain();
+        }
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        if (cause instanceof MalformedFrameException) {
+            warnings.warn("garbage", "Closed connection from " + ctx.channel().remoteAddress() + ": " + cause.getMessage());
+        } else if (cause instanceof DecoderException && cause.getCause() instanceof SSLException handshake) {
+            warnings.warn("TLS", "Closed connection from " + ctx.channel().remoteAddress() + ": " + handshake.getMessage());
+        } else if (cause instanceof IOException) {
+            LOG.debug("{} disconnected: {}", ctx.channel().remoteAddress(), cause.getMessage());
+        } else {
+            LOG.warn("Closed connection from {} after an unexpected error", ctx.channel().remoteAddress(), cause);
+        }
+        ctx.close();
+    }
+
+    private void received(RemotingConnection from, RemotingFrame frame) {
+        from.markActive();
+        if (frame.isResponse()) {
+            from.onResponse(frame);
+            return;
+        }
+        int bodyBytes = frame.body().readableBytes();
+        boolean admitted = loop.admission().admitRequest(bodyBytes);
+        int heldBytes = admitted ? bodyBytes : 0;
+        Exchange exchange = new Exchange(from, frame, heldBytes);
+        from.requestStarted(heldBytes);
+        if (frame.skippedBytes() > 0) {
+            exchange.reject(new RejectedException(
+                    ErrorCode.TOO_LARGE,
+                    "body: " + frame.skippedBytes() + " bytes (expected: at most " + MessageRecordLayout.BODY_BYTES_MAX
+                            + ")"));
+        } else if (admitted) {
+            loop.dispatcher().dispatch(exchange, frame);
+        } else {
+            warnings.warn(
+                    "busy",
+                    "Rejected a request as busy: in-flight requests exceed "
+                            + loop.admission().limits().bytesInFlightMax() + " bytes");
+            exchange.respond(ResponseCode.SYSTEM_BUSY, "too many requests in flight, try again later");
+        }
+    }
+}

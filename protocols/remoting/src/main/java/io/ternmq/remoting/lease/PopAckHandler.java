@@ -1,0 +1,90 @@
+package io.ternmq.remoting.lease;
+
+import io.ternmq.shard.lease.LeaseStatus;
+import io.ternmq.shard.lease.LeaseHandle;
+import io.ternmq.shard.lease.QueueRef;
+import io.ternmq.broker.receive.Settlement;
+import io.ternmq.broker.receive.SettlementService;
+import io.ternmq.protocol.remoting.RemotingFrame;
+import io.ternmq.protocol.remoting.RequestCode;
+import io.ternmq.protocol.remoting.ResponseCode;
+import io.ternmq.remoting.context.RemotingContext;
+import io.ternmq.remoting.body.BatchAcknowledgeBody;
+import io.ternmq.remoting.connection.Exchange;
+import io.ternmq.remoting.connection.ExchangeCallback;
+import io.ternmq.remoting.connection.RemotingHandler;
+import java.util.List;
+
+/** Acknowledges leased messages, singly or in batches. */
+public final class PopAckHandler implements RemotingHandler {
+    private static final String TOO_LATE = "the receipt handle is stale: the message was redelivered or its lease was renewed";
+    private static final String UNKNOWN = "the group has no such message, or it is already acknowledged";
+
+    private final RemotingContext context;
+    private final SettlementService settlementService;
+
+    public PopAckHandler(RemotingContext context) {
+        this.context = context;
+        this.settlementService = context.receiving().settlements();
+    }
+
+    @Override
+    public void handle(Exchange exchange, RemotingFrame request) {
+        if (request.code() == RequestCode.BATCH_ACK_MESSAGE) {
+            acknowledge(exchange, BatchAcknowledgeBody.parse(request.body()));
+            return;
+        }
+        RequestedLease requested = RequestedLease.read(request, context, exchange);
+        if (requested != null) {
+            settlementService.settle(
+                    exchange.connection(),
+                    requested.lease(),
+                    Settlement.ACKNOWLEDGED,
+                    new ExchangeCallback<>(exchange, done -> respond(exchange, done.status())));
+        }
+    }
+
+    private void acknowledge(Exchange exchange, List<BatchAcknowledgeBody.Row> rows) {
+        long count = rows.stream().mapToLong(row -> row.offsets().cardinality()).sum();
+        if (count == 0 || count > LeaseLimits.ACKNOWLEDGED_COUNT_MAX) {
+            exchange.respond(
+                    ResponseCode.MESSAGE_ILLEGAL,
+                    "acks: " + count + " messages (expected: 1.." + LeaseLimits.ACKNOWLEDGED_COUNT_MAX + ")");
+            return;
+        }
+        // Expand only after the size check: an offset needs 64 times the memory of its bit.
+        List<LeaseHandle> handles = rows.stream().map(PopAckHandler::leases).toList();
+        settlementService.settle(
+                exchange.connection(),
+                handles,
+                Settlement.ACKNOWLEDGED,
+                new ExchangeCallback<>(exchange, all -> respondWithWorst(exchange, all)));
+    }
+
+    private static void respondWithWorst(Exchange exchange, List<SettlementService.Settled> all) {
+        LeaseStatus worst = LeaseStatus.DONE;
+        for (SettlementService.Settled one : all) {
+            if (one.rejection() != null) {
+                exchange.reject(one.rejection());
+                return;
+            }
+            worst = one.answer() == LeaseStatus.DONE ? worst : one.answer();
+        }
+        respond(exchange, worst);
+    }
+
+    private static LeaseHandle leases(BatchAcknowledgeBody.Row row) {
+        String topic = PopRetryTopics.realTopic(row.mark(), row.topic(), row.group());
+        long[] offsets =
+                row.offsets().stream().mapToLong(bit -> row.startOffset() + bit).toArray();
+        return new LeaseHandle(new QueueRef(row.group(), topic, row.queueId()), offsets, row.popTimeMs());
+    }
+
+    static void respond(Exchange exchange, LeaseStatus result) {
+        switch (result) {
+            case DONE -> exchange.succeed();
+            case TOO_LATE -> exchange.respond(ResponseCode.NO_MESSAGE, TOO_LATE);
+            case UNKNOWN -> exchange.respond(ResponseCode.NO_MESSAGE, UNKNOWN);
+        }
+    }
+}

@@ -1,0 +1,116 @@
+package io.ternmq.remoting.lease;
+
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.lease.LeasedMessageSink;
+import io.ternmq.broker.receive.ReceiveOutcome;
+import io.ternmq.broker.receive.ReceiveCollector;
+import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.message.MessageRecordLayout;
+import io.ternmq.protocol.remoting.RemotingFrameEncoder;
+import io.ternmq.protocol.remoting.ResponseCode;
+import io.ternmq.remoting.context.RecordBuffer;
+import io.ternmq.remoting.connection.Exchange;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Builds a POP response. Records are sent as stored, except that the redelivery count is updated and retry topic
+ * messages are rewritten.
+ */
+final class PopResponseBuilder implements ReceiveCollector {
+    private final Exchange exchange;
+    private final PopRequest pop;
+    private final RetryRecordRewriter retryRewriter;
+    private @Nullable RecordBuffer records;
+    private long popTimeMs;
+
+    PopResponseBuilder(Exchange exchange, PopRequest pop, String brokerName) {
+        this.exchange = exchange;
+        this.pop = pop;
+        this.retryRewriter = new RetryRecordRewriter(pop, brokerName);
+    }
+
+    @Override
+    public void setPopTime(long newPopTimeMs) {
+        popTimeMs = newPopTimeMs;
+    }
+
+    @Override
+    public LeasedMessageSink begin(int bytesExpected, boolean isQuick) {
+        discard();
+        RecordBuffer buffer = new RecordBuffer(exchange.connection(), bytesExpected);
+        records = buffer;
+        return (record, lease) -> accept(buffer, record, lease);
+    }
+
+    private LeasedMessageSink.Result accept(RecordBuffer into, MessageRecord record, LeasedMessageSink.Entry lease) {
+        if (!lease.from().topic().equals(pop.topic())) {
+            UnsafeBuffer copy =
+                    retryRewriter.copy(record, popTimeMs, lease.from().queueId(), lease.offset(), lease.reconsumeTimes());
+            if (copy == null) {
+                return LeasedMessageSink.Result.UNFIT;
+            }
+            return into.accept(copy, 0, copy.capacity(), lease.offset())
+                    ? LeasedMessageSink.Result.TAKEN
+                    : LeasedMessageSink.Result.FULL;
+        }
+        if (!into.accept(record.buffer(), lease.index(), lease.length(), lease.offset())) {
+            return LeasedMessageSink.Result.FULL;
+        }
+        if (lease.reconsumeTimes() != record.reconsumeTimes()) {
+            into.setInt(MessageRecordLayout.reconsumeTimes(record.sysFlag()), lease.reconsumeTimes());
+        }
+        return LeasedMessageSink.Result.TAKEN;
+    }
+
+    @Override
+    public long bytes() {
+        return records == null ? 0 : records.buffer().readableBytes();
+    }
+
+    @Override
+    public void discard() {
+        if (records != null) {
+            records.buffer().release();
+            records = null;
+        }
+    }
+
+    /** Clients require the first four fields in every response. */
+    @Override
+    public void onSuccess(ReceiveOutcome end) {
+        RemotingFrameEncoder response = exchange.begin(code(end.kind()), null)
+                .field("popTime", end.popTimeMs())
+                .field("invisibleTime", pop.invisibleMs())
+                .field("reviveQid", pop.reviveQueueId())
+                .field("restNum", end.restCount());
+        if (records == null) {
+            exchange.end();
+            return;
+        }
+        PopOffsetFields offsetFields = new PopOffsetFields(end.deliveries());
+        response.field("startOffsetInfo", offsetFields.starts()).field("msgOffsetInfo", offsetFields.offsets());
+        if (pop.ordered() && !offsetFields.counts().isEmpty()) {
+            response.field("orderCountInfo", offsetFields.counts());
+        }
+        exchange.end(records.buffer());
+    }
+
+    @Override
+    public void onRejected(RejectedException rejection) {
+        exchange.reject(rejection);
+    }
+
+    @Override
+    public void onUnknown(String detail) {
+        exchange.respond(ResponseCode.SYSTEM_ERROR, detail);
+    }
+
+    private int code(ReceiveOutcome.Kind kind) {
+        return switch (kind) {
+            case FOUND -> ResponseCode.SUCCESS;
+            case NOTHING -> pop.waitMs() == 0 ? ResponseCode.PULL_NOT_FOUND : ResponseCode.POLLING_TIMEOUT;
+            case TOO_MANY_WAIT -> ResponseCode.POLLING_FULL;
+        };
+    }
+}

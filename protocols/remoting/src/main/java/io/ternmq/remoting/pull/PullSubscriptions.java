@@ -1,0 +1,120 @@
+package io.ternmq.remoting.pull;
+
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.broker.member.Membership;
+import io.ternmq.broker.member.TopicSubscription;
+import io.ternmq.broker.receive.ConsumeService;
+import io.ternmq.protocol.remoting.PullRequest;
+import io.ternmq.protocol.remoting.ResponseCode;
+import io.ternmq.remoting.connection.Exchange;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Resolves the subscription of a pull from the request, the group's heartbeats or a query to the client. Confined to
+ * one event loop.
+ */
+final class PullSubscriptions {
+    private final Membership membership;
+    private final ConsumeService consumeService;
+    private final SubscriptionCache recent = new SubscriptionCache();
+    private final SubscriptionQueries queries;
+
+    PullSubscriptions(Membership membership, ConsumeService consumeService) {
+        this.membership = membership;
+        this.consumeService = consumeService;
+        this.queries = new SubscriptionQueries(membership);
+    }
+
+    /**
+     * Passes the request's or the group's subscription to {@code next}, possibly asynchronously. Sends an error
+     * response if there is no valid one.
+     */
+    void find(Exchange exchange, PullRequest pull, Consumer<TopicSubscription> next) {
+        if (pull.carriesSubscription()) {
+            TopicSubscription inline = recent.get(pull.topic(), orEmpty(pull.expressionType()), orEmpty(pull.subscription()));
+            validateAndContinue(exchange, pull, inline, ResponseCode.SUBSCRIPTION_PARSE_FAILED, next);
+            return;
+        }
+        TopicSubscription topicSubscription = ofGroup(pull);
+        if (topicSubscription != null && topicSubscription.version() < pull.subVersion()) {
+            aheadOfHeartbeat(exchange, pull, next);
+        } else {
+            continueWithGroupSubscription(exchange, pull, topicSubscription, next);
+        }
+    }
+
+    /**
+     * Handles a pull whose subscription version is newer than the last heartbeat's, after a subscription change or a
+     * rebalance. The heartbeat may take 30 seconds to arrive, because clients skip one while another is in flight.
+     * Clients filter by tag again locally, so tag consumers get all messages; other consumers are queried for their
+     * subscription.
+     */
+    private void aheadOfHeartbeat(Exchange exchange, PullRequest pull, Consumer<TopicSubscription> next) {
+        String type = orEmpty(pull.expressionType());
+        if (type.isEmpty() || type.equals(TopicSubscription.TYPE_TAG)) {
+            next.accept(recent.get(pull.topic(), TopicSubscription.TYPE_TAG, TopicSubscription.EVERYTHING));
+        } else {
+            queries.query(exchange.connection(), pull.consumerGroup(), () -> afterQuery(exchange, pull, next));
+        }
+    }
+
+    private void afterQuery(Exchange exchange, PullRequest pull, Consumer<TopicSubscription> next) {
+        TopicSubscription topicSubscription = ofGroup(pull);
+        if (topicSubscription != null && topicSubscription.version() < pull.subVersion()) {
+            reject(
+                    exchange,
+                    pull,
+                    ResponseCode.SUBSCRIPTION_NOT_LATEST,
+                    "the subscription is older than the consumer's");
+        } else {
+            continueWithGroupSubscription(exchange, pull, topicSubscription, next);
+        }
+    }
+
+    private void continueWithGroupSubscription(
+            Exchange exchange, PullRequest pull, @Nullable TopicSubscription topicSubscription, Consumer<TopicSubscription> next) {
+        if (topicSubscription == null) {
+            reject(
+                    exchange,
+                    pull,
+                    ResponseCode.SUBSCRIPTION_NOT_EXIST,
+                    "the group '" + pull.consumerGroup() + "' does not subscribe to '" + pull.topic() + "'");
+        } else {
+            validateAndContinue(exchange, pull, topicSubscription, ResponseCode.FILTER_DATA_NOT_EXIST, next);
+        }
+    }
+
+    private void validateAndContinue(
+            Exchange exchange,
+            PullRequest pull,
+            TopicSubscription topicSubscription,
+            int errorCode,
+            Consumer<TopicSubscription> next) {
+        String problem = topicSubscription.problem();
+        if (problem == null) {
+            next.accept(topicSubscription);
+        } else {
+            reject(exchange, pull, errorCode, problem);
+        }
+    }
+
+    /** Rejects the pull. A missing or disabled group or topic takes precedence over the given reason. */
+    private void reject(Exchange exchange, PullRequest pull, int code, String reason) {
+        try {
+            Topic unused = consumeService.check(exchange.connection(), pull.consumerGroup(), pull.topic(), pull.queueId());
+            exchange.respond(code, reason);
+        } catch (RejectedException rejection) {
+            exchange.reject(rejection);
+        }
+    }
+
+    private @Nullable TopicSubscription ofGroup(PullRequest pull) {
+        return membership.subscription(pull.consumerGroup(), pull.topic());
+    }
+
+    private static String orEmpty(@Nullable String text) {
+        return text == null ? "" : text;
+    }
+}

@@ -1,0 +1,99 @@
+package io.ternmq.remoting.send;
+
+import io.netty.buffer.ByteBuf;
+import io.ternmq.shard.catalog.Names;
+import io.ternmq.shard.command.EncodedMessage;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.broker.send.ProduceCallback;
+import io.ternmq.broker.send.StoredMessages;
+import io.ternmq.shard.timer.RecallHandle;
+import io.ternmq.shard.timer.TimerKey;
+import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.remoting.FrameBody;
+import io.ternmq.protocol.remoting.RemotingFrameEncoder;
+import io.ternmq.protocol.remoting.ResponseCode;
+import io.ternmq.protocol.remoting.StoredOffset;
+import io.ternmq.remoting.connection.Exchange;
+import java.util.stream.IntStream;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** Responds to a send. Until then, it holds the records in a buffer allocated from the connection. */
+final class SendResponder implements ProduceCallback {
+    private final Exchange exchange;
+    private final MessageIdWriter ids;
+    private final String brokerName;
+    private @Nullable ByteBuf records;
+
+    SendResponder(Exchange exchange, MessageIdWriter ids, String brokerName) {
+        this.exchange = exchange;
+        this.ids = ids;
+        this.brokerName = brokerName;
+    }
+
+    @Override
+    public void allocate(UnsafeBuffer view, int bytes) {
+        if (records == null) {
+            records = exchange.connection().allocate(bytes);
+        } else {
+            records.capacity(bytes);
+        }
+        records.writerIndex(bytes);
+        FrameBody.wrap(view, records);
+    }
+
+    @Override
+    public void onSuccess(StoredMessages stored) {
+        int idBytes = ids.write(stored);
+        EncodedMessage first = stored.message(0);
+        RemotingFrameEncoder response = exchange.begin(ResponseCode.SUCCESS, null)
+                .field("msgId", ids.buffer(), 0, idBytes)
+                .field("queueId", stored.queueId(0))
+                .field("queueOffset", first.queueOffset())
+                .field(PropertyNames.MSG_REGION, PropertyNames.DEFAULT_REGION) // Clients send no traces without this field.
+                .field(PropertyNames.TRACE_ON, "true")
+                .field("recallHandle", recallHandle(stored.timer()))
+                .field(StoredOffset.FIELD, stored.areContiguous() ? null : places(stored));
+        if (stored.uniqueKeyLength() > 0) {
+            response.field("transactionId", first.buffer(), stored.uniqueKeyIndex(), stored.uniqueKeyLength());
+        }
+        release();
+        exchange.end();
+    }
+
+    /**
+     * Lists each message's queue and offset. Clients otherwise assume consecutive offsets, which is wrong if part of a
+     * batch was deduplicated.
+     */
+    private static String places(StoredMessages stored) {
+        return StoredOffset.format(IntStream.range(0, stored.count())
+                .mapToObj(i ->
+                        new StoredOffset(stored.queueId(i), stored.message(i).queueOffset()))
+                .toList());
+    }
+
+    private @Nullable String recallHandle(@Nullable TimerKey timer) {
+        return timer == null || timer.uniqueKey().isEmpty() || Names.isRetryTopic(timer.topic())
+                ? null
+                : new RecallHandle(brokerName, timer).encode();
+    }
+
+    @Override
+    public void onRejected(RejectedException rejection) {
+        release();
+        exchange.reject(rejection);
+    }
+
+    @Override
+    public void onUnknown(String detail) {
+        release();
+        exchange.fail();
+    }
+
+    private void release() {
+        if (records != null) {
+            records.release();
+            records = null;
+        }
+    }
+}

@@ -1,5 +1,0 @@
-/** HTTP access control: rejects cross-site requests, and requires authentication from remote clients. */
-@NullMarked
-package io.ternmq.http.guard;
-
-import org.jspecify.annotations.NullMarked;
