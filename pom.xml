@@ -20,6 +20,7 @@
     <!-- Part of the build only, not of TernMQ. -->
     <module>.mvn/compiler</module>
     <module>api</module>
+    <module>admin</module>
     <module>engine/runtime</module>
     <module>support/json</module>
     <module>core/protocol</module>
@@ -29,6 +30,7 @@
     <module>core/shard</module>
     <module>core/cluster</module>
     <module>core/broker</module>
+    <module>core/node</module>
     <module>engine/embedded</module>
     <module>engine/jdbc</module>
     <module>support/junit</module>
@@ -177,6 +179,16 @@
       <dependency>
         <groupId>io.ternmq</groupId>
         <artifactId>ternmq-broker</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.ternmq</groupId>
+        <artifactId>ternmq-admin</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.ternmq</groupId>
+        <artifactId>ternmq-node</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

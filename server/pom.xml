@@ -15,6 +15,14 @@
   <dependencies>
     <dependency>
       <groupId>io.ternmq</groupId>
+      <artifactId>ternmq-node</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.ternmq</groupId>
+      <artifactId>ternmq-admin</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.ternmq</groupId>
       <artifactId>ternmq-tls</artifactId>
     </dependency>
     <dependency>

@@ -16,6 +16,10 @@
   <dependencies>
     <dependency>
       <groupId>io.ternmq</groupId>
+      <artifactId>ternmq-admin</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.ternmq</groupId>
       <artifactId>ternmq-shard</artifactId>
     </dependency>
     <dependency>

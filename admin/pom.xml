@@ -1,0 +1,14 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project>
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>io.ternmq</groupId>
+    <artifactId>ternmq</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+  </parent>
+
+  <artifactId>ternmq-admin</artifactId>
+  <name>TernMQ admin</name>
+  <description>The typed administration interface and its records. No dependencies.</description>
+</project>
