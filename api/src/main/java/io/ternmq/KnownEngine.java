@@ -22,7 +22,10 @@ enum KnownEngine {
             case "file", "mem" -> Optional.of(EMBEDDED);
             case "tern" -> Optional.of(CLIENT);
             case "jdbc" -> Optional.of(JDBC);
-            default -> scheme.startsWith("tern+") ? Optional.of(CLIENT) : Optional.empty(); // the client engine resolves service registries
+            default ->
+                scheme.startsWith("tern+")
+                        ? Optional.of(CLIENT)
+                        : Optional.empty(); // the client engine resolves service registries
         };
     }
 

@@ -21,8 +21,8 @@ public record Address(String scheme, String rest) {
         int colon = text.indexOf(':');
         if (colon <= 0) {
             throw new IllegalArgumentException(
-                    "address: '" + text
-                            + "' (expected: a scheme, a colon and a location, such as file:./data, mem: or " + "tern://localhost:9876)");
+                    "address: '" + text + "' (expected: a scheme, a colon and a location, such as file:./data, mem: or "
+                            + "tern://localhost:9876)");
         }
         return new Address(text.substring(0, colon).toLowerCase(Locale.ROOT), text.substring(colon + 1));
     }

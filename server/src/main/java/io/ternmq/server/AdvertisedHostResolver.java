@@ -49,7 +49,8 @@ public final class AdvertisedHostResolver {
      */
     public static void await(ServerConfig serverConfig, BooleanSupplier stopped) throws IOException {
         // There is no notification of DNS changes, so poll.
-        new AdvertisedHostResolver(InetAddress::getByName, () -> TimeUnit.SECONDS.sleep(1)).awaitResolved(serverConfig, stopped);
+        new AdvertisedHostResolver(InetAddress::getByName, () -> TimeUnit.SECONDS.sleep(1))
+                .awaitResolved(serverConfig, stopped);
     }
 
     void awaitResolved(ServerConfig serverConfig, BooleanSupplier stopped) throws IOException {

@@ -1,10 +1,10 @@
 package io.ternmq.server;
 
 import io.ternmq.broker.account.SecretKeys;
+import io.ternmq.cluster.NodeAddress;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
-import io.ternmq.cluster.NodeAddress;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -146,7 +146,8 @@ final class ClusterKeys implements SecretKeys, AutoCloseable {
                     && (inUse == null ? nodes.isMetadataLeader() : inUse.equals(SecretKeys.fingerprint(key)));
             if (inUse != null && !isValid && !isEncrypted && !loggedOwnProblem) {
                 LOG.error(
-                        "{} is missing or is not the cluster's key: logins fail while this node is the leader. " + "Copy it from another node",
+                        "{} is missing or is not the cluster's key: logins fail while this node is the leader. "
+                                + "Copy it from another node",
                         file.path());
             }
             loggedOwnProblem = inUse != null && !isValid;

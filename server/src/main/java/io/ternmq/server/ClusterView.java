@@ -1,11 +1,11 @@
 package io.ternmq.server;
 
-import io.ternmq.broker.core.Cluster;
-import io.ternmq.broker.core.PeerShard;
-import io.ternmq.broker.core.Replicas;
-import io.ternmq.broker.core.PeerShardReader;
 import io.ternmq.broker.account.SecretKeys;
 import io.ternmq.broker.admin.MetadataShardView;
+import io.ternmq.broker.core.Cluster;
+import io.ternmq.broker.core.PeerShard;
+import io.ternmq.broker.core.PeerShardReader;
+import io.ternmq.broker.core.Replicas;
 import io.ternmq.http.shards.ClusterShards;
 import java.util.List;
 import java.util.function.Supplier;

@@ -79,7 +79,8 @@ public final class ClusteredServer implements AutoCloseable {
                 NodeShard unused = server.add(NodeConfig.of(shardSettings, shard(serverConfig, number, layout)));
             }
             server.awaitLeaders();
-            server.registryRegistration = registry.map(found -> found.add(server)).orElse(null);
+            server.registryRegistration =
+                    registry.map(found -> found.add(server)).orElse(null);
             started = true;
             return server;
         } finally {

@@ -1,12 +1,8 @@
 package io.ternmq.server;
 
 import io.netty.util.internal.PlatformDependent;
-import io.ternmq.shard.ShardSettings;
 import io.ternmq.broker.core.CreationRules;
-import io.ternmq.shard.catalog.Rate;
-import io.ternmq.shard.memory.MemoryBudget;
 import io.ternmq.broker.send.ProduceOptions;
-import io.ternmq.shard.transaction.TransactionSettings;
 import io.ternmq.grpc.GrpcSettings;
 import io.ternmq.http.HttpSettings;
 import io.ternmq.http.api.ServerResource;
@@ -18,6 +14,10 @@ import io.ternmq.mqtt.session.SessionLimits;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.remoting.RemotingSettings;
 import io.ternmq.remoting.connection.RemotingLimits;
+import io.ternmq.shard.ShardSettings;
+import io.ternmq.shard.catalog.Rate;
+import io.ternmq.shard.memory.MemoryBudget;
+import io.ternmq.shard.transaction.TransactionSettings;
 import io.ternmq.tls.ServerTls;
 import io.ternmq.tls.TlsFiles;
 import java.io.UncheckedIOException;
@@ -132,15 +132,18 @@ final class EngineSettings {
      * @param brokerPort the advertised broker port
      * @param startedMs when the server started serving, in epoch milliseconds
      */
-    static HttpSettings http(ServerConfig serverConfig, ServerTls tls, int brokerPort, long startedMs, ClusterShards shards) {
+    static HttpSettings http(
+            ServerConfig serverConfig, ServerTls tls, int brokerPort, long startedMs, ClusterShards shards) {
         InetAddress listen = ListenAddress.of(serverConfig.get(ServerSetting.HOST));
         String advertise = serverConfig.get(ServerSetting.ADVERTISE);
         String advertised = advertise.isEmpty() ? ListenAddress.advertised(listen) : advertise;
-        Set<String> names = new HashSet<>(List.of(serverConfig.get(ServerSetting.HTTP_HOST_NAMES)
+        Set<String> names = new HashSet<>(List.of(serverConfig
+                .get(ServerSetting.HTTP_HOST_NAMES)
                 .toLowerCase(Locale.ROOT)
                 .split(",")));
         names.add(advertised.toLowerCase(Locale.ROOT));
-        NodeConfig.bootstrapNodes(serverConfig).forEach(node -> names.add(node.host().toLowerCase(Locale.ROOT)));
+        NodeConfig.bootstrapNodes(serverConfig)
+                .forEach(node -> names.add(node.host().toLowerCase(Locale.ROOT)));
         PortList ports = serverConfig.get(ServerSetting.HTTP_PORTS);
         return new HttpSettings(
                 listen.getHostAddress(),
@@ -174,7 +177,8 @@ final class EngineSettings {
     static MqttSettings mqtt(ServerConfig serverConfig, ServerTls tls, int brokerPort) {
         PortList configured = serverConfig.get(ServerSetting.MQTT_PORTS);
         boolean isDefault = configured.allowsFallback() && configured.ports().equals(List.of(MQTT_PORT));
-        boolean hasCertificate = !serverConfig.get(ServerSetting.TLS_CERTIFICATE).isEmpty();
+        boolean hasCertificate =
+                !serverConfig.get(ServerSetting.TLS_CERTIFICATE).isEmpty();
         SessionLimits limits = SessionLimits.DEFAULT;
         return new MqttSettings(
                 ListenAddress.of(serverConfig.get(ServerSetting.HOST)).getHostAddress(),
@@ -198,7 +202,9 @@ final class EngineSettings {
     static SecretKeyFile secretKeys(ServerConfig serverConfig) {
         String file = serverConfig.get(ServerSetting.ACCESS_KEY_FILE);
         var keys = new SecretKeyFile(
-                file.isEmpty() ? DataDirectory.secretKey(Path.of(serverConfig.get(ServerSetting.DATA_DIR))) : Path.of(file));
+                file.isEmpty()
+                        ? DataDirectory.secretKey(Path.of(serverConfig.get(ServerSetting.DATA_DIR)))
+                        : Path.of(file));
         try {
             byte[] unused = keys.find();
             return keys;
@@ -229,13 +235,15 @@ final class EngineSettings {
         return hasOwn ? tls(serverConfig, ServerSetting.GRPC_CERTIFICATE, ServerSetting.GRPC_KEY) : tls(serverConfig);
     }
 
-    private static ServerTls tls(ServerConfig serverConfig, Setting<String> certificateSetting, Setting<String> keySetting) {
+    private static ServerTls tls(
+            ServerConfig serverConfig, Setting<String> certificateSetting, Setting<String> keySetting) {
         String certificate = serverConfig.get(certificateSetting);
         String key = serverConfig.get(keySetting);
         String authorities = serverConfig.get(ServerSetting.TLS_CLIENT_AUTHORITIES);
         if (certificate.isEmpty() != key.isEmpty()) {
             Setting<String> missing = certificate.isEmpty() ? certificateSetting : keySetting;
-            throw new SettingException(missing.key() + ": '' (expected: a file path, since certificate and key must be set together)");
+            throw new SettingException(
+                    missing.key() + ": '' (expected: a file path, since certificate and key must be set together)");
         }
         if (certificate.isEmpty() && !authorities.isEmpty()) {
             throw new SettingException(
@@ -255,7 +263,8 @@ final class EngineSettings {
     }
 
     private static CreationRules creation(ServerConfig serverConfig) {
-        return new CreationRules(serverConfig.get(ServerSetting.CREATE_TOPICS), serverConfig.get(ServerSetting.CREATE_GROUPS));
+        return new CreationRules(
+                serverConfig.get(ServerSetting.CREATE_TOPICS), serverConfig.get(ServerSetting.CREATE_GROUPS));
     }
 
     private static RemotingLimits limits(ServerConfig serverConfig) {

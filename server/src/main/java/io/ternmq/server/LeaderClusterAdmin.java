@@ -1,12 +1,12 @@
 package io.ternmq.server;
 
 import io.ternmq.broker.core.Cluster;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
-import io.ternmq.cluster.NodeAddress;
 import io.ternmq.cluster.ClusterControl;
 import io.ternmq.cluster.ClusterSettings;
+import io.ternmq.cluster.NodeAddress;
 import io.ternmq.cluster.ShardsControl;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -66,7 +66,8 @@ final class LeaderClusterAdmin implements Cluster {
         if (settings.shard().number() > 0) {
             throw new RejectedException(
                     ErrorCode.ILLEGAL,
-                    "shard: " + settings.shard().number() + " (expected: 0, the metadata shard, which removes a node from all shards)");
+                    "shard: " + settings.shard().number()
+                            + " (expected: 0, the metadata shard, which removes a node from all shards)");
         }
         return this.<Boolean>submit(cluster -> {
                     try (ShardsControl shards = ShardsControl.connect(settings.own(), settings.identity())) {
@@ -92,7 +93,8 @@ final class LeaderClusterAdmin implements Cluster {
                 try (ClusterControl cluster = ClusterControl.connect(settings.own(), settings.identity())) {
                     future.complete(request.run(cluster));
                 } catch (IOException e) {
-                    future.completeExceptionally(new RejectedException(ErrorCode.ILLEGAL, String.valueOf(e.getMessage())));
+                    future.completeExceptionally(
+                            new RejectedException(ErrorCode.ILLEGAL, String.valueOf(e.getMessage())));
                 } catch (RuntimeException e) { // the future must complete in every case
                     future.completeExceptionally(e);
                 }

@@ -1,7 +1,7 @@
 package io.ternmq.server;
 
-import io.ternmq.cluster.NodeAddress;
 import io.ternmq.cluster.ClusterSettings;
+import io.ternmq.cluster.NodeAddress;
 import io.ternmq.cluster.NodeIdentity;
 import io.ternmq.cluster.ShardSpec;
 import io.ternmq.tls.ServerTls;
@@ -33,10 +33,10 @@ public record NodeConfig(ServerConfig settings, ClusterSettings cluster, String 
         }
         int port = serverConfig.get(ServerSetting.BROKER_PORT);
         if (port == 0) {
-            throw new SettingException(
-                    ServerSetting.BROKER_PORT.key() + ": '0' (expected: a fixed port in a cluster)");
+            throw new SettingException(ServerSetting.BROKER_PORT.key() + ": '0' (expected: a fixed port in a cluster)");
         }
-        NodeAddress self = nodes.isEmpty() ? new NodeAddress(advertised(serverConfig), port) : findSelf(serverConfig, nodes, port);
+        NodeAddress self =
+                nodes.isEmpty() ? new NodeAddress(advertised(serverConfig), port) : findSelf(serverConfig, nodes, port);
         InetAddress listen = ListenAddress.of(serverConfig.get(ServerSetting.HOST));
         if (listen.isLoopbackAddress() && !resolve(self.host()).isLoopbackAddress()) {
             throw new SettingException(ServerSetting.HOST.key() + ": '" + serverConfig.get(ServerSetting.HOST)
@@ -59,7 +59,8 @@ public record NodeConfig(ServerConfig settings, ClusterSettings cluster, String 
                 identity(serverConfig),
                 serverConfig.get(ServerSetting.CLUSTER_ELECTION_TIMEOUT),
                 shard);
-        return new NodeConfig(serverConfig.with(ServerSetting.ADVERTISE, self.host()), cluster, listen.getHostAddress());
+        return new NodeConfig(
+                serverConfig.with(ServerSetting.ADVERTISE, self.host()), cluster, listen.getHostAddress());
     }
 
     /**

@@ -1,9 +1,9 @@
 package io.ternmq.server;
 
-import io.ternmq.shard.ShardListener;
-import io.ternmq.shard.ShardLog;
 import io.ternmq.cluster.ClusterRescue;
 import io.ternmq.log.storage.DiskDirectory;
+import io.ternmq.shard.ShardListener;
+import io.ternmq.shard.ShardLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,27 +1,27 @@
 package io.ternmq.server;
 
-import io.ternmq.shard.Shard;
-import io.ternmq.shard.ShardLog;
+import io.ternmq.broker.admin.MetadataShardView;
 import io.ternmq.broker.core.Follower;
 import io.ternmq.broker.core.PeerShard;
 import io.ternmq.broker.core.Replicas;
-import io.ternmq.shard.catalog.Catalog;
-import io.ternmq.broker.admin.MetadataShardView;
-import io.ternmq.shard.memory.MemoryBudget;
-import io.ternmq.shard.dedup.RecentSends;
 import io.ternmq.broker.request.CommittedReplies;
-import io.ternmq.cluster.NodeAddress;
 import io.ternmq.cluster.ClusterLayout;
 import io.ternmq.cluster.ClusterNode;
 import io.ternmq.cluster.DifferentSettingsException;
-import io.ternmq.cluster.LeadershipLostException;
-import io.ternmq.cluster.ReplicaPlacement;
 import io.ternmq.cluster.LeaderProxy.ServingNode;
+import io.ternmq.cluster.LeadershipLostException;
+import io.ternmq.cluster.NodeAddress;
+import io.ternmq.cluster.ReplicaPlacement;
 import io.ternmq.cluster.ShardHost;
 import io.ternmq.cluster.ShardSpec;
 import io.ternmq.http.shards.ClusterShards;
 import io.ternmq.http.shards.ShardAddress;
 import io.ternmq.log.storage.DiskDirectory;
+import io.ternmq.shard.Shard;
+import io.ternmq.shard.ShardLog;
+import io.ternmq.shard.catalog.Catalog;
+import io.ternmq.shard.dedup.RecentSends;
+import io.ternmq.shard.memory.MemoryBudget;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -92,7 +92,9 @@ final class NodeShard implements ShardHost, MetadataShardView, AutoCloseable {
         this.nanoClock = nanoClock;
         this.keys = all.isEmpty()
                 ? new ClusterKeys(
-                        EngineSettings.secretKeys(serverConfig), config.cluster().identity() != null, new KeyHolders())
+                        EngineSettings.secretKeys(serverConfig),
+                        config.cluster().identity() != null,
+                        new KeyHolders())
                 : all.get(0).keys;
         this.operations = new LeaderClusterAdmin(config.cluster());
         this.ports = new RelayedPorts(config, this::fallback, clock, nanoClock);
@@ -452,7 +454,8 @@ final class NodeShard implements ShardHost, MetadataShardView, AutoCloseable {
         ClusterNode current = node;
         if (current != null) {
             if (current.transferLeadership()) {
-                ports.awaitLeader(SUCCESSOR_NS_MAX); // so that clients are proxied to the new leader before this node stops
+                ports.awaitLeader(
+                        SUCCESSOR_NS_MAX); // so that clients are proxied to the new leader before this node stops
             }
             current.close();
         }
@@ -472,7 +475,8 @@ final class NodeShard implements ShardHost, MetadataShardView, AutoCloseable {
                         ? serverConfig.get(ServerSetting.HTTP_PORTS).ports()
                         : List.of(0));
         PortList mqtt = serverConfig.get(ServerSetting.MQTT_PORTS);
-        if (serverConfig.get(ServerSetting.MQTT_ENABLED) && !mqtt.allowsFallback()) { // with fallback to a free port, it could differ from node to node
+        if (serverConfig.get(ServerSetting.MQTT_ENABLED)
+                && !mqtt.allowsFallback()) { // with fallback to a free port, it could differ from node to node
             ports.addAll(mqtt.ports());
         }
         return List.copyOf(ports);

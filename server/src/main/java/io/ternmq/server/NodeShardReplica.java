@@ -1,11 +1,11 @@
 package io.ternmq.server;
 
 import io.ternmq.broker.core.PeerShardReader;
-import io.ternmq.shard.tail.FoundRecord;
-import io.ternmq.shard.tail.LogTail;
 import io.ternmq.cluster.ClusterNode;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.shard.tail.FoundRecord;
+import io.ternmq.shard.tail.LogTail;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;

@@ -77,7 +77,8 @@ final class RelayedPorts implements AutoCloseable {
                 ? serverConfig.get(ServerSetting.HTTP_PORTS).ports().size()
                 : 0;
         IntPredicate isHttp = index -> index >= HTTP_PORT_INDEX && index < HTTP_PORT_INDEX + httpCount;
-        this.leaderProxy = new LeaderProxy(config.listenHost(), ports(config, isHttp.negate()), this::target, this::expectsLeader);
+        this.leaderProxy =
+                new LeaderProxy(config.listenHost(), ports(config, isHttp.negate()), this::target, this::expectsLeader);
         this.httpRelay = httpCount == 0
                 ? null
                 : new LeaderProxy(

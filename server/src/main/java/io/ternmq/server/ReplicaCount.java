@@ -25,6 +25,7 @@ record ReplicaCount() implements ValueType<Integer> {
 
     @Override
     public String hint() {
-        return "one replica tolerates no node failure, and an even number tolerates no more failures " + "than one replica fewer";
+        return "one replica tolerates no node failure, and an even number tolerates no more failures "
+                + "than one replica fewer";
     }
 }

@@ -1,8 +1,8 @@
 package io.ternmq.server;
 
 import io.ternmq.broker.account.AccessMode;
-import io.ternmq.shard.memory.MemoryBudget;
 import io.ternmq.http.auth.TrustedProxies;
+import io.ternmq.shard.memory.MemoryBudget;
 import java.util.List;
 import java.util.Optional;
 
@@ -29,7 +29,8 @@ public final class ServerSetting {
             "data.definitions",
             new Text(text -> true, "the path of a file, or empty"),
             "",
-            "File of topics, groups and schedules, as exported by GET /api/v1/definitions. Imported " + "at startup if the server has no topics and no groups yet.");
+            "File of topics, groups and schedules, as exported by GET /api/v1/definitions. Imported "
+                    + "at startup if the server has no topics and no groups yet.");
 
     public static final Setting<String> HOST = new Setting<>(
             "server.host",
@@ -41,22 +42,25 @@ public final class ServerSetting {
             "server.advertise",
             Text.host().orEmpty(),
             "",
-            "Host name or address advertised to clients. If empty: the listen address or, when " + "listening on all addresses, the machine's first non-loopback address.");
+            "Host name or address advertised to clients. If empty: the listen address or, when "
+                    + "listening on all addresses, the machine's first non-loopback address.");
 
     public static final Setting<Integer> NAME_SERVER_PORT = new Setting<>(
             "nameserver.port",
             WholeNumber.port().orZeroFor("the same as broker.port"),
             "9876",
-            "Name server port, which clients are configured with. Both this port and broker.port " + "serve name server and broker requests.");
+            "Name server port, which clients are configured with. Both this port and broker.port "
+                    + "serve name server and broker requests.");
 
     public static final Setting<Integer> BROKER_PORT = new Setting<>(
             "broker.port",
             WholeNumber.port().orZeroFor("any free port"),
             "10911",
-            "Broker port, advertised to clients in routes. The server also listens on this port minus" + " 2 (the VIP channel), which older clients and admin tools use.");
+            "Broker port, advertised to clients in routes. The server also listens on this port minus"
+                    + " 2 (the VIP channel), which older clients and admin tools use.");
 
-    public static final Setting<Boolean> GRPC_ENABLED = new Setting<>(
-            "grpc.enabled", new YesNo(), "true", "Whether to serve RocketMQ 5 gRPC clients.");
+    public static final Setting<Boolean> GRPC_ENABLED =
+            new Setting<>("grpc.enabled", new YesNo(), "true", "Whether to serve RocketMQ 5 gRPC clients.");
 
     public static final Setting<Integer> GRPC_PORT = new Setting<>(
             "grpc.port",
@@ -77,7 +81,8 @@ public final class ServerSetting {
             "http.host-names",
             new Text(text -> text.matches("[\\w.,-]*"), "comma-separated host names, or empty"),
             "",
-            "Allowed values of the HTTP Host header, in addition to localhost, IP addresses and " + "server.advertise. Other names are rejected to prevent DNS rebinding.");
+            "Allowed values of the HTTP Host header, in addition to localhost, IP addresses and "
+                    + "server.advertise. Other names are rejected to prevent DNS rebinding.");
 
     public static final Setting<String> HTTP_TRUSTED_PROXIES = new Setting<>(
             "http.trusted-proxies",
@@ -87,14 +92,16 @@ public final class ServerSetting {
             "",
             "Reverse proxies whose X-Forwarded-For, -Proto, -Host and -Prefix headers are trusted.");
 
-    public static final Setting<Boolean> MQTT_ENABLED = new Setting<>(
-            "mqtt.enabled", new YesNo(), "true", "Whether to serve MQTT 3.1.1 and 5 clients.");
+    public static final Setting<Boolean> MQTT_ENABLED =
+            new Setting<>("mqtt.enabled", new YesNo(), "true", "Whether to serve MQTT 3.1.1 and 5 clients.");
 
     public static final Setting<PortList> MQTT_PORTS = new Setting<>(
             "mqtt.port",
             PortList.type(),
             "1883?",
-            "Ports for MQTT; each accepts both TLS and plaintext. With tls.certificate, the default " + "also includes 8883. --port P sets it to P - 4, or to a free port if that one is in use. " + "In a cluster, only ports without a '?' are served by all nodes.");
+            "Ports for MQTT; each accepts both TLS and plaintext. With tls.certificate, the default "
+                    + "also includes 8883. --port P sets it to P - 4, or to a free port if that one is in use. "
+                    + "In a cluster, only ports without a '?' are served by all nodes.");
 
     public static final Setting<Long> MQTT_SESSION_EXPIRY_MAX = new Setting<>(
             "mqtt.session-expiry-max",
@@ -112,7 +119,8 @@ public final class ServerSetting {
             "mqtt.topic-aliases-max",
             WholeNumber.of(0, 64),
             "0",
-            "Maximum number of topic aliases per MQTT 5 connection. Eclipse Paho for Java uses " + "aliases whenever they are allowed, and then cannot recover from a lost connection.");
+            "Maximum number of topic aliases per MQTT 5 connection. Eclipse Paho for Java uses "
+                    + "aliases whenever they are allowed, and then cannot recover from a lost connection.");
 
     public static final Setting<String> GRPC_CERTIFICATE = new Setting<>(
             "grpc.tls-certificate", Text.file().orEmpty(), "", "Overrides tls.certificate for gRPC clients.");
@@ -127,19 +135,22 @@ public final class ServerSetting {
             "access",
             new OneOf<>(AccessMode.class),
             "auto",
-            "When clients must authenticate. auto: as soon as a user exists. required: always. off: " + "never; use it to recover after losing the last administrator's secret.");
+            "When clients must authenticate. auto: as soon as a user exists. required: always. off: "
+                    + "never; use it to recover after losing the last administrator's secret.");
 
     public static final Setting<String> ACCESS_KEY_FILE = new Setting<>(
             "access.key-file",
             new Text(text -> true, "the path of a file, or empty"),
             "",
-            "File with the key that encrypts user secrets; created with the first user. All nodes of " + "a cluster need the same key. If empty: access.key in data.dir.");
+            "File with the key that encrypts user secrets; created with the first user. All nodes of "
+                    + "a cluster need the same key. If empty: access.key in data.dir.");
 
     public static final Setting<String> TLS_CERTIFICATE = new Setting<>(
             "tls.certificate",
             Text.file().orEmpty(),
             "",
-            "PEM file with the server's TLS certificate, followed by its chain. Reloaded when it " + "changes. If empty: a self-signed certificate is generated on each start.");
+            "PEM file with the server's TLS certificate, followed by its chain. Reloaded when it "
+                    + "changes. If empty: a self-signed certificate is generated on each start.");
 
     public static final Setting<String> TLS_KEY = new Setting<>(
             "tls.key",
@@ -151,13 +162,15 @@ public final class ServerSetting {
             "tls.required",
             new YesNo(),
             "false",
-            "Whether TLS is required for RocketMQ clients and for HTTP clients on other machines. " + "Otherwise both TLS and plaintext are accepted.");
+            "Whether TLS is required for RocketMQ clients and for HTTP clients on other machines. "
+                    + "Otherwise both TLS and plaintext are accepted.");
 
     public static final Setting<String> TLS_CLIENT_AUTHORITIES = new Setting<>(
             "tls.client-authorities",
             Text.file().orEmpty(),
             "",
-            "PEM file with the CA certificates for client certificates. If set, TLS clients must " + "present a certificate (mutual TLS). Requires tls.certificate.");
+            "PEM file with the CA certificates for client certificates. If set, TLS clients must "
+                    + "present a certificate (mutual TLS). Requires tls.certificate.");
 
     public static final Setting<String> CLUSTER_NAME =
             new Setting<>("cluster.name", Text.name(), "DefaultCluster", "Cluster name that clients and tools see.");
@@ -168,7 +181,9 @@ public final class ServerSetting {
                     text -> text.matches("([^,\\s]+:\\d{1,5}(,[^,\\s]+:\\d{1,5})*)?"),
                     "comma-separated HOST:PORT, or empty"),
             "",
-            "Bootstraps a cluster: the broker addresses of its initial nodes, including this one; " + "must be the same on every node. At most one of them may have data. Ignored once the data" + " directory belongs to a cluster. Nodes talk to each other on the broker port plus 1.");
+            "Bootstraps a cluster: the broker addresses of its initial nodes, including this one; "
+                    + "must be the same on every node. At most one of them may have data. Ignored once the data"
+                    + " directory belongs to a cluster. Nodes talk to each other on the broker port plus 1.");
 
     public static final Setting<String> CLUSTER_JOIN = new Setting<>(
             "cluster.join",
@@ -176,13 +191,15 @@ public final class ServerSetting {
                     text -> text.matches("([^,\\s]+:\\d{1,5}(,[^,\\s]+:\\d{1,5})*)?"),
                     "comma-separated HOST:PORT, or empty"),
             "",
-            "Joins a running cluster: the broker address of one or more of its nodes. Ignored once " + "the data directory belongs to a cluster.");
+            "Joins a running cluster: the broker address of one or more of its nodes. Ignored once "
+                    + "the data directory belongs to a cluster.");
 
     public static final Setting<String> CLUSTER_TLS_CERTIFICATE = new Setting<>(
             "cluster.tls-certificate",
             Text.file().orEmpty(),
             "",
-            "PEM file with this node's certificate, issued for its address. If set, nodes use mutual " + "TLS and reject peers without a trusted certificate. Read at startup.");
+            "PEM file with this node's certificate, issued for its address. If set, nodes use mutual "
+                    + "TLS and reject peers without a trusted certificate. Read at startup.");
 
     public static final Setting<String> CLUSTER_TLS_KEY = new Setting<>(
             "cluster.tls-key",
@@ -194,13 +211,16 @@ public final class ServerSetting {
             "cluster.tls-authorities",
             Text.file().orEmpty(),
             "",
-            "PEM file with the CA certificate for this cluster's nodes. Any certificate from this CA " + "can read and change the cluster, so use a dedicated CA.");
+            "PEM file with the CA certificate for this cluster's nodes. Any certificate from this CA "
+                    + "can read and change the cluster, so use a dedicated CA.");
 
     public static final Setting<AcknowledgeMode> CLUSTER_ACKNOWLEDGE = new Setting<>(
             "cluster.acknowledge",
             new OneOf<>(AcknowledgeMode.class),
             "majority",
-            "When a cluster acknowledges a send. majority: after a quorum of nodes has it on disk. " + "leader: sooner, once the leader has it in memory; the most recently acknowledged " + "messages are lost if the leader fails.");
+            "When a cluster acknowledges a send. majority: after a quorum of nodes has it on disk. "
+                    + "leader: sooner, once the leader has it in memory; the most recently acknowledged "
+                    + "messages are lost if the leader fails.");
 
     public static final Setting<Long> CLUSTER_ELECTION_TIMEOUT = new Setting<>(
             "cluster.election-timeout",
@@ -212,13 +232,17 @@ public final class ServerSetting {
             "cluster.shards",
             WholeNumber.of(1, 32),
             "1",
-            "Number of shards of a new cluster. Each has its own log and leader, and appears to " + "clients as one broker. Must be the same on all nodes; ignored once the data directory " + "belongs to a cluster. Each shard's ports are 10 above the previous shard's.");
+            "Number of shards of a new cluster. Each has its own log and leader, and appears to "
+                    + "clients as one broker. Must be the same on all nodes; ignored once the data directory "
+                    + "belongs to a cluster. Each shard's ports are 10 above the previous shard's.");
 
     public static final Setting<Integer> CLUSTER_REPLICAS = new Setting<>(
             "cluster.replicas",
             new ReplicaCount(),
             "0",
-            "Replication factor of a new cluster: the number of nodes that store each shard, at most " + "all. The other nodes proxy its clients. Must be the same on all nodes; ignored once the " + "data directory belongs to a cluster.");
+            "Replication factor of a new cluster: the number of nodes that store each shard, at most "
+                    + "all. The other nodes proxy its clients. Must be the same on all nodes; ignored once the "
+                    + "data directory belongs to a cluster.");
 
     public static final Setting<Long> CLUSTER_BALANCE_DELAY = new Setting<>(
             "cluster.balance-delay",
@@ -232,7 +256,8 @@ public final class ServerSetting {
                     text -> text.isEmpty() || ServiceRegistration.isAddress(text),
                     "consul://HOST:PORT/NAME or etcd://HOST:PORT/NAME, or empty"),
             "",
-            "Registers the server, or each node of a cluster, in Consul or etcd as NAME (default: " + "ternmq). With several comma-separated HOST:PORT, a reachable one is used.");
+            "Registers the server, or each node of a cluster, in Consul or etcd as NAME (default: "
+                    + "ternmq). With several comma-separated HOST:PORT, a reachable one is used.");
 
     public static final Setting<Long> REGISTRY_TIME_TO_LIVE = new Setting<>(
             "registry.time-to-live",
@@ -250,7 +275,8 @@ public final class ServerSetting {
             "registry.tls-authorities",
             Text.file().orEmpty(),
             "",
-            "PEM file with the CA certificates for the registry, or java for the JVM's trust store. " + "If empty: connections to the registry are not encrypted.");
+            "PEM file with the CA certificates for the registry, or java for the JVM's trust store. "
+                    + "If empty: connections to the registry are not encrypted.");
 
     public static final Setting<String> REGISTRY_TLS_CERTIFICATE = new Setting<>(
             "registry.tls-certificate",
@@ -274,7 +300,8 @@ public final class ServerSetting {
             "flush.mode",
             new OneOf<>(FlushMode.class),
             "sync",
-            "When a send is acknowledged. sync: after fsync. async: once it is in the page cache; a " + "power failure may lose the writes of the last flush.interval.");
+            "When a send is acknowledged. sync: after fsync. async: once it is in the page cache; a "
+                    + "power failure may lose the writes of the last flush.interval.");
 
     public static final Setting<Long> FLUSH_INTERVAL = new Setting<>(
             "flush.interval",
@@ -292,19 +319,24 @@ public final class ServerSetting {
             "group.queue-lock-time",
             Quantity.time(SECOND_MS, 10 * MINUTE_MS),
             "15s",
-            "A group consumes a queue either by offset (pull) or by lease (POP, gRPC), never both at " + "once. The queue switches to the other mode after its consumers have been idle for this " + "long, or immediately when they leave.");
+            "A group consumes a queue either by offset (pull) or by lease (POP, gRPC), never both at "
+                    + "once. The queue switches to the other mode after its consumers have been idle for this "
+                    + "long, or immediately when they leave.");
 
     public static final Setting<Integer> OPEN_MESSAGES_MAX = new Setting<>(
             "group.open-messages-max",
             WholeNumber.of(1_024, Integer.MAX_VALUE).orZeroFor("one per KiB of heap"),
             "0",
-            "Maximum number of unacknowledged messages of lease consumers (POP, gRPC), over all " + "groups. A group is paused once its unacknowledged messages equal the remaining capacity." + " Each uses about 250 bytes of heap.");
+            "Maximum number of unacknowledged messages of lease consumers (POP, gRPC), over all "
+                    + "groups. A group is paused once its unacknowledged messages equal the remaining capacity."
+                    + " Each uses about 250 bytes of heap.");
 
     public static final Setting<Long> ORDER_LOCK_TIME = new Setting<>(
             "group.order-lock-time",
             Quantity.time(SECOND_MS, 10 * MINUTE_MS),
             "60s",
-            "How long an orderly consumer's queue lock lasts without renewal, even across a server " + "restart. RocketMQ consumers renew every 20 s and consider a lock valid for 30 s.");
+            "How long an orderly consumer's queue lock lasts without renewal, even across a server "
+                    + "restart. RocketMQ consumers renew every 20 s and consider a lock valid for 30 s.");
 
     public static final Setting<Long> RETENTION_TIME = new Setting<>(
             "log.retention-time",
@@ -331,7 +363,8 @@ public final class ServerSetting {
             "log.checkpoint-size",
             Quantity.bytes(64 * KIB, TIB),
             "128MiB",
-            "A checkpoint is written after this many bytes were appended; a restart replays at most " + "about this much.");
+            "A checkpoint is written after this many bytes were appended; a restart replays at most "
+                    + "about this much.");
 
     public static final Setting<Long> CHECKPOINT_INTERVAL = new Setting<>(
             "log.checkpoint-interval",
@@ -349,13 +382,16 @@ public final class ServerSetting {
             "log.accept-damage",
             new YesNo(),
             "false",
-            "Allows writes to a log that opened read-only because corruption may have hidden state " + "changes. Set it for one start only, after reading the previous start's report.");
+            "Allows writes to a log that opened read-only because corruption may have hidden state "
+                    + "changes. Set it for one start only, after reading the previous start's report.");
 
     public static final Setting<Long> TRANSACTION_TIMEOUT = new Setting<>(
             "transaction.timeout",
             Quantity.time(1, DAY_MS),
             "6s",
-            "How long a transactional message may be pending before the first transaction check is " + "sent to its producer group. A message's CHECK_IMMUNITY_TIME_IN_SECONDS can extend this, " + "up to seven days.");
+            "How long a transactional message may be pending before the first transaction check is "
+                    + "sent to its producer group. A message's CHECK_IMMUNITY_TIME_IN_SECONDS can extend this, "
+                    + "up to seven days.");
 
     public static final Setting<Long> TRANSACTION_CHECK_INTERVAL = new Setting<>(
             "transaction.check-interval",
@@ -367,22 +403,28 @@ public final class ServerSetting {
             "transaction.check-max",
             WholeNumber.of(1, 1_000_000),
             "15",
-            "Maximum number of transaction checks, counted even if no producer is online. The message" + " is then moved to the topic TRANS_CHECK_MAX_TIME_TOPIC.");
+            "Maximum number of transaction checks, counted even if no producer is online. The message"
+                    + " is then moved to the topic TRANS_CHECK_MAX_TIME_TOPIC.");
 
     public static final Setting<Integer> TRANSACTION_UNDECIDED_MAX = new Setting<>(
             "transaction.undecided-max",
             WholeNumber.of(1, 100_000_000),
             "200000",
-            "Maximum number of pending (half) transactional messages; beyond it, sends are rejected " + "as 'busy'. Each uses about 120 bytes of heap.");
+            "Maximum number of pending (half) transactional messages; beyond it, sends are rejected "
+                    + "as 'busy'. Each uses about 120 bytes of heap.");
 
     public static final Setting<Integer> CONNECTIONS_MAX = new Setting<>(
-            "connection.count-max", WholeNumber.of(1, 1_000_000), "4096", "Maximum number of open connections; further ones are rejected.");
+            "connection.count-max",
+            WholeNumber.of(1, 1_000_000),
+            "4096",
+            "Maximum number of open connections; further ones are rejected.");
 
     public static final Setting<Integer> REQUESTS_MAX = new Setting<>(
             "connection.requests-max",
             WholeNumber.of(1, 1_000_000),
             "4096",
-            "Maximum number of in-flight requests per connection; beyond it, the server stops reading" + " from the connection (back-pressure).");
+            "Maximum number of in-flight requests per connection; beyond it, the server stops reading"
+                    + " from the connection (back-pressure).");
 
     public static final Setting<Integer> WAITING_PULLS_MAX = new Setting<>(
             "connection.waiting-pulls-max",
@@ -406,7 +448,10 @@ public final class ServerSetting {
             "connection.send-rate",
             WholeNumber.of(1, 1_000_000_000).orZeroFor("no limit"),
             "0",
-            "Rate limit per connection, in messages per second, with bursts of up to one second's " + "worth. Above it, the server pauses reading from the connection, which throttles the " + "client without rejecting anything. For gRPC, responses are delayed, and sends that would" + " wait more than a second are rejected with a retryable error.");
+            "Rate limit per connection, in messages per second, with bursts of up to one second's "
+                    + "worth. Above it, the server pauses reading from the connection, which throttles the "
+                    + "client without rejecting anything. For gRPC, responses are delayed, and sends that would"
+                    + " wait more than a second are rejected with a retryable error.");
 
     public static final Setting<Long> SEND_BYTE_RATE = new Setting<>(
             "connection.send-byte-rate",
@@ -418,7 +463,8 @@ public final class ServerSetting {
             "memory.in-flight-size",
             Quantity.bytes(8 * MIB, GIB),
             "32MiB",
-            "Maximum total size of the message bodies of in-flight sends; beyond it, sends are " + "rejected as 'busy'.");
+            "Maximum total size of the message bodies of in-flight sends; beyond it, sends are "
+                    + "rejected as 'busy'.");
 
     public static final Setting<Long> UNPARSED_SIZE = new Setting<>(
             "memory.unparsed-size",

@@ -23,7 +23,8 @@ final class ServerWarmUp {
                 .resolve("rehearsal");
         delete(directory);
         OwnerOnly.createDirectories(directory);
-        ServerConfig standalone = serverConfig.with(ServerSetting.DATA_DIR, directory.toString())
+        ServerConfig standalone = serverConfig
+                .with(ServerSetting.DATA_DIR, directory.toString())
                 .with(ServerSetting.HOST, "127.0.0.1")
                 .with(ServerSetting.ADVERTISE, "127.0.0.1")
                 .with(ServerSetting.ACCESS, AccessMode.OFF)

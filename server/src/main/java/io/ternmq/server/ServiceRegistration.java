@@ -1,8 +1,8 @@
 package io.ternmq.server;
 
 import io.ternmq.cluster.ClusterSettings;
-import io.ternmq.registry.RegistryRegistration;
 import io.ternmq.registry.RegistryAccess;
+import io.ternmq.registry.RegistryRegistration;
 import io.ternmq.registry.ServiceAddress;
 import io.ternmq.registry.ServiceInstance;
 import java.io.IOException;

@@ -28,9 +28,10 @@ final class SettingsByShard {
     static void check(ServerConfig serverConfig, int count) {
         int last = serverConfig.get(ServerSetting.BROKER_PORT) + (count - 1) * PORTS_APART + 1;
         if (last > PORT_MAX) {
-            throw new SettingException(ServerSetting.BROKER_PORT.key() + ": " + serverConfig.get(ServerSetting.BROKER_PORT)
-                    + " (expected: a port low enough for " + count + " shards, which are " + PORTS_APART
-                    + " ports apart)");
+            throw new SettingException(
+                    ServerSetting.BROKER_PORT.key() + ": " + serverConfig.get(ServerSetting.BROKER_PORT)
+                            + " (expected: a port low enough for " + count + " shards, which are " + PORTS_APART
+                            + " ports apart)");
         }
     }
 
@@ -49,8 +50,11 @@ final class SettingsByShard {
         Path node = Path.of(serverConfig.get(ServerSetting.DATA_DIR));
         PortList http = serverConfig.get(ServerSetting.HTTP_PORTS);
         String keyFile = serverConfig.get(ServerSetting.ACCESS_KEY_FILE);
-        return serverConfig.with(NODE_DIR, node.toString())
-                .with(ServerSetting.DATA_DIR, DataDirectory.ofShard(node, number).toString())
+        return serverConfig
+                .with(NODE_DIR, node.toString())
+                .with(
+                        ServerSetting.DATA_DIR,
+                        DataDirectory.ofShard(node, number).toString())
                 .with(ServerSetting.NAME_SERVER_PORT, 0)
                 .with(ServerSetting.BROKER_PORT, serverConfig.get(ServerSetting.BROKER_PORT) + portOffset)
                 .with(ServerSetting.GRPC_PORT, shiftPort(serverConfig.get(ServerSetting.GRPC_PORT), portOffset))
@@ -66,7 +70,9 @@ final class SettingsByShard {
                 .with(
                         ServerSetting.ACCESS_KEY_FILE,
                         keyFile.isEmpty() ? DataDirectory.secretKey(node).toString() : keyFile)
-                .with(ServerSetting.CREATE_TOPICS, false) // the metadata shard creates topics, and the other shards replicate them
+                .with(
+                        ServerSetting.CREATE_TOPICS,
+                        false) // the metadata shard creates topics, and the other shards replicate them
                 .with(ServerSetting.CLUSTER_NODES, shiftPort(serverConfig.get(ServerSetting.CLUSTER_NODES), portOffset))
                 .with(ServerSetting.CLUSTER_JOIN, shiftPort(serverConfig.get(ServerSetting.CLUSTER_JOIN), portOffset));
     }
@@ -104,7 +110,8 @@ final class SettingsByShard {
                 : Arrays.stream(addresses.split(",", -1))
                         .map(address -> {
                             int colon = address.lastIndexOf(':') + 1;
-                            return address.substring(0, colon) + (Integer.parseInt(address.substring(colon)) + portOffset);
+                            return address.substring(0, colon)
+                                    + (Integer.parseInt(address.substring(colon)) + portOffset);
                         })
                         .collect(Collectors.joining(","));
     }

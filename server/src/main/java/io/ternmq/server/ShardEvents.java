@@ -1,8 +1,8 @@
 package io.ternmq.server;
 
+import io.ternmq.broker.request.CommittedReplies;
 import io.ternmq.shard.ShardListener;
 import io.ternmq.shard.catalog.Names;
-import io.ternmq.broker.request.CommittedReplies;
 import java.time.Duration;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -69,9 +69,7 @@ final class ShardEvents implements ShardListener {
             clusterListener.onLeaderChange();
             LOG.info("Stopped serving clients: {}", cause.getMessage());
         } else {
-            LOG.error(
-                    "The shard stopped and is now read-only. Restart the server to recover.",
-                    cause);
+            LOG.error("The shard stopped and is now read-only. Restart the server to recover.", cause);
         }
     }
 
@@ -93,10 +91,7 @@ final class ShardEvents implements ShardListener {
 
     @Override
     public void onTornTailTruncated(long position, long bytes) {
-        LOG.warn(
-                "Truncated {} unacknowledged bytes at position {} after an unclean shutdown",
-                bytes,
-                position);
+        LOG.warn("Truncated {} unacknowledged bytes at position {} after an unclean shutdown", bytes, position);
     }
 
     @Override
@@ -117,7 +112,8 @@ final class ShardEvents implements ShardListener {
     @Override
     public void halfMessageLost(long position, String producerGroup) {
         LOG.error(
-                "Lost a pending transactional message of the producer group '{}': it was unreadable at " + "position {} when retention reached it",
+                "Lost a pending transactional message of the producer group '{}': it was unreadable at "
+                        + "position {} when retention reached it",
                 producerGroup,
                 position);
     }
@@ -128,7 +124,11 @@ final class ShardEvents implements ShardListener {
             LOG.info("The clock has caught up with the time of the log");
         } else {
             LOG.warn(
-                    "The clock is {} behind the time of the log: it was set back, or was wrong when the log " + "was written. Catching up takes eight times as long; until then, delays last one eighth " + "longer and scheduled messages are delivered by log time. If the clock is wrong, correct " + "it. If it was wrong and you cannot wait, consume all messages and restart with an empty " + "data directory.",
+                    "The clock is {} behind the time of the log: it was set back, or was wrong when the log "
+                            + "was written. Catching up takes eight times as long; until then, delays last one eighth "
+                            + "longer and scheduled messages are delivered by log time. If the clock is wrong, correct "
+                            + "it. If it was wrong and you cannot wait, consume all messages and restart with an empty "
+                            + "data directory.",
                     Duration.ofMillis(aheadMs));
         }
     }
@@ -136,21 +136,25 @@ final class ShardEvents implements ShardListener {
     @Override
     public void clockJumped(long jumpMs) {
         LOG.warn(
-                "The clock jumped {} ahead since the server last read it: it was set forward, or the " + "server was down that long. Nothing is deleted because of this: retention of earlier " + "messages is extended by the same time. If the clock is wrong, correct it.",
+                "The clock jumped {} ahead since the server last read it: it was set forward, or the "
+                        + "server was down that long. Nothing is deleted because of this: retention of earlier "
+                        + "messages is extended by the same time. If the clock is wrong, correct it.",
                 Duration.ofMillis(jumpMs));
     }
 
     @Override
     public void commandFailed(Throwable cause) {
         LOG.error(
-                "A request failed unexpectedly and was rejected; nothing was changed, and the server " + "keeps running. Please report this.",
+                "A request failed unexpectedly and was rejected; nothing was changed, and the server "
+                        + "keeps running. Please report this.",
                 cause);
     }
 
     @Override
     public void retentionPaused(long bytes) {
         LOG.warn(
-                "The log exceeds its retention limits: most of the {} excess bytes are pending scheduled " + "messages, so no space is freed until more of them are delivered",
+                "The log exceeds its retention limits: most of the {} excess bytes are pending scheduled "
+                        + "messages, so no space is freed until more of them are delivered",
                 bytes);
     }
 
@@ -171,10 +175,7 @@ final class ShardEvents implements ShardListener {
 
     @Override
     public void onSegmentDeletionFailed(String name, Throwable cause) {
-        LOG.warn(
-                "Failed to delete or truncate segment {}, retrying later: {}",
-                name,
-                cause.toString());
+        LOG.warn("Failed to delete or truncate segment {}, retrying later: {}", name, cause.toString());
     }
 
     @Override

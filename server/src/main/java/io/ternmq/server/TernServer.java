@@ -1,17 +1,16 @@
 package io.ternmq.server;
 
-import io.ternmq.shard.Shard;
-import io.ternmq.broker.core.Broker;
-import io.ternmq.broker.admin.MetadataReplicator;
 import io.ternmq.broker.admin.FailedLogins;
+import io.ternmq.broker.admin.MetadataReplicator;
 import io.ternmq.broker.admin.MetadataShardView;
+import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.member.MemberMemory;
 import io.ternmq.broker.member.Membership;
 import io.ternmq.broker.request.CommittedReplies;
 import io.ternmq.grpc.GrpcServer;
 import io.ternmq.grpc.GrpcSettings;
-import io.ternmq.http.HttpServer;
 import io.ternmq.http.BackgroundServices;
+import io.ternmq.http.HttpServer;
 import io.ternmq.http.api.InitialDefinitions;
 import io.ternmq.http.shards.ClusterShards;
 import io.ternmq.log.RecoveryReport;
@@ -20,6 +19,7 @@ import io.ternmq.mqtt.MqttServer;
 import io.ternmq.registry.RegistryRegistration;
 import io.ternmq.remoting.RemotingServer;
 import io.ternmq.remoting.RemotingSettings;
+import io.ternmq.shard.Shard;
 import io.ternmq.tls.ServerTls;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -150,7 +150,8 @@ public final class TernServer implements AutoCloseable {
             broker.authentication()
                     .configure(
                             serverConfig.get(ServerSetting.ACCESS),
-                            Objects.requireNonNullElseGet(cluster.keys(), () -> EngineSettings.secretKeys(serverConfig)),
+                            Objects.requireNonNullElseGet(
+                                    cluster.keys(), () -> EngineSettings.secretKeys(serverConfig)),
                             new Bcrypt());
             TernServer server = open(serverConfig, remotingSettings, grpcSettings, broker, cluster);
             started = true;
@@ -189,8 +190,13 @@ public final class TernServer implements AutoCloseable {
                 EngineSettings.sendOptions(serverConfig, remoting.brokerPort()),
                 serverConfig.get(ServerSetting.BROKER_NAME),
                 Path.of(serverConfig.get(ServerSetting.DATA_DIR)));
-        FutureTask<@Nullable HttpServer> http =
-                openHttp(serverConfig, remotingSettings.tls(), broker, backgroundServices, remoting.brokerPort(), cluster.shards());
+        FutureTask<@Nullable HttpServer> http = openHttp(
+                serverConfig,
+                remotingSettings.tls(),
+                broker,
+                backgroundServices,
+                remoting.brokerPort(),
+                cluster.shards());
         GrpcServer grpc = null;
         MqttServer mqtt = null;
         try {
@@ -223,10 +229,13 @@ public final class TernServer implements AutoCloseable {
     }
 
     /** Creates a new server's initial metadata on the metadata shard; other shards replicate it from there. */
-    private static void initializeMetadata(ServerConfig serverConfig, BackgroundServices backgroundServices, ClusterView cluster) {
+    private static void initializeMetadata(
+            ServerConfig serverConfig, BackgroundServices backgroundServices, ClusterView cluster) {
         MetadataShardView first = cluster.first();
         if (first != null) {
-            backgroundServices.management().schedulePeriodic(MetadataReplicator.EVERY_MS, new MetadataReplicator(first)::work);
+            backgroundServices
+                    .management()
+                    .schedulePeriodic(MetadataReplicator.EVERY_MS, new MetadataReplicator(first)::work);
             return;
         }
         if (cluster.shards().all().get().size() > 1) {
@@ -250,8 +259,9 @@ public final class TernServer implements AutoCloseable {
         boolean isExposed =
                 !ListenAddress.of(serverConfig.get(ServerSetting.HOST)).isLoopbackAddress();
         if (isExposed && !broker.authentication().isRequired()) {
-            LOG.warn(
-                    "Anyone who can reach a RocketMQ port of this server has full access, because it has no " + "users. To require authentication, run: tern user create admin --role admin --save " + "admin.credentials");
+            LOG.warn("Anyone who can reach a RocketMQ port of this server has full access, because it has no "
+                    + "users. To require authentication, run: tern user create admin --role admin --save "
+                    + "admin.credentials");
         }
     }
 
@@ -259,7 +269,10 @@ public final class TernServer implements AutoCloseable {
         try {
             if (!file.isEmpty()
                     && InitialDefinitions.importIfEmpty(
-                            Path.of(file), backgroundServices.management(), backgroundServices.schedules(), backgroundServices.alerts())) {
+                            Path.of(file),
+                            backgroundServices.management(),
+                            backgroundServices.schedules(),
+                            backgroundServices.alerts())) {
                 LOG.info("Imported the definitions from {}", file);
             }
         } catch (IllegalArgumentException invalid) {
@@ -271,7 +284,12 @@ public final class TernServer implements AutoCloseable {
      * Starts HTTP in parallel on a separate thread, because it loads as many classes as all other listeners together.
      */
     private static FutureTask<@Nullable HttpServer> openHttp(
-            ServerConfig serverConfig, ServerTls tls, Broker broker, BackgroundServices backgroundServices, int brokerPort, ClusterShards shards) {
+            ServerConfig serverConfig,
+            ServerTls tls,
+            Broker broker,
+            BackgroundServices backgroundServices,
+            int brokerPort,
+            ClusterShards shards) {
         FutureTask<@Nullable HttpServer> opening = new FutureTask<>(() -> serverConfig.get(ServerSetting.HTTP_ENABLED)
                 ? HttpServer.start(
                         EngineSettings.http(

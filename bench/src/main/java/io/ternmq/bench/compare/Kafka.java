@@ -30,7 +30,8 @@ record Kafka(Path libraryDirectory, Path workDirectory) implements Contender {
     @Override
     public Server start(Flush flush) throws IOException, InterruptedException {
         if (flush != Flush.ASYNC) {
-            throw new IllegalArgumentException("flush: " + flush + " (expected: ASYNC, as Kafka does not fsync before acknowledging)");
+            throw new IllegalArgumentException(
+                    "flush: " + flush + " (expected: ASYNC, as Kafka does not fsync before acknowledging)");
         }
         Path configuration = Directories.recreate(workDirectory.resolve("kafka-conf"));
         Path properties = Files.write(

@@ -36,7 +36,8 @@ record Tool(Path workDirectory, String classPath) {
                     .filter(library -> !isNamed(Path.of(library), prefix));
             Stream<String> wanted =
                     libraries.filter(library -> isNamed(library, prefix)).map(Path::toString);
-            return new Tool(workDirectory, Stream.concat(wanted, others).collect(Collectors.joining(File.pathSeparator)));
+            return new Tool(
+                    workDirectory, Stream.concat(wanted, others).collect(Collectors.joining(File.pathSeparator)));
         }
     }
 

@@ -98,7 +98,8 @@ final class NullRequestHandler extends SimpleChannelInboundHandler<ByteBuf> {
             write(context, frame);
             write(context, records);
         } else {
-            ByteBuf later = nullResponses.response(context.alloc(), NO_NEW_MESSAGE, range(offset, end), opaque, NO_BODY);
+            ByteBuf later =
+                    nullResponses.response(context.alloc(), NO_NEW_MESSAGE, range(offset, end), opaque, NO_BODY);
             context.executor().schedule(() -> context.writeAndFlush(later), HOLD_PULL_MS, TimeUnit.MILLISECONDS);
         }
     }

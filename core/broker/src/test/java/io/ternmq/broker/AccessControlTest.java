@@ -1,15 +1,8 @@
 package io.ternmq.broker;
-import io.ternmq.shard.ShardFixture;
-import io.ternmq.shard.ShardSettings;
-import io.ternmq.shard.ShardListener;
-import io.ternmq.shard.Shard;
-
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ternmq.shard.ShardSettings.Flush;
-import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.account.AccessMode;
 import io.ternmq.broker.account.AccountChange;
 import io.ternmq.broker.account.Authentication;
@@ -18,16 +11,12 @@ import io.ternmq.broker.account.PasswordHashing;
 import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.account.Role;
 import io.ternmq.broker.account.SecretKeys;
-import io.ternmq.shard.catalog.SettingKey;
-import io.ternmq.shard.catalog.TopicConfig;
-import io.ternmq.shard.command.Command;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
 import io.ternmq.broker.admin.Accounts;
-import io.ternmq.broker.admin.AdminService;
 import io.ternmq.broker.admin.AdminExecutor;
+import io.ternmq.broker.admin.AdminService;
 import io.ternmq.broker.admin.ShardAccess;
 import io.ternmq.broker.admin.Topics;
+import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.member.Membership;
 import io.ternmq.broker.request.Callback;
 import io.ternmq.broker.request.Client;
@@ -39,6 +28,16 @@ import io.ternmq.broker.send.ProduceOptions;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.DiskDirectory;
 import io.ternmq.protocol.message.HostAddress;
+import io.ternmq.shard.Shard;
+import io.ternmq.shard.ShardFixture;
+import io.ternmq.shard.ShardListener;
+import io.ternmq.shard.ShardSettings;
+import io.ternmq.shard.ShardSettings.Flush;
+import io.ternmq.shard.catalog.SettingKey;
+import io.ternmq.shard.catalog.TopicConfig;
+import io.ternmq.shard.command.Command;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -106,7 +105,8 @@ class AccessControlTest {
         put("admin", ADMIN);
 
         assertThat(authentication.anonymous()).isSameAs(Principal.UNAUTHENTICATED);
-        assertRefused(ErrorCode.UNAUTHENTICATED, () -> authentication.anonymous().requireSend("orders"));
+        assertRefused(
+                ErrorCode.UNAUTHENTICATED, () -> authentication.anonymous().requireSend("orders"));
         assertRefused(ErrorCode.UNAUTHENTICATED, () -> signed("nobody", "whatever"));
     }
 
@@ -132,7 +132,8 @@ class AccessControlTest {
                 .isSameAs(shop);
 
         ask(adminService -> adminService.accounts().revoke("shop", Grant.Kind.TOPIC, "orders*"));
-        assertRefused(ErrorCode.NOT_PERMITTED, () -> signed("shop", "shop-secret").requireSend("orders"));
+        assertRefused(
+                ErrorCode.NOT_PERMITTED, () -> signed("shop", "shop-secret").requireSend("orders"));
         put("shop", new AccountChange(null, false, null, null, null));
         assertRefused(ErrorCode.UNAUTHENTICATED, () -> signed("shop", "shop-secret"));
     }
@@ -176,20 +177,25 @@ class AccessControlTest {
         Principal reader = authentication.login(ShardFixture.HOST, "reader", "reader-password");
         Principal operator = authentication.login(ShardFixture.HOST, "operator", "operator-password");
 
-        var unusedTopic = as(operator, adminService -> adminService.topics().put("orders", change(), Topics.Mode.CREATE));
+        var unusedTopic =
+                as(operator, adminService -> adminService.topics().put("orders", change(), Topics.Mode.CREATE));
         TopicConfig seen = as(reader, adminService -> adminService.topics().config("orders"));
         assertThat(seen.name()).isEqualTo("orders");
-        assertThat(seen).isEqualTo(as(shop, adminService -> adminService.topics().config("orders")));
+        assertThat(seen)
+                .isEqualTo(as(shop, adminService -> adminService.topics().config("orders")));
         assertRefused(
                 ErrorCode.NOT_PERMITTED,
                 () -> as(reader, adminService -> adminService.topics().put("orders", change(), Topics.Mode.PUT)));
         assertRefused(
-                ErrorCode.NOT_PERMITTED, () -> as(shop, adminService -> adminService.topics().configs()));
-        assertRefused(
-                ErrorCode.NOT_PERMITTED, () -> as(shop, adminService -> adminService.topics().remove("orders")));
+                ErrorCode.NOT_PERMITTED,
+                () -> as(shop, adminService -> adminService.topics().configs()));
         assertRefused(
                 ErrorCode.NOT_PERMITTED,
-                () -> as(reader, adminService -> adminService.keyValues().put(new SettingKey("tools", "key"), "value")));
+                () -> as(shop, adminService -> adminService.topics().remove("orders")));
+        assertRefused(
+                ErrorCode.NOT_PERMITTED,
+                () -> as(
+                        reader, adminService -> adminService.keyValues().put(new SettingKey("tools", "key"), "value")));
         assertRefused(
                 ErrorCode.NOT_PERMITTED,
                 () -> as(operator, adminService -> adminService.accounts().list()));
@@ -201,17 +207,21 @@ class AccessControlTest {
         assertRefused(ErrorCode.ILLEGAL, () -> put("shop", APPLICATION));
         assertThat(authentication.isRequired()).isFalse();
         put("admin", ADMIN);
-        assertRefused(ErrorCode.ILLEGAL, () -> ask(adminService -> adminService.accounts().delete("admin")));
+        assertRefused(
+                ErrorCode.ILLEGAL,
+                () -> ask(adminService -> adminService.accounts().delete("admin")));
         assertRefused(ErrorCode.ILLEGAL, () -> put("admin", new AccountChange(null, null, null, "", null)));
         put("second", ADMIN);
-        assertThat(ask(adminService -> adminService.accounts().delete("admin")).name()).isEqualTo("admin");
+        assertThat(ask(adminService -> adminService.accounts().delete("admin")).name())
+                .isEqualTo("admin");
     }
 
     @Test
     void tokensStandForUsersUntilTheyEnd() {
         put("admin", ADMIN);
         Accounts.NewToken token = ask(adminService -> adminService.accounts().createToken("admin", "backup", null));
-        Accounts.NewToken ended = ask(adminService -> adminService.accounts().createToken("admin", "old", Instant.EPOCH));
+        Accounts.NewToken ended =
+                ask(adminService -> adminService.accounts().createToken("admin", "old", Instant.EPOCH));
 
         assertThat(authentication.byToken(ShardFixture.HOST, token.token()).name())
                 .isEqualTo("admin");
@@ -229,8 +239,11 @@ class AccessControlTest {
         put("anna", new AccountChange(Role.READER, null, "annas-password", null, null));
         assertThat(broker.catalog().settings().values()).noneMatch(text -> text.contains("admin-secret"));
         assertThat(ADMIN.toString()).doesNotContain("admin-secret");
-        assertRefused(ErrorCode.NOT_PERMITTED, () -> ask(adminService -> adminService.keyValues().in(SettingKey.ACCOUNTS)));
-        assertThat(ask(adminService -> adminService.accounts().list()).toString()).doesNotContain("secret=");
+        assertRefused(
+                ErrorCode.NOT_PERMITTED,
+                () -> ask(adminService -> adminService.keyValues().in(SettingKey.ACCOUNTS)));
+        assertThat(ask(adminService -> adminService.accounts().list()).toString())
+                .doesNotContain("secret=");
     }
 
     private static Topics.Change change() {

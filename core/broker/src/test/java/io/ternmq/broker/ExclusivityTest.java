@@ -1,14 +1,20 @@
 package io.ternmq.broker;
-import io.ternmq.shard.ShardFixture;
-import io.ternmq.shard.Consuming;
-
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ternmq.shard.Consuming.Held;
+import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.QueueOwnership;
-import io.ternmq.broker.account.Principal;
+import io.ternmq.broker.member.ConsumerJoin;
+import io.ternmq.broker.member.ConsumerKind;
+import io.ternmq.broker.member.Member;
+import io.ternmq.broker.member.Membership;
+import io.ternmq.broker.request.CommittedReplies;
+import io.ternmq.log.LogSettings;
+import io.ternmq.log.storage.FaultyDisk;
+import io.ternmq.shard.Consuming;
+import io.ternmq.shard.Consuming.Held;
+import io.ternmq.shard.ShardFixture;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.claim.AcknowledgedOffsets;
@@ -16,14 +22,7 @@ import io.ternmq.shard.claim.QueueClaim;
 import io.ternmq.shard.claim.StandInConnection;
 import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.lease.QueueRef;
-import io.ternmq.broker.member.ConsumerJoin;
-import io.ternmq.broker.member.ConsumerKind;
-import io.ternmq.broker.member.Member;
-import io.ternmq.broker.member.Membership;
 import io.ternmq.shard.record.CommittedOffset;
-import io.ternmq.broker.request.CommittedReplies;
-import io.ternmq.log.LogSettings;
-import io.ternmq.log.storage.FaultyDisk;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

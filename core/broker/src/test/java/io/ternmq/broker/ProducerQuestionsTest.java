@@ -1,24 +1,23 @@
 package io.ternmq.broker;
-import io.ternmq.shard.ShardFixture;
-
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.TransactionCheckTransport;
-import io.ternmq.broker.account.Principal;
-import io.ternmq.shard.claim.Connection;
-import io.ternmq.shard.claim.StandInConnection;
 import io.ternmq.broker.member.Member;
 import io.ternmq.broker.member.Membership;
-import io.ternmq.shard.record.HalfMessage;
 import io.ternmq.broker.request.CommittedReplies;
-import io.ternmq.shard.transaction.HalfRule;
-import io.ternmq.shard.transaction.TransactionSettings;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.TurnedClock;
 import io.ternmq.log.storage.DiskDirectory;
+import io.ternmq.shard.ShardFixture;
+import io.ternmq.shard.claim.Connection;
+import io.ternmq.shard.claim.StandInConnection;
+import io.ternmq.shard.record.HalfMessage;
+import io.ternmq.shard.transaction.HalfRule;
+import io.ternmq.shard.transaction.TransactionSettings;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;

@@ -1,12 +1,11 @@
 package io.ternmq.broker;
-import io.ternmq.shard.ShardFixture;
-
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ternmq.shard.claim.Connection;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.FaultyDisk;
+import io.ternmq.shard.ShardFixture;
+import io.ternmq.shard.claim.Connection;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;

@@ -1,26 +1,25 @@
 package io.ternmq.broker;
-import io.ternmq.shard.ShardFixture;
-
 
 import io.ternmq.broker.account.Principal;
-import io.ternmq.shard.catalog.Rate;
-import io.ternmq.shard.claim.Connection;
-import io.ternmq.shard.command.Command;
-import io.ternmq.shard.command.RejectedException;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.CommittedReplies;
 import io.ternmq.broker.request.Completion;
 import io.ternmq.broker.request.LoopReplies;
 import io.ternmq.broker.request.MemoryLimit;
-import io.ternmq.broker.send.ProduceRequest;
 import io.ternmq.broker.send.ProduceCallback;
 import io.ternmq.broker.send.ProduceOptions;
+import io.ternmq.broker.send.ProduceRequest;
 import io.ternmq.broker.send.ProduceService;
 import io.ternmq.broker.send.StoredMessages;
 import io.ternmq.broker.traffic.ClientThrottles;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.protocol.message.MessageProperties;
+import io.ternmq.shard.ShardFixture;
+import io.ternmq.shard.catalog.Rate;
+import io.ternmq.shard.claim.Connection;
+import io.ternmq.shard.command.Command;
+import io.ternmq.shard.command.RejectedException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

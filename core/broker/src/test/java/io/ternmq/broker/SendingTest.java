@@ -1,17 +1,16 @@
 package io.ternmq.broker;
-import io.ternmq.shard.ShardFixture;
-
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.broker.Sender.Heard;
-import io.ternmq.shard.catalog.GroupConfig;
-import io.ternmq.shard.command.KeyHashes;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.StateCommands;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.protocol.message.KeyHash;
+import io.ternmq.shard.ShardFixture;
+import io.ternmq.shard.catalog.GroupConfig;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.KeyHashes;
+import io.ternmq.shard.command.StateCommands;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;

@@ -1,21 +1,9 @@
 package io.ternmq.broker;
-import io.ternmq.shard.ShardFixture;
-import io.ternmq.shard.ShardSettings;
-import io.ternmq.shard.ShardListener;
-import io.ternmq.shard.Shard;
-
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.ternmq.shard.ShardSettings.Flush;
 import io.ternmq.broker.core.ReaderPool;
-import io.ternmq.shard.command.AppendCommand;
-import io.ternmq.shard.command.Command;
-import io.ternmq.shard.command.Decision;
-import io.ternmq.shard.command.EncodedMessage;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.delay.DelayLevels;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.LogSettings.CheckpointInterval;
 import io.ternmq.log.ReadLimits;
@@ -23,6 +11,17 @@ import io.ternmq.log.ReadResult;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.log.TagFilter;
 import io.ternmq.log.storage.DiskDirectory;
+import io.ternmq.shard.Shard;
+import io.ternmq.shard.ShardFixture;
+import io.ternmq.shard.ShardListener;
+import io.ternmq.shard.ShardSettings;
+import io.ternmq.shard.ShardSettings.Flush;
+import io.ternmq.shard.command.AppendCommand;
+import io.ternmq.shard.command.Command;
+import io.ternmq.shard.command.Decision;
+import io.ternmq.shard.command.EncodedMessage;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.delay.DelayLevels;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

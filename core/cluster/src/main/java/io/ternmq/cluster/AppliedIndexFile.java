@@ -33,7 +33,8 @@ final class AppliedIndexFile {
         ByteBuffer bytes = ByteBuffer.allocate(BYTES);
         try (StorageFile file = directory.open(NAME, OpenMode.READ)) {
             if (file.size() != BYTES || file.read(bytes, 0) != BYTES) {
-                throw new IOException(directory + "/" + NAME + ": not " + BYTES + " bytes (expected: as TernMQ wrote it)");
+                throw new IOException(
+                        directory + "/" + NAME + ": not " + BYTES + " bytes (expected: as TernMQ wrote it)");
             }
         }
         bytes.flip();
@@ -49,7 +50,10 @@ final class AppliedIndexFile {
     /** Returns after fsync. */
     void write(AppliedIndex appliedIndex) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(BYTES);
-        bytes.putInt(FORMAT).putLong(appliedIndex.term()).putLong(appliedIndex.index()).putLong(appliedIndex.position());
+        bytes.putInt(FORMAT)
+                .putLong(appliedIndex.term())
+                .putLong(appliedIndex.index())
+                .putLong(appliedIndex.position());
         bytes.putInt(checksum(bytes)).flip();
         try (StorageFile file = directory.open(TEMPORARY, OpenMode.CREATE)) {
             file.write(bytes, 0);

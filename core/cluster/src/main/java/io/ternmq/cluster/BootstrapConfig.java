@@ -23,7 +23,10 @@ record BootstrapConfig(ClusterLayout layout, List<String> nodes) {
     static BootstrapConfig of(ClusterSettings settings) {
         return new BootstrapConfig(
                 settings.shard().layout(),
-                settings.bootstrapNodes().stream().map(NodeAddress::toString).sorted().toList());
+                settings.bootstrapNodes().stream()
+                        .map(NodeAddress::toString)
+                        .sorted()
+                        .toList());
     }
 
     String text() {

@@ -1,7 +1,7 @@
 package io.ternmq.cluster;
 
-import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.cluster.Observers.Observer;
+import io.ternmq.shard.catalog.Catalog;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -48,8 +48,7 @@ final class CatalogPages {
         long settingsNow = current.settingsVersion();
         if (current != encodedCatalog || topicsNow != topicsVersion || settingsNow != settingsVersion) {
             image = CatalogImage.encode(current);
-            version = ThreadLocalRandom.current()
-                    .nextLong(); // random, so it differs between nodes and across restarts
+            version = ThreadLocalRandom.current().nextLong(); // random, so it differs between nodes and across restarts
             encodedCatalog = current;
             topicsVersion = topicsNow;
             settingsVersion = settingsNow;

@@ -63,7 +63,8 @@ final class ClockMonitor implements AutoCloseable {
         var aheadMs = new long[current.group().getPeers().size()];
         int count = 1; // slot 0 is this node, with offset 0
         for (RaftPeer other : Peers.others(current.group(), current.own())) {
-            long unusedMs = peers.timeMs(other.getId()); // connects first, so that the measurement excludes connection setup
+            long unusedMs =
+                    peers.timeMs(other.getId()); // connects first, so that the measurement excludes connection setup
             long requestMs = clock.time();
             long otherMs = peers.timeMs(other.getId());
             long responseMs = clock.time();
@@ -95,7 +96,8 @@ final class ClockMonitor implements AutoCloseable {
     private void update(long skewMs) {
         if (skewMs != 0 && !isSkewed) {
             LOG.error(
-                    "This node's clock is {} {} those of the other nodes, so it avoids leadership while " + "another node is eligible. Synchronize the clock",
+                    "This node's clock is {} {} those of the other nodes, so it avoids leadership while "
+                            + "another node is eligible. Synchronize the clock",
                     Duration.ofMillis(Math.abs(skewMs)),
                     skewMs > 0 ? "ahead of" : "behind");
         } else if (skewMs == 0 && isSkewed) {

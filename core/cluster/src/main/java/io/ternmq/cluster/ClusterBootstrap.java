@@ -49,8 +49,10 @@ final class ClusterBootstrap {
 
     /** Returns the shard's initial Raft group. All bootstrap nodes compute the same result. */
     RaftGroup initialGroup() {
-        List<String> names =
-                settings.bootstrapNodes().stream().map(NodeAddress::toString).sorted().toList();
+        List<String> names = settings.bootstrapNodes().stream()
+                .map(NodeAddress::toString)
+                .sorted()
+                .toList();
         UUID id = UUID.nameUUIDFromBytes(String.join(",", names).getBytes(StandardCharsets.UTF_8));
         return RaftGroup.valueOf(
                 RaftGroupId.valueOf(id),
@@ -62,7 +64,8 @@ final class ClusterBootstrap {
     /** Returns the initial Raft group with this node as its only member. */
     RaftGroup singleNodeGroup() {
         return RaftGroup.valueOf(
-                initialGroup().getGroupId(), NodeMembership.peer(NodeMembership.bootstrapId(settings.own()), settings.own()));
+                initialGroup().getGroupId(),
+                NodeMembership.peer(NodeMembership.bootstrapId(settings.own()), settings.own()));
     }
 
     /** Returns a fingerprint that is equal for equal logs, and empty for an empty log. */
@@ -110,7 +113,8 @@ final class ClusterBootstrap {
                     unreachable.add(node);
                 }
             }
-            boolean isUnanimous = unreachable.isEmpty() && queriesAll && settings.join().isEmpty();
+            boolean isUnanimous =
+                    unreachable.isEmpty() && queriesAll && settings.join().isEmpty();
             if (difference == null && isUnanimous) {
                 difference = conflict(data);
             }

@@ -179,7 +179,10 @@ public final class ClusterControl implements AutoCloseable {
     }
 
     private boolean hasQuorum() {
-        return 2 * nodes().stream().filter(node -> !node.role().equals(ROLE_UNREACHABLE)).count()
+        return 2
+                        * nodes().stream()
+                                .filter(node -> !node.role().equals(ROLE_UNREACHABLE))
+                                .count()
                 > group.getPeers().size();
     }
 

@@ -1,9 +1,5 @@
 package io.ternmq.cluster;
 
-import io.ternmq.shard.ShardLog;
-import io.ternmq.shard.catalog.Catalog;
-import io.ternmq.shard.tail.FoundRecord;
-import io.ternmq.shard.tail.LogTail;
 import io.ternmq.cluster.LogStateMachine.Events;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.LogEnd;
@@ -12,6 +8,10 @@ import io.ternmq.log.ReadScratch;
 import io.ternmq.log.storage.DiskDirectory;
 import io.ternmq.log.storage.OwnerOnly;
 import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.shard.ShardLog;
+import io.ternmq.shard.catalog.Catalog;
+import io.ternmq.shard.tail.FoundRecord;
+import io.ternmq.shard.tail.LogTail;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -107,7 +107,8 @@ public final class ClusterNode implements AutoCloseable {
         this.balance = new LeaderBalance(
                 settings.shard(), host::placement, settings.own(), settings.electionTimeoutMs(), clock);
         this.ratis = new RatisNode(this::builder);
-        this.appliedIndexTracker = new AppliedIndexTracker(new AppliedIndexFile(DiskDirectory.open(settings.directory())));
+        this.appliedIndexTracker =
+                new AppliedIndexTracker(new AppliedIndexFile(DiskDirectory.open(settings.directory())));
         this.corruptRanges = new CorruptRanges(clock);
         this.diskStall = new StallDetector(clock, STALLED_TIMEOUTS_MAX * settings.electionTimeoutMs());
         this.diskMonitor = new DiskMonitor(settings.directory(), clock, this::transferToNodeWithSpace);
@@ -130,15 +131,20 @@ public final class ClusterNode implements AutoCloseable {
                 new CatalogPages(replica::catalog, observers),
                 reads);
         this.membershipMonitor = new MembershipMonitor(
-                settings, this::nodesIfFollowing, () -> appliedIndexTracker.written().index(), host::replaced);
+                settings,
+                this::nodesIfFollowing,
+                () -> appliedIndexTracker.written().index(),
+                host::replaced);
         this.moves = new ReplicaBalancer(settings, host::placement, this::layout, clock);
         this.copy = new ReplicaCopy(settings, new CopyActions());
 
         this.leaderLocator = new LeaderLocator(ratis, clock, settings.identity());
-        this.leaderMonitor = new LeaderMonitor(this::findLeader, host::servedBy, this::onLeaderStatus, clock, settings.identity());
+        this.leaderMonitor =
+                new LeaderMonitor(this::findLeader, host::servedBy, this::onLeaderStatus, clock, settings.identity());
         this.clockMonitor = new ClockMonitor(this::peersToPoll, clock, settings.identity());
         this.logFetcher = new LogFetcher(host, settings.shardDirectory(), appliedIndexTracker, this::isStopped);
-        this.catchUp = new CatchUp(settings, ratis, membership, replica, appliedIndexTracker, logFetcher, this::restartRaft, clock);
+        this.catchUp = new CatchUp(
+                settings, ratis, membership, replica, appliedIndexTracker, logFetcher, this::restartRaft, clock);
     }
 
     /**
@@ -205,7 +211,8 @@ public final class ClusterNode implements AutoCloseable {
 
     private void serve() throws IOException {
         NodeMembership known = membership.get();
-        new RaftStorageFiles(settings.directory()).deleteOutdated(appliedIndexTracker.flushed().index());
+        new RaftStorageFiles(settings.directory())
+                .deleteOutdated(appliedIndexTracker.flushed().index());
         ratis.serve(known.id(), known.group());
     }
 
@@ -406,8 +413,8 @@ public final class ClusterNode implements AutoCloseable {
                         settings.own().peerAddress(),
                         settings.electionTimeoutMs(),
                         Runtime.getRuntime().maxMemory() / layout.shards()))
-                .setStateMachineRegistry(
-                        group -> new LogStateMachine(replica, appliedIndexTracker, peerService, ratis.clientId(), new RatisEvents()));
+                .setStateMachineRegistry(group -> new LogStateMachine(
+                        replica, appliedIndexTracker, peerService, ratis.clientId(), new RatisEvents()));
     }
 
     private void fsyncVote() {
@@ -457,7 +464,8 @@ public final class ClusterNode implements AutoCloseable {
         try {
             membership.update(ratis.nodes());
         } catch (IOException | IllegalStateException e) {
-            LOG.debug("Failed to persist the membership, retrying later", e); // Ratis is restarting, or the disk is full
+            LOG.debug(
+                    "Failed to persist the membership, retrying later", e); // Ratis is restarting, or the disk is full
         }
     }
 

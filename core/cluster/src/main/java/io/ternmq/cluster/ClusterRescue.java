@@ -46,7 +46,8 @@ public final class ClusterRescue {
         if (NodeMembership.read(directory) == null) {
             throw new IOException(directory + ": not a cluster node (expected: a directory written by a cluster node)");
         }
-        long knownIndex = new AppliedIndexFile(DiskDirectory.open(directory)).read().index();
+        long knownIndex =
+                new AppliedIndexFile(DiskDirectory.open(directory)).read().index();
         int count = 0;
         var parts = new BatchParts();
         for (LogEntryProto entry : new RaftStorageFiles(directory).entriesAfter(knownIndex)) {
@@ -68,7 +69,8 @@ public final class ClusterRescue {
     private static void append(ByteBuffer entries, CommitLog log) throws IOException {
         try {
             if (!log.appendReplicated(entries)) {
-                throw new IOException(log.storageName() + ": full (expected: free space for the unapplied Raft entries)");
+                throw new IOException(
+                        log.storageName() + ": full (expected: free space for the unapplied Raft entries)");
             }
         } catch (DivergentEntryException e) {
             throw new IOException("the unapplied Raft entries do not continue the log: " + e.getMessage(), e);

@@ -29,8 +29,8 @@ public record ClusterSettings(
         ShardSpec shard) {
     public ClusterSettings {
         if (bootstrapNodes.isEmpty() == join.isEmpty()) {
-            throw new IllegalArgumentException(
-                    "nodes of a new cluster: " + bootstrapNodes + ", of a running one: " + join + " (expected: one of the two)");
+            throw new IllegalArgumentException("nodes of a new cluster: " + bootstrapNodes + ", of a running one: "
+                    + join + " (expected: one of the two)");
         }
         if (!bootstrapNodes.isEmpty() && !bootstrapNodes.contains(own)) {
             throw new IllegalArgumentException("nodes: " + bootstrapNodes + " (expected: " + own + " among them)");

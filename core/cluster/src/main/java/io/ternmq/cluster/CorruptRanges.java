@@ -46,7 +46,8 @@ final class CorruptRanges {
         boolean isLeft = !ranges.isEmpty();
         if (isLeft && !isRetrying) {
             LOG.error(
-                    "Failed to repair {} corrupt log ranges (the first at position {}) from other replicas; " + "retrying every {} s",
+                    "Failed to repair {} corrupt log ranges (the first at position {}) from other replicas; "
+                            + "retrying every {} s",
                     ranges.size(),
                     ranges.element().position(),
                     RETRY_MS / 1_000);

@@ -27,7 +27,12 @@ final class LeaderBalance {
      * @param placement the placement of all shards; used only if a replication factor is set
      * @param heartbeatTimeoutMs a follower without a heartbeat for longer is not in sync
      */
-    LeaderBalance(ShardSpec shard, Supplier<ReplicaPlacement> placement, NodeAddress own, long heartbeatTimeoutMs, EpochClock clock) {
+    LeaderBalance(
+            ShardSpec shard,
+            Supplier<ReplicaPlacement> placement,
+            NodeAddress own,
+            long heartbeatTimeoutMs,
+            EpochClock clock) {
         this.placement = placement;
         this.heartbeatTimeoutMs = heartbeatTimeoutMs;
         this.shard = shard;

@@ -101,8 +101,7 @@ final class LeadershipTransfer {
         Set<NodeAddress> down = new HashSet<>();
         for (FollowerView follower : ratis.followers(replica::lagMs)) {
             try {
-                String unused =
-                        PeerRpc.TRANSFER.call(follower.address(), identity, own.toString(), ANNOUNCE_MS_MAX);
+                String unused = PeerRpc.TRANSFER.call(follower.address(), identity, own.toString(), ANNOUNCE_MS_MAX);
             } catch (IOException e) {
                 LOG.debug("Failed to announce the leadership transfer to {}", follower.address(), e);
                 if (Status.fromThrowable(e).getCode() == Status.Code.UNAVAILABLE) {

@@ -1,10 +1,10 @@
 package io.ternmq.cluster;
 
-import io.ternmq.shard.ShardLog;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.DivergentEntryException;
 import io.ternmq.log.LogOpenException;
 import io.ternmq.log.storage.OwnerOnly;
+import io.ternmq.shard.ShardLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -176,9 +176,7 @@ final class LogFetcher {
         }
         Files.move(directory, aside);
         OwnerOnly.createDirectories(directory);
-        LOG.warn(
-                "The local log is corrupt or belongs to another cluster; moved it to {}, which can be deleted",
-                aside);
+        LOG.warn("The local log is corrupt or belongs to another cluster; moved it to {}, which can be deleted", aside);
     }
 
     private void copyFiles(RaftPeer node, NodeStatus source, Peers peers) throws IOException {

@@ -28,7 +28,8 @@ final class LogRepair {
         }
         if (bytes > BYTES_MAX) {
             LOG.error(
-                    "{} corrupt bytes at position {} are too many to repair online (expected: at most {}). " + "Stop the node, move its data directory away and restart it, so that it copies the log",
+                    "{} corrupt bytes at position {} are too many to repair online (expected: at most {}). "
+                            + "Stop the node, move its data directory away and restart it, so that it copies the log",
                     bytes,
                     position,
                     BYTES_MAX);

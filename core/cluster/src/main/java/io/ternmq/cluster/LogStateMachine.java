@@ -55,7 +55,8 @@ final class LogStateMachine extends BaseStateMachine {
     private volatile long purgedIndex;
 
     /** @param own the only client id that may write */
-    LogStateMachine(Replica replica, AppliedIndexTracker appliedIndexTracker, PeerService peers, ClientId own, Events events) {
+    LogStateMachine(
+            Replica replica, AppliedIndexTracker appliedIndexTracker, PeerService peers, ClientId own, Events events) {
         this.replica = replica;
         this.appliedIndexTracker = appliedIndexTracker;
         this.peers = peers;
@@ -157,7 +158,8 @@ final class LogStateMachine extends BaseStateMachine {
 
     @Override
     public CompletableFuture<TermIndex> notifyInstallSnapshotFromLeader(RoleInfoProto role, TermIndex firstInLog) {
-        return events.installSnapshot().thenApply(appliedIndex -> TermIndex.valueOf(appliedIndex.term(), appliedIndex.index()));
+        return events.installSnapshot()
+                .thenApply(appliedIndex -> TermIndex.valueOf(appliedIndex.term(), appliedIndex.index()));
     }
 
     @Override

@@ -1,12 +1,12 @@
 package io.ternmq.cluster;
 
+import io.ternmq.log.ReadScratch;
+import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.tail.FoundRecord;
 import io.ternmq.shard.tail.LogTail;
 import io.ternmq.shard.tail.TopicSelection;
-import io.ternmq.log.ReadScratch;
-import io.ternmq.protocol.message.MessageRecord;
-import io.ternmq.protocol.message.MessageRecordLayout;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -94,7 +94,8 @@ final class MessagePages {
         boolean fits = true;
         while (request.remaining() >= Long.BYTES && fits) {
             int before = response.size();
-            boolean isKnown = reads.find(new long[] {request.getLong()}, (i, record) -> write(record, response), scratch);
+            boolean isKnown =
+                    reads.find(new long[] {request.getLong()}, (i, record) -> write(record, response), scratch);
             if (!isKnown) {
                 throw new IOException("this node does not have the message yet");
             }

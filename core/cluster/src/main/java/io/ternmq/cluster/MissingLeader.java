@@ -45,7 +45,9 @@ final class MissingLeader {
         } else if (!logged && nowMs - sinceMs >= MISSING_MS) {
             logged = true;
             LOG.warn(
-                    "This node has found no leader for {} s. Other nodes: {}", MISSING_MS / 1_000, peerStates(group, own));
+                    "This node has found no leader for {} s. Other nodes: {}",
+                    MISSING_MS / 1_000,
+                    peerStates(group, own));
         }
     }
 
@@ -62,7 +64,9 @@ final class MissingLeader {
 
     private static String peerState(Peers peers, RaftPeer node) {
         try {
-            return peers.status(node.getId()).serves() ? "is the leader, but its heartbeats do not arrive" : "responds, but is not the leader";
+            return peers.status(node.getId()).serves()
+                    ? "is the leader, but its heartbeats do not arrive"
+                    : "responds, but is not the leader";
         } catch (IOException e) {
             Throwable cause = e;
             while (cause.getCause() != null) {

@@ -10,7 +10,8 @@ import java.util.Comparator;
  */
 public record NodeAddress(String host, int port) {
     /** An ordering that all nodes agree on. */
-    static final Comparator<NodeAddress> ORDER = Comparator.comparing(NodeAddress::host).thenComparingInt(NodeAddress::port);
+    static final Comparator<NodeAddress> ORDER =
+            Comparator.comparing(NodeAddress::host).thenComparingInt(NodeAddress::port);
 
     private static final int PORT_MAX = 65_535;
 

@@ -109,7 +109,10 @@ record NodeMembership(RaftPeerId id, RaftGroup group, ClusterLayout layout, bool
     }
 
     static List<NodeAddress> addresses(Collection<RaftPeer> nodes) {
-        return nodes.stream().map(NodeMembership::address).sorted(NodeAddress.ORDER).toList();
+        return nodes.stream()
+                .map(NodeMembership::address)
+                .sorted(NodeAddress.ORDER)
+                .toList();
     }
 
     /** Returns the content of the file. */

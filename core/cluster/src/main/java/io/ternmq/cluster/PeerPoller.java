@@ -34,10 +34,7 @@ final class PeerPoller implements AutoCloseable {
                     try {
                         round.run();
                     } catch (RuntimeException e) { // an uncaught exception would cancel the schedule
-                        LOG.warn(
-                                "{} failed, retrying",
-                                Thread.currentThread().getName(),
-                                e);
+                        LOG.warn("{} failed, retrying", Thread.currentThread().getName(), e);
                     }
                 },
                 0,

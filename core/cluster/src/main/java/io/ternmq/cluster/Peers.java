@@ -41,8 +41,7 @@ final class Peers implements AutoCloseable {
     /** Returns a Ratis client that never retries. */
     static RaftClient client(RaftGroup group, @Nullable NodeIdentity identity, long timeoutMs) {
         RaftProperties properties = RatisSettings.client();
-        RaftClientConfigKeys.Rpc.setRequestTimeout(
-                properties, TimeDuration.valueOf(timeoutMs, TimeUnit.MILLISECONDS));
+        RaftClientConfigKeys.Rpc.setRequestTimeout(properties, TimeDuration.valueOf(timeoutMs, TimeUnit.MILLISECONDS));
         return newClient(group, identity)
                 .setProperties(properties)
                 .setRetryPolicy(RetryPolicies.noRetry())

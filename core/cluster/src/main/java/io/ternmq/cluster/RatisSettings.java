@@ -95,19 +95,24 @@ final class RatisSettings {
         RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 2);
         RaftServerConfigKeys.Log.setSegmentCacheSizeMax(properties, segment);
         RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf(ENTRY_MAX.getSize() + Long.BYTES));
-        RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false); // otherwise a metadata entry follows each batch. Below: a batch that is resent while it is being written is acknowledged when that write completes, not from memory.
+        RaftServerConfigKeys.Log.setLogMetadataEnabled(
+                properties,
+                false); // otherwise a metadata entry follows each batch. Below: a batch that is resent while it is
+        // being written is acknowledged when that write completes, not from memory.
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, true);
         RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);
         RaftServerConfigKeys.Log.setPurgeGap(properties, 1);
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, ENTRY_MAX);
-        RaftServerConfigKeys.Log.Appender.setInstallSnapshotEnabled(properties, false); // the shard's log is the snapshot
+        RaftServerConfigKeys.Log.Appender.setInstallSnapshotEnabled(
+                properties, false); // the shard's log is the snapshot
         RaftServerConfigKeys.Log.Appender.setWaitTimeMin(
                 properties, TimeDuration.valueOf(0, MS)); // otherwise every batch is delayed
         RaftServerConfigKeys.Log.Appender.setRetryPolicy(properties, RETRY_POLICY);
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, true);
         RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, SNAPSHOT_EVERY_BATCHES);
         RaftServerConfigKeys.Snapshot.setCreationGap(properties, 1);
-        RaftServerConfigKeys.RetryCache.setExpiryTime(properties, TimeDuration.valueOf(2_000, MS)); // the cache holds batches in memory
+        RaftServerConfigKeys.RetryCache.setExpiryTime(
+                properties, TimeDuration.valueOf(2_000, MS)); // the cache holds batches in memory
     }
 
     private static void threads(RaftProperties properties) {

@@ -64,8 +64,8 @@ final class Reconfiguration {
             RoleInfoProto role = info.getRoleInfoProto();
             long term = role.getLeaderInfo().getTerm();
             if (role.getRole() == RaftPeerRole.LEADER && (newest == null || term > newest.term())) {
-                newest =
-                        new Leader(NodeMembership.peer(role.getSelf().getId().toStringUtf8(), node), term, info.getGroup());
+                newest = new Leader(
+                        NodeMembership.peer(role.getSelf().getId().toStringUtf8(), node), term, info.getGroup());
             }
         }
         if (newest == null) {

@@ -1,9 +1,9 @@
 package io.ternmq.cluster;
 
+import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.shard.tail.FoundRecord;
 import io.ternmq.shard.tail.LogTail;
 import io.ternmq.shard.tail.TopicSelection;
-import io.ternmq.protocol.message.MessageRecord;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;

@@ -1,7 +1,7 @@
 package io.ternmq.cluster;
 
-import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.cluster.Observers.Observer;
+import io.ternmq.shard.catalog.Catalog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -125,11 +125,14 @@ final class RemoteShard implements AutoCloseable {
                 copy(peers, source);
             }
             if (isDue()) {
-                updateMembers(source == null ? search() : peers.group(source.node().getId()));
+                updateMembers(
+                        source == null ? search() : peers.group(source.node().getId()));
             }
         } catch (IOException e) {
             LOG.debug(
-                    "Failed to poll the replicas of shard {}, retrying", settings.shard().number(), e);
+                    "Failed to poll the replicas of shard {}, retrying",
+                    settings.shard().number(),
+                    e);
         }
     }
 
@@ -192,8 +195,9 @@ final class RemoteShard implements AutoCloseable {
 
     /** No known replica responds, so other nodes are queried for the current replicas. */
     private @Nullable RaftGroup search() {
-        List<NodeAddress> nodes = new ArrayList<>(
-                nodeMembership.group().getPeers().stream().map(NodeMembership::address).toList());
+        List<NodeAddress> nodes = new ArrayList<>(nodeMembership.group().getPeers().stream()
+                .map(NodeMembership::address)
+                .toList());
         nodes.addAll(settings.bootstrapNodes());
         nodes.addAll(settings.join());
         nodes.remove(settings.own());

@@ -1,7 +1,5 @@
 package io.ternmq.cluster;
 
-import io.ternmq.shard.ShardLog;
-import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.cluster.EventQueue.Applied;
 import io.ternmq.cluster.EventQueue.Event;
 import io.ternmq.cluster.EventQueue.Lost;
@@ -9,6 +7,8 @@ import io.ternmq.cluster.EventQueue.Ready;
 import io.ternmq.cluster.EventQueue.Task;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.EntryCommitter;
+import io.ternmq.shard.ShardLog;
+import io.ternmq.shard.catalog.Catalog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.function.BooleanSupplier;
@@ -132,7 +132,9 @@ final class Replica implements EntryCommitter {
     /** Called when this node has lost leadership. */
     void lost() {
         leadingTerm = NOT_LEADING;
-        events.add(new Lost()); // queued before the batch is abandoned, because it may be reported as committed from then on
+        events.add(
+                new Lost()); // queued before the batch is abandoned, because it may be reported as committed from then
+        // on
         PendingBatch own = pending;
         if (own != null) {
             own.lose();
@@ -172,7 +174,8 @@ final class Replica implements EntryCommitter {
         long index = own.await();
         pending = null;
         if (index < 0) {
-            throw new LeadershipLostException("this node lost leadership; the outcome of in-flight requests is unknown");
+            throw new LeadershipLostException(
+                    "this node lost leadership; the outcome of in-flight requests is unknown");
         }
         return index;
     }
@@ -315,7 +318,8 @@ final class Replica implements EntryCommitter {
         }
         if (hasDiverged) {
             throw new IllegalStateException(
-                    "the state diverges from the leader's even after it was rebuilt from the log. Stop this " + "node, move its data directory away and restart it, so that it copies the log");
+                    "the state diverges from the leader's even after it was rebuilt from the log. Stop this "
+                            + "node, move its data directory away and restart it, so that it copies the log");
         }
         hasDiverged = true;
         LOG.error("The state diverges from the leader's; rebuilding it from the log");

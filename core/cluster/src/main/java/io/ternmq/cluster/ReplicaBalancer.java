@@ -28,7 +28,10 @@ final class ReplicaBalancer implements AutoCloseable {
     private long leaderSinceMs = Long.MAX_VALUE;
 
     ReplicaBalancer(
-            ClusterSettings settings, Supplier<ReplicaPlacement> placement, Supplier<ClusterLayout> layout, EpochClock clock) {
+            ClusterSettings settings,
+            Supplier<ReplicaPlacement> placement,
+            Supplier<ClusterLayout> layout,
+            EpochClock clock) {
         this.placement = placement;
         this.settings = settings;
         this.layout = layout;
@@ -69,7 +72,10 @@ final class ReplicaBalancer implements AutoCloseable {
             failedRounds = 0;
         } catch (IOException | IllegalStateException e) {
             if (++failedRounds == FAILED_ROUNDS_MAX) { // a node is briefly unreachable after it has copied a shard
-                LOG.warn("Failed to move a replica of shard {}, retrying: {}", move.shard(), String.valueOf(e.getMessage()));
+                LOG.warn(
+                        "Failed to move a replica of shard {}, retrying: {}",
+                        move.shard(),
+                        String.valueOf(e.getMessage()));
             }
         }
     }

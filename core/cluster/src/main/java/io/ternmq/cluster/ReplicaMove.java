@@ -47,7 +47,8 @@ record ReplicaMove(int shard, NodeAddress node, boolean isAdded) {
     }
 
     /** Replicas on unreachable nodes are removed first. */
-    private static NodeAddress surplus(List<NodeAddress> members, Collection<NodeAddress> alive, Comparator<NodeAddress> byLoad) {
+    private static NodeAddress surplus(
+            List<NodeAddress> members, Collection<NodeAddress> alive, Comparator<NodeAddress> byLoad) {
         return members.stream()
                 .max(Comparator.<NodeAddress, Boolean>comparing(node -> !alive.contains(node))
                         .thenComparing(byLoad))
@@ -64,7 +65,10 @@ record ReplicaMove(int shard, NodeAddress node, boolean isAdded) {
 
     /** Moves a replica from the most loaded to the least loaded node if they differ by at least two. */
     private static @Nullable ReplicaMove rebalance(
-            ReplicaPlacement replicaPlacement, Collection<NodeAddress> alive, Comparator<NodeAddress> byLoad, Map<NodeAddress, Integer> loads) {
+            ReplicaPlacement replicaPlacement,
+            Collection<NodeAddress> alive,
+            Comparator<NodeAddress> byLoad,
+            Map<NodeAddress, Integer> loads) {
         NodeAddress most = Collections.max(alive, byLoad);
         NodeAddress least = Collections.min(alive, byLoad);
         if (loads.getOrDefault(most, 0) - loads.getOrDefault(least, 0) < 2) {
@@ -75,7 +79,8 @@ record ReplicaMove(int shard, NodeAddress node, boolean isAdded) {
                 .filter(shard -> replicaPlacement.members().get(shard).contains(most))
                 .filter(shard -> !replicaPlacement.members().get(shard).contains(least))
                 .boxed()
-                .min(Comparator.comparing(shard -> leaders.get(shard).equals(most))) // shards that the node leads are moved last
+                .min(Comparator.comparing(
+                        shard -> leaders.get(shard).equals(most))) // shards that the node leads are moved last
                 .map(shard -> new ReplicaMove(shard, least, true))
                 .orElse(null);
     }

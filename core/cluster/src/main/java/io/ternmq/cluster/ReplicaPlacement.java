@@ -87,7 +87,8 @@ public record ReplicaPlacement(List<List<NodeAddress>> members) {
         while (!next.isEmpty()) {
             NodeAddress source = next.remove();
             for (int shard = 0; shard < leaders.size(); shard++) {
-                for (NodeAddress target : leaders.get(shard).equals(source) ? members.get(shard) : List.<NodeAddress>of()) {
+                for (NodeAddress target :
+                        leaders.get(shard).equals(source) ? members.get(shard) : List.<NodeAddress>of()) {
                     if (seen.add(target)) {
                         shardFor.put(target, shard);
                         next.add(target);
@@ -102,7 +103,8 @@ public record ReplicaPlacement(List<List<NodeAddress>> members) {
         return false;
     }
 
-    private static void shiftLeaders(NodeAddress last, NodeAddress first, Map<NodeAddress, Integer> shardFor, List<NodeAddress> leaders) {
+    private static void shiftLeaders(
+            NodeAddress last, NodeAddress first, Map<NodeAddress, Integer> shardFor, List<NodeAddress> leaders) {
         for (NodeAddress target = last; !target.equals(first); ) {
             int shard = Objects.requireNonNull(shardFor.get(target));
             target = leaders.set(shard, target); // continues with the shard's previous leader

@@ -1,12 +1,12 @@
 package io.ternmq.cluster;
 
+import io.ternmq.log.CommitLog;
+import io.ternmq.log.ReadScratch;
+import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.command.FormerPosition;
 import io.ternmq.shard.tail.FoundRecord;
 import io.ternmq.shard.tail.LogTail;
-import io.ternmq.log.CommitLog;
-import io.ternmq.log.ReadScratch;
-import io.ternmq.protocol.message.MessageRecord;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -49,7 +49,8 @@ final class ShardReads {
     boolean find(long[] positions, FoundRecord found, ReadScratch scratch) {
         CommitLog current = log.get();
         boolean[] isComplete = new boolean[1];
-        boolean isOpen = current != null && current.readIfOpen(open -> isComplete[0] = find(open, positions, found, scratch));
+        boolean isOpen =
+                current != null && current.readIfOpen(open -> isComplete[0] = find(open, positions, found, scratch));
         return isOpen && isComplete[0];
     }
 

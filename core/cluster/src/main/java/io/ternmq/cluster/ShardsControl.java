@@ -83,7 +83,8 @@ public final class ShardsControl implements AutoCloseable {
      */
     public void remove(NodeAddress node) throws IOException {
         if (shards.get(0).layout().isSpread() && isReachable(node)) {
-            throw new IOException(node + " is still running (expected: a stopped node; its replicas then move to other nodes)");
+            throw new IOException(
+                    node + " is still running (expected: a stopped node; its replicas then move to other nodes)");
         }
         boolean isKnown = false;
         for (int number = 0; number < shards.size(); number++) {
@@ -102,8 +103,8 @@ public final class ShardsControl implements AutoCloseable {
         for (int number = 0; number < shards.size(); number++) {
             NodeAddress there = ShardSpec.address(node, number);
             if (shards.get(number).nodes().stream()
-                    .anyMatch(
-                            view -> view.address().equals(there) && !view.role().equals(ClusterControl.ROLE_UNREACHABLE))) {
+                    .anyMatch(view ->
+                            view.address().equals(there) && !view.role().equals(ClusterControl.ROLE_UNREACHABLE))) {
                 return true;
             }
         }

@@ -9,8 +9,10 @@ class ClockMonitorTest {
 
     @Test
     void aClockIsWrongWhenMostOthersAgreeThatItIs() {
-        assertThat(ClockMonitor.skewMs(0, FIVE_MINUTES_MS, FIVE_MINUTES_MS + 20)).isEqualTo(FIVE_MINUTES_MS);
-        assertThat(ClockMonitor.skewMs(0, -FIVE_MINUTES_MS, -FIVE_MINUTES_MS + 20)).isEqualTo(-FIVE_MINUTES_MS + 20);
+        assertThat(ClockMonitor.skewMs(0, FIVE_MINUTES_MS, FIVE_MINUTES_MS + 20))
+                .isEqualTo(FIVE_MINUTES_MS);
+        assertThat(ClockMonitor.skewMs(0, -FIVE_MINUTES_MS, -FIVE_MINUTES_MS + 20))
+                .isEqualTo(-FIVE_MINUTES_MS + 20);
     }
 
     @Test

@@ -2,14 +2,14 @@ package io.ternmq.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.log.TurnedClock;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.SteppedShard;
 import io.ternmq.shard.catalog.TopicConfig;
-import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.record.CommittedOffset;
-import io.ternmq.log.TurnedClock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

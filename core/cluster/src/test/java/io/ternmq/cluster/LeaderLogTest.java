@@ -17,7 +17,9 @@ class LeaderLogTest {
     @Test
     void onlyAnAnnouncedTransferIsAHandOver() {
         log.changed(A, OWN, 1);
-        assertThat(log.reason(OWN)).as("killed right after a heartbeat").isEqualTo(": a was unreachable or stepped down");
+        assertThat(log.reason(OWN))
+                .as("killed right after a heartbeat")
+                .isEqualTo(": a was unreachable or stepped down");
         log.transferAnnounced(A);
         assertThat(log.reason(OWN)).isEqualTo(": a transferred leadership");
         log.changed(B, OWN, 2);

@@ -2,6 +2,10 @@ package io.ternmq.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.log.LogSettings;
+import io.ternmq.log.TurnedClock;
+import io.ternmq.log.storage.FaultyDisk;
+import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.ShardListener;
 import io.ternmq.shard.ShardLog;
@@ -10,13 +14,9 @@ import io.ternmq.shard.ShardSettings.Flush;
 import io.ternmq.shard.SteppedShard;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
-import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.command.StateCommands;
-import io.ternmq.log.LogSettings;
-import io.ternmq.log.TurnedClock;
-import io.ternmq.log.storage.FaultyDisk;
-import io.ternmq.protocol.message.MessageRecord;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -87,7 +87,10 @@ class RatisNodeTest {
                         .setServerId(id)
                         .setParameters(parameters)
                         .setProperties(RatisSettings.server(
-                                folder.resolve(RaftStorageFiles.DIRECTORY), nodeAddress.peerAddress(), SILENT_MS, Long.MAX_VALUE))
+                                folder.resolve(RaftStorageFiles.DIRECTORY),
+                                nodeAddress.peerAddress(),
+                                SILENT_MS,
+                                Long.MAX_VALUE))
                         .setStateMachine(new BaseStateMachine())));
                 nodes.get(i).serve(RaftPeerId.valueOf("n" + i), group);
             }

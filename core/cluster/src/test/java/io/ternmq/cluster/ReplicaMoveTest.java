@@ -46,7 +46,8 @@ class ReplicaMoveTest {
                 .map(members ->
                         members.stream().filter(node -> !node.equals(gone)).toList())
                 .toList();
-        List<NodeAddress> alive = nodes.stream().filter(node -> !node.equals(gone)).toList();
+        List<NodeAddress> alive =
+                nodes.stream().filter(node -> !node.equals(gone)).toList();
         var cluster = new Moves(new ReplicaPlacement(left), alive);
         assertThat(cluster.run()).isEqualTo(6);
         assertThat(cluster.replicaPlacement.members())
@@ -66,7 +67,8 @@ class ReplicaMoveTest {
     void whileANodeIsAwayNothingIsMovedForTheSakeOfBalance() {
         List<NodeAddress> six = nodes(6);
         ReplicaPlacement replicaPlacement = ReplicaPlacement.spread(nodes(5), 10, REPLICAS);
-        assertThat(ReplicaMove.next(replicaPlacement, six.subList(1, 6), REPLICAS)).isNull();
+        assertThat(ReplicaMove.next(replicaPlacement, six.subList(1, 6), REPLICAS))
+                .isNull();
     }
 
     @Test

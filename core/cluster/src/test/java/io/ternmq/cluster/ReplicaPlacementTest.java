@@ -29,7 +29,9 @@ class ReplicaPlacementTest {
                     assertEven(
                             what,
                             count,
-                            replicaPlacement.members().stream().flatMap(List::stream).toList());
+                            replicaPlacement.members().stream()
+                                    .flatMap(List::stream)
+                                    .toList());
                     assertEven(what, count, replicaPlacement.leaders());
                 }
             }
@@ -51,7 +53,8 @@ class ReplicaPlacementTest {
         NodeAddress a = nodes(4).get(0);
         NodeAddress b = nodes(4).get(1);
         NodeAddress c = nodes(4).get(2);
-        ReplicaPlacement replicaPlacement = new ReplicaPlacement(List.of(List.of(a), List.of(a, b), List.of(b, c), List.of(a, b)));
+        ReplicaPlacement replicaPlacement =
+                new ReplicaPlacement(List.of(List.of(a), List.of(a, b), List.of(b, c), List.of(a, b)));
         assertThat(replicaPlacement.leaders()).containsExactlyInAnyOrder(a, a, b, c);
     }
 
@@ -60,7 +63,8 @@ class ReplicaPlacementTest {
         ReplicaPlacement replicaPlacement = ReplicaPlacement.spread(nodes(5), 3, 3);
         for (int shard = 0; shard < 3; shard++) {
             assertThat(replicaPlacement.preferredLeaders(shard))
-                    .containsExactlyInAnyOrderElementsOf(replicaPlacement.members().get(shard))
+                    .containsExactlyInAnyOrderElementsOf(
+                            replicaPlacement.members().get(shard))
                     .startsWith(replicaPlacement.leaders().get(shard));
         }
     }

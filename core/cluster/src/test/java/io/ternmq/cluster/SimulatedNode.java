@@ -1,16 +1,16 @@
 package io.ternmq.cluster;
 
+import io.ternmq.cluster.LeaderProxy.ServingNode;
+import io.ternmq.log.CommitLog;
+import io.ternmq.log.LogSettings;
+import io.ternmq.log.TurnedClock;
+import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.ShardListener;
 import io.ternmq.shard.ShardLog;
 import io.ternmq.shard.ShardSettings;
 import io.ternmq.shard.ShardSettings.Flush;
 import io.ternmq.shard.SteppedShard;
-import io.ternmq.cluster.LeaderProxy.ServingNode;
-import io.ternmq.log.CommitLog;
-import io.ternmq.log.LogSettings;
-import io.ternmq.log.TurnedClock;
-import io.ternmq.log.storage.FaultyDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
@@ -55,9 +55,15 @@ final class SimulatedNode implements ShardHost {
 
     void start() {
         try {
-            appliedIndexTracker = new AppliedIndexTracker(new AppliedIndexFile(disk.root().child("cluster")));
+            appliedIndexTracker =
+                    new AppliedIndexTracker(new AppliedIndexFile(disk.root().child("cluster")));
             replica = new Replica(
-                    this, clock, appliedIndexTracker, LeaderLease.below(ELECTION_MS_MIN, clock), () -> true, PART_BYTES_MAX);
+                    this,
+                    clock,
+                    appliedIndexTracker,
+                    LeaderLease.below(ELECTION_MS_MIN, clock),
+                    () -> true,
+                    PART_BYTES_MAX);
             toldIndex = appliedIndexTracker.flushed().index();
             shard = null;
             isUp = true;

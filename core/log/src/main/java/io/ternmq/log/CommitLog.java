@@ -108,7 +108,8 @@ public final class CommitLog implements AutoCloseable {
             entries = new EntryBuilder(settings.commandBytesMax() + settings.entryBytes() + 2 * SPILL_BYTES);
             logFailureLatch = new LogFailureLatch(listener);
             fsync = new LogFlusher(files, flushedPosition, logFailureLatch);
-            diskSpaceGuard = new DiskSpaceGuard(files, logFailureLatch, () -> indexes.queues().reserveBlocks(), settings, clock, listener);
+            diskSpaceGuard = new DiskSpaceGuard(
+                    files, logFailureLatch, () -> indexes.queues().reserveBlocks(), settings, clock, listener);
             corruptionTracker = new CorruptionTracker(listener);
             EntryLocator entryLocator = new EntryLocator(fsync::logId);
             reader = new LogReader(files, indexes, corruptionTracker, bounds, settings, entryLocator);
@@ -165,7 +166,14 @@ public final class CommitLog implements AutoCloseable {
 
     private void recover(LogState state, EpochClock clock, LogListener listener) throws IOException {
         Recovery recovery = new Recovery(
-                indexes, state, files, flushedPosition, checkpoints, corruptionTracker, bounds, new RecoveryProgress(clock, listener));
+                indexes,
+                state,
+                files,
+                flushedPosition,
+                checkpoints,
+                corruptionTracker,
+                bounds,
+                new RecoveryProgress(clock, listener));
         Recovery.Outcome outcome = recovery.run(settings.newLogId());
         long end = outcome.next().position();
         entries.resume(outcome.logId(), outcome.next());
@@ -275,7 +283,8 @@ public final class CommitLog implements AutoCloseable {
      * checkpoint's turn, because checkpoint slices must wait for pending moves.
      */
     public boolean acceptsMoves() {
-        return indexes.queues().pendingMoveCount() < MOVES_MAX && !(checkpointsTurn && checkpointProducer.hasSlicesLeft());
+        return indexes.queues().pendingMoveCount() < MOVES_MAX
+                && !(checkpointsTurn && checkpointProducer.hasSlicesLeft());
     }
 
     /** Returns whether the index points to the new position of every moved message. */

@@ -139,8 +139,10 @@ final class DiskSpaceGuard {
 
     /** Queries the file system if due, and returns whether it did. */
     private boolean refreshIfDue(long nowMs) {
-        boolean isStale = nowMs - refreshedMs >= REFRESH_INTERVAL_MS || nowMs < refreshedMs || refreshedMs == Long.MIN_VALUE;
-        boolean isDue = isStale || (usableBytes < reserveBytes + LOW_SPACE_BYTES && files.writtenPosition() > refreshedPosition);
+        boolean isStale =
+                nowMs - refreshedMs >= REFRESH_INTERVAL_MS || nowMs < refreshedMs || refreshedMs == Long.MIN_VALUE;
+        boolean isDue = isStale
+                || (usableBytes < reserveBytes + LOW_SPACE_BYTES && files.writtenPosition() > refreshedPosition);
         if (isDue) {
             refresh(nowMs);
         }

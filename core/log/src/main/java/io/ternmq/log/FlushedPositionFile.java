@@ -52,7 +52,8 @@ final class FlushedPositionFile implements AutoCloseable {
     /** Opens or creates the file and reads it. The position is unknown if neither slot is valid. */
     static FlushedPositionFile open(LogDirectory directory) throws IOException {
         boolean exists = directory.list().contains(NAME);
-        FlushedPositionFile mark = new FlushedPositionFile(directory.open(NAME, exists ? OpenMode.WRITE : OpenMode.CREATE), exists);
+        FlushedPositionFile mark =
+                new FlushedPositionFile(directory.open(NAME, exists ? OpenMode.WRITE : OpenMode.CREATE), exists);
         mark.readSlot(0);
         mark.readSlot(SLOT_DISTANCE);
         if (!exists) {

@@ -14,8 +14,8 @@ final class LogFailureLatch {
     /** Records the failure unless one is already recorded. */
     synchronized void record(String operation, Throwable cause) {
         if (first == null) {
-            LogFailedException failed =
-                    new LogFailedException(operation + " failed; the log is stopped and must be reopened: " + cause, cause);
+            LogFailedException failed = new LogFailedException(
+                    operation + " failed; the log is stopped and must be reopened: " + cause, cause);
             first = failed;
             listener.onFailure(failed);
         }

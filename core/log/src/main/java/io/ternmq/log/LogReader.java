@@ -199,7 +199,8 @@ public final class LogReader {
         try {
             return read.read(segment);
         } catch (IOException e) {
-            corruptionTracker.report(position, MessageRecordLayout.RECORD_BYTES_MIN, "cannot be read: " + e.getMessage());
+            corruptionTracker.report(
+                    position, MessageRecordLayout.RECORD_BYTES_MIN, "cannot be read: " + e.getMessage());
             return ReadStatus.UNREADABLE;
         }
     }
@@ -214,9 +215,11 @@ public final class LogReader {
                 return deliver(scratch.entry(), sink) ? ReadStatus.READ : ReadStatus.NONE;
             }
             case DAMAGED_MESSAGE ->
-                corruptionTracker.report(position, scratch.entry().recordBytes(), "the record does not match its checksum");
+                corruptionTracker.report(
+                        position, scratch.entry().recordBytes(), "the record does not match its checksum");
             case NO_ENTRY ->
-                corruptionTracker.report(position, MessageRecordLayout.RECORD_BYTES_MIN, "the record is not in a valid entry");
+                corruptionTracker.report(
+                        position, MessageRecordLayout.RECORD_BYTES_MIN, "the record is not in a valid entry");
             case NO_MESSAGE -> {
                 return ReadStatus.NONE;
             }

@@ -99,7 +99,8 @@ final class Recovery {
             String expected = checkpoint == null ? "" : " of " + checkpoint.position() + " bytes";
             throw new LogOpenException("log: no file in the directory '" + CommitLog.SEGMENTS
                     + "', though there are checkpoints (expected: a log" + expected
-                    + "); restore that directory's files, or delete the files next to it too to start with an " + "empty log");
+                    + "); restore that directory's files, or delete the files next to it too to start with an "
+                    + "empty log");
         }
     }
 
@@ -109,15 +110,19 @@ final class Recovery {
     private static void requireEntries(FoundSegments found, EntryScan scan) throws IOException {
         if (found.resync(scan, found.begin()) == EntryScan.NOT_FOUND) {
             throw new LogOpenException(
-                    "log: the segments contain no valid entry, and the files next to them are empty or " + "corrupt (expected: a log); restore the directory from a backup, or delete all its files " + "to start with an empty log");
+                    "log: the segments contain no valid entry, and the files next to them are empty or "
+                            + "corrupt (expected: a log); restore the directory from a backup, or delete all its files "
+                            + "to start with an empty log");
         }
     }
 
     private static void requireStartOrCheckpoint(
             FoundSegments found, @Nullable CheckpointSummary checkpoint, int invalidCheckpoints) {
         if (checkpoint == null && found.begin() > 0) {
-            throw new LogOpenException("log: it begins at " + found.begin() + " and has no valid checkpoint ("
-                    + invalidCheckpoints + " corrupt; expected: one valid checkpoint, or a log that begins at 0); restore the " + "checkpoint files of this directory");
+            throw new LogOpenException(
+                    "log: it begins at " + found.begin() + " and has no valid checkpoint (" + invalidCheckpoints
+                            + " corrupt; expected: one valid checkpoint, or a log that begins at 0); restore the "
+                            + "checkpoint files of this directory");
         }
     }
 
@@ -151,7 +156,8 @@ final class Recovery {
             rebuilt = restore(found, scan, checkpoint, index);
         }
         Replay replay = new Replay(index, state);
-        ReplayScan replayScan = new ReplayScan(found, scan, replay, progress, corruptionTracker, durablePosition, positionKnown);
+        ReplayScan replayScan =
+                new ReplayScan(found, scan, replay, progress, corruptionTracker, durablePosition, positionKnown);
         ChainLink next = replayScan.run(from);
         List<UnreadablePages.Range> unread = scan.unread().within(from.position(), next.position());
         if (index.mismatched()) {

@@ -79,7 +79,8 @@ final class ReplayScan {
         UnreadablePages unread = scan.unread();
         if (unread.overlaps(position, Long.MAX_VALUE)) {
             long end = unread.end();
-            corruptionTracker.report(position, end - position, unread.reason(position, end, "") + "; treated as a torn tail");
+            corruptionTracker.report(
+                    position, end - position, unread.reason(position, end, "") + "; treated as a torn tail");
         }
     }
 

@@ -17,7 +17,11 @@ final class Retention {
     private final EntryLocator entryLocator;
     private final ReadScratch scratch = new ReadScratch();
 
-    Retention(SegmentFiles files, Checkpoints checkpoints, LogSettings.RetentionPolicy retentionPolicy, EntryLocator entryLocator) {
+    Retention(
+            SegmentFiles files,
+            Checkpoints checkpoints,
+            LogSettings.RetentionPolicy retentionPolicy,
+            EntryLocator entryLocator) {
         this.files = files;
         this.checkpoints = checkpoints;
         this.retentionPolicy = retentionPolicy;

@@ -26,7 +26,8 @@ final class SegmentPreallocator implements Maintenance.Task {
     private final ByteBuffer zeros;
     private long nextCheckMs = Long.MIN_VALUE;
 
-    SegmentPreallocator(SegmentFiles files, DiskSpaceGuard diskSpaceGuard, LogFailureLatch logFailureLatch, LogSettings settings) {
+    SegmentPreallocator(
+            SegmentFiles files, DiskSpaceGuard diskSpaceGuard, LogFailureLatch logFailureLatch, LogSettings settings) {
         this.files = files;
         this.diskSpaceGuard = diskSpaceGuard;
         this.logFailureLatch = logFailureLatch;
@@ -88,7 +89,8 @@ final class SegmentPreallocator implements Maintenance.Task {
         try {
             active.file().fsync();
         } catch (IOException e) {
-            throw logFailureLatch.fail("fsync of a segment", e); // the failed fsync may have covered the writer's data too
+            throw logFailureLatch.fail(
+                    "fsync of a segment", e); // the failed fsync may have covered the writer's data too
         }
         return true;
     }

@@ -10,7 +10,8 @@ final class SegmentRepairer {
     private final LogFlusher flusher;
     private final CorruptionTracker corruptionTracker;
 
-    SegmentRepairer(SegmentFiles files, EntryLocator entryLocator, LogFlusher flusher, CorruptionTracker corruptionTracker) {
+    SegmentRepairer(
+            SegmentFiles files, EntryLocator entryLocator, LogFlusher flusher, CorruptionTracker corruptionTracker) {
         this.files = files;
         this.entryLocator = entryLocator;
         this.flusher = flusher;

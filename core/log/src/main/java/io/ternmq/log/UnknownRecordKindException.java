@@ -5,7 +5,6 @@ public final class UnknownRecordKindException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     public UnknownRecordKindException(int kind) {
-        super("kind of control record: " + kind
-                + " (expected: a known kind; the log was written by a newer TernMQ)");
+        super("kind of control record: " + kind + " (expected: a known kind; the log was written by a newer TernMQ)");
     }
 }

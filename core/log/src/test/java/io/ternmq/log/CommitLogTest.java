@@ -150,7 +150,8 @@ class CommitLogTest {
     @Test
     void refusesWhatDoesNotFitOnTheDiskAndTakesItWhenThereIsRoom() {
         fixture.close();
-        fixture.settings = fixture.settings.withSpace(new LogSettings.RetentionPolicy(60_000, Long.MAX_VALUE), 32L << 20);
+        fixture.settings =
+                fixture.settings.withSpace(new LogSettings.RetentionPolicy(60_000, Long.MAX_VALUE), 32L << 20);
         fixture.open();
         fixture.send(0, 0, 1000);
         fixture.maintain();

@@ -31,7 +31,11 @@ class CorruptionTrackerTest {
                 corruptionTracker.report(position, 1, "broken");
             }
         }
-        assertThat(told).hasSize(CorruptionTracker.RANGES_MAX).last().asString().endsWith("further corrupt ranges are not reported");
+        assertThat(told)
+                .hasSize(CorruptionTracker.RANGES_MAX)
+                .last()
+                .asString()
+                .endsWith("further corrupt ranges are not reported");
         assertThat(corruptionTracker.count()).isEqualTo(CorruptionTracker.RANGES_MAX);
     }
 }

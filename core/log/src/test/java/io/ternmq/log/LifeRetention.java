@@ -46,7 +46,9 @@ final class LifeRetention {
         if (second == null || second > limit) {
             return;
         }
-        assertThat(fixture.log.endPosition() - begin).as("bytes that stay").isLessThanOrEqualTo(retentionPolicy.bytesMax());
+        assertThat(fixture.log.endPosition() - begin)
+                .as("bytes that stay")
+                .isLessThanOrEqualTo(retentionPolicy.bytesMax());
         Map.Entry<Long, Long> firstOfSecond = times.ceilingEntry(second);
         if (firstOfSecond != null) {
             assertThat(firstOfSecond.getValue())

@@ -97,9 +97,7 @@ class RecoveryTest {
         }
         fixture.close();
         fixture.disk.lose(FIRST);
-        assertThatThrownBy(fixture::open)
-                .isInstanceOf(LogOpenException.class)
-                .hasMessageContaining("checkpoint");
+        assertThatThrownBy(fixture::open).isInstanceOf(LogOpenException.class).hasMessageContaining("checkpoint");
     }
 
     @Test

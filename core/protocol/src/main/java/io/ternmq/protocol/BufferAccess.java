@@ -52,10 +52,14 @@ public final class BufferAccess {
      */
     private static MethodHandles.Lookup trustedLookup() throws ReflectiveOperationException {
         Class<?> factoryClass = Class.forName("sun.reflect.ReflectionFactory");
-        Constructor<?> privateConstructor = MethodHandles.Lookup.class.getDeclaredConstructor(Class.class, Class.class, int.class);
-        Constructor<?> accessibleConstructor = (Constructor<?>) factoryClass.getMethod(
-                        "newConstructorForSerialization", Class.class, Constructor.class)
-                .invoke(factoryClass.getMethod("getReflectionFactory").invoke(null), MethodHandles.Lookup.class, privateConstructor);
+        Constructor<?> privateConstructor =
+                MethodHandles.Lookup.class.getDeclaredConstructor(Class.class, Class.class, int.class);
+        Constructor<?> accessibleConstructor = (Constructor<?>) factoryClass
+                .getMethod("newConstructorForSerialization", Class.class, Constructor.class)
+                .invoke(
+                        factoryClass.getMethod("getReflectionFactory").invoke(null),
+                        MethodHandles.Lookup.class,
+                        privateConstructor);
         return (MethodHandles.Lookup) accessibleConstructor.newInstance(Object.class, null, TRUSTED);
     }
 }

@@ -1,13 +1,17 @@
 package io.ternmq.shard;
 
+import io.ternmq.log.CommandLimits;
+import io.ternmq.log.CommandTooLargeException;
+import io.ternmq.log.CommitLog;
+import io.ternmq.log.LogFailedException;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.AppendCommand;
 import io.ternmq.shard.command.AwaitMessages;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.EncodedMessage;
-import io.ternmq.shard.command.InternalCommand;
 import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.InternalCommand;
 import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.delay.DelayedDelivery;
 import io.ternmq.shard.delivery.Waiters;
@@ -21,10 +25,6 @@ import io.ternmq.shard.record.TopicPut;
 import io.ternmq.shard.state.PendingProgress;
 import io.ternmq.shard.state.ShardState;
 import io.ternmq.shard.timer.TimedDelivery;
-import io.ternmq.log.CommandLimits;
-import io.ternmq.log.CommandTooLargeException;
-import io.ternmq.log.CommitLog;
-import io.ternmq.log.LogFailedException;
 import java.util.ArrayDeque;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -264,7 +264,8 @@ final class Batch implements Decision, StagedChanges.Target {
         if (!log.hasSpace(wantedBytes, false)) {
             command.reject(
                     ErrorCode.DISK_FULL,
-                    log.storageName() + ": full except for the reserve (expected: free space for " + wantedBytes + " bytes)");
+                    log.storageName() + ": full except for the reserve (expected: free space for " + wantedBytes
+                            + " bytes)");
             return false;
         }
         return true;
@@ -276,7 +277,8 @@ final class Batch implements Decision, StagedChanges.Target {
             return false;
         }
         if (!hasSpace(wantedBytes)) {
-            command.reject(ErrorCode.DISK_FULL, storageName() + ": full (expected: free space for " + wantedBytes + " bytes)");
+            command.reject(
+                    ErrorCode.DISK_FULL, storageName() + ": full (expected: free space for " + wantedBytes + " bytes)");
             return false;
         }
         return true;
@@ -308,8 +310,11 @@ final class Batch implements Decision, StagedChanges.Target {
         long position = log.appendControl(record.kind(), recordOutput.buffer(), 0, recordOutput.length());
         bytes += recordOutput.length();
         staged.add(record, position);
-        if (record instanceof TopicPut put) { // applied immediately, because the command that creates a topic may use it right away
-            topicChanges.push(new TopicChange(put, state.topics().get(put.config().name())));
+        if (record
+                instanceof
+                TopicPut put) { // applied immediately, because the command that creates a topic may use it right away
+            topicChanges.push(
+                    new TopicChange(put, state.topics().get(put.config().name())));
             state.apply(record, position);
         }
     }

@@ -59,7 +59,8 @@ final class GroupCommit {
             arrived = writers;
             lastArrivalNanos = nowNanos;
         }
-        return nowNanos - lastArrivalNanos < lastNanos / ARRIVAL_GAP_DIVISOR && nowNanos - acknowledgedNanos < lastNanos;
+        return nowNanos - lastArrivalNanos < lastNanos / ARRIVAL_GAP_DIVISOR
+                && nowNanos - acknowledgedNanos < lastNanos;
     }
 
     /** Returns the duration of the last fsync. */

@@ -1,12 +1,12 @@
 package io.ternmq.shard;
 
+import io.ternmq.log.CommitLog;
 import io.ternmq.shard.ShardSettings.Flush;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.InternalCommand;
 import io.ternmq.shard.lease.Leases;
 import io.ternmq.shard.state.PendingProgress;
-import io.ternmq.log.CommitLog;
 import java.util.function.Consumer;
 
 /**
@@ -31,7 +31,12 @@ final class Housekeeping {
     /** The last offset record could not be written because the disk was full. */
     private boolean waitsForSpace;
 
-    Housekeeping(ShardSettings settings, CommitLog log, PendingProgress progress, Leases leases, RetentionTask retentionTask) {
+    Housekeeping(
+            ShardSettings settings,
+            CommitLog log,
+            PendingProgress progress,
+            Leases leases,
+            RetentionTask retentionTask) {
         this.log = log;
         this.progress = progress;
         this.leases = leases;

@@ -1,15 +1,15 @@
 package io.ternmq.shard;
 
-import io.ternmq.shard.record.ControlRecord;
-import io.ternmq.shard.record.RecordInput;
-import io.ternmq.shard.record.RecordOutput;
-import io.ternmq.shard.dedup.RecentSends;
-import io.ternmq.shard.state.ShardState;
-import io.ternmq.shard.state.StateEffects;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.LogState;
 import io.ternmq.log.storage.SliceInput;
 import io.ternmq.log.storage.SliceOutput;
+import io.ternmq.shard.dedup.RecentSends;
+import io.ternmq.shard.record.ControlRecord;
+import io.ternmq.shard.record.RecordInput;
+import io.ternmq.shard.record.RecordOutput;
+import io.ternmq.shard.state.ShardState;
+import io.ternmq.shard.state.StateEffects;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.jspecify.annotations.Nullable;

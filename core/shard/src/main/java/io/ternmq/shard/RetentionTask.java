@@ -1,5 +1,6 @@
 package io.ternmq.shard;
 
+import io.ternmq.log.CommitLog;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.InternalCommand;
@@ -8,7 +9,6 @@ import io.ternmq.shard.copy.Relocator;
 import io.ternmq.shard.delay.DelayedDelivery;
 import io.ternmq.shard.record.LogTrimmed;
 import io.ternmq.shard.timer.TimedDelivery;
-import io.ternmq.log.CommitLog;
 import java.util.List;
 import java.util.function.Consumer;
 

@@ -1,16 +1,16 @@
 package io.ternmq.shard;
 
-import io.ternmq.shard.catalog.Catalog;
-import io.ternmq.shard.memory.Charge;
-import io.ternmq.shard.memory.MemoryAccount;
-import io.ternmq.shard.memory.MemoryUse;
-import io.ternmq.shard.dedup.RecentSends;
-import io.ternmq.shard.dedup.RetriedSends;
-import io.ternmq.shard.state.Progress;
-import io.ternmq.shard.state.ShardState;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.EntryCommitter;
 import io.ternmq.log.storage.LogDirectory;
+import io.ternmq.shard.catalog.Catalog;
+import io.ternmq.shard.dedup.RecentSends;
+import io.ternmq.shard.dedup.RetriedSends;
+import io.ternmq.shard.memory.Charge;
+import io.ternmq.shard.memory.MemoryAccount;
+import io.ternmq.shard.memory.MemoryUse;
+import io.ternmq.shard.state.Progress;
+import io.ternmq.shard.state.ShardState;
 import java.io.IOException;
 import java.util.OptionalLong;
 import org.agrona.concurrent.EpochClock;

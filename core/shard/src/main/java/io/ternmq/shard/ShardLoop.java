@@ -1,5 +1,6 @@
 package io.ternmq.shard;
 
+import io.ternmq.log.CommitLog;
 import io.ternmq.shard.ShardSettings.Flush;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.SystemTopics;
@@ -7,22 +8,21 @@ import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.claim.QueueClaims;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
-import io.ternmq.shard.command.InternalCommand;
 import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.InternalCommand;
 import io.ternmq.shard.compaction.Compaction;
 import io.ternmq.shard.copy.Relocator;
 import io.ternmq.shard.copy.UndeliveredMessages;
+import io.ternmq.shard.dedup.RetriedSends;
 import io.ternmq.shard.delay.DelayedDelivery;
 import io.ternmq.shard.delivery.Deadlines;
 import io.ternmq.shard.delivery.Waiters;
 import io.ternmq.shard.lease.Leases;
-import io.ternmq.shard.dedup.RetriedSends;
 import io.ternmq.shard.state.PendingProgress;
 import io.ternmq.shard.state.ShardState;
 import io.ternmq.shard.tail.QueueWatch;
 import io.ternmq.shard.timer.TimedDelivery;
 import io.ternmq.shard.transaction.Transactions;
-import io.ternmq.log.CommitLog;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -122,7 +122,8 @@ final class ShardLoop {
         Compaction compaction = new Compaction(log, state);
         log.addBackgroundWork(compaction::scan);
         List<Relocator> carriers = List.of(timed, transactions.relocator(), compaction);
-        RetentionTask retentionTask = new RetentionTask(log, clockJumps, delayed, timed, compaction, carriers, listener, nowMs);
+        RetentionTask retentionTask =
+                new RetentionTask(log, clockJumps, delayed, timed, compaction, carriers, listener, nowMs);
         this.housekeeping = new Housekeeping(settings, log, progress, leases, retentionTask);
         this.memory = new ShardMemory(opened, progress, claims, waiters, leases);
         this.batch = new Batch(log, state, progress, waiters, delayed, timed, leases, memory, listener::commandFailed);
@@ -333,7 +334,8 @@ final class ShardLoop {
      */
     private int workOnFullDisk() {
         nowMs = clock.advance();
-        int count = rejectAll(ErrorCode.DISK_FULL, log.storageName() + ": full (expected: free space for the pending batch)");
+        int count = rejectAll(
+                ErrorCode.DISK_FULL, log.storageName() + ": full (expected: free space for the pending batch)");
         count += waiters.expire(nowMs);
         waiters.drainReady(Command::complete);
         if (nowMs >= retryWriteMs) {

@@ -1,9 +1,9 @@
 package io.ternmq.shard;
 
+import io.ternmq.log.LogSettings;
 import io.ternmq.shard.claim.QueueClaims;
 import io.ternmq.shard.memory.MemoryBudget;
 import io.ternmq.shard.transaction.TransactionSettings;
-import io.ternmq.log.LogSettings;
 
 /**
  * A shard's configuration.

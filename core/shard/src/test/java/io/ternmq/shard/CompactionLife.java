@@ -2,11 +2,11 @@ package io.ternmq.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ternmq.shard.ShardSettings.Flush;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.shard.ShardSettings.Flush;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;

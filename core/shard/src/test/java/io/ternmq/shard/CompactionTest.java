@@ -2,17 +2,17 @@ package io.ternmq.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ternmq.shard.catalog.GroupConfig;
-import io.ternmq.shard.catalog.Topic;
-import io.ternmq.shard.catalog.TopicConfig;
-import io.ternmq.shard.command.FormerPosition;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.StateCommands;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.log.storage.DiskDirectory;
 import io.ternmq.protocol.message.KeyHash;
 import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.shard.catalog.GroupConfig;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.catalog.TopicConfig;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.FormerPosition;
+import io.ternmq.shard.command.StateCommands;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

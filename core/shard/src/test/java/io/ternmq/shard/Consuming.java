@@ -6,15 +6,15 @@ import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.StateCommands;
+import io.ternmq.shard.lease.AcquireLeases;
 import io.ternmq.shard.lease.AwaitLeasable;
 import io.ternmq.shard.lease.ChangedLease;
 import io.ternmq.shard.lease.LaneMember;
-import io.ternmq.shard.lease.LeaseStatus;
 import io.ternmq.shard.lease.LeaseHandle;
 import io.ternmq.shard.lease.LeasePoll;
-import io.ternmq.shard.lease.QueueRef;
-import io.ternmq.shard.lease.AcquireLeases;
+import io.ternmq.shard.lease.LeaseStatus;
 import io.ternmq.shard.lease.LeasedMessages;
+import io.ternmq.shard.lease.QueueRef;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntPredicate;
@@ -123,8 +123,7 @@ final class Consuming {
     }
 
     void tryAgain(Held held, long delayMs, int retryMax) {
-        fixture.<ChangedLease>ask(
-                outcome -> fixture.shard().leases().nack(handle(held), delayMs, retryMax, outcome));
+        fixture.<ChangedLease>ask(outcome -> fixture.shard().leases().nack(handle(held), delayMs, retryMax, outcome));
     }
 
     /** Acknowledges without turning the shard. */

@@ -2,19 +2,19 @@ package io.ternmq.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.log.LogSettings;
+import io.ternmq.log.storage.FaultyDisk;
+import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.shard.catalog.Deduplication;
 import io.ternmq.shard.catalog.Permission;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.command.AppendRule;
-import io.ternmq.shard.command.EncodedMessage;
 import io.ternmq.shard.command.DeduplicationRule;
+import io.ternmq.shard.command.EncodedMessage;
 import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.record.MessageId;
 import io.ternmq.shard.transaction.TransactionEnd.Verdict;
-import io.ternmq.log.LogSettings;
-import io.ternmq.log.storage.FaultyDisk;
-import io.ternmq.protocol.message.PropertyNames;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
@@ -53,7 +53,9 @@ class DeduplicationTest {
                 .mapToObj(i -> shard.message("orders", queueId, ids[i], Map.of(PropertyNames.UNIQUE_KEY, ids[i])))
                 .toArray(EncodedMessage[]::new);
         var sent = new ShardFixture.Sent(
-                new DeduplicationRule(AppendRule.NONE, topic, queueId, 0, messageIds), topic.queueNo(queueId), messages);
+                new DeduplicationRule(AppendRule.NONE, topic, queueId, 0, messageIds),
+                topic.queueNo(queueId),
+                messages);
         assertThat(shard.shard().submit(sent)).isTrue();
         shard.work();
         assertThat(sent.stored).isTrue();

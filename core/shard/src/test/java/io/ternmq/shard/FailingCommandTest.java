@@ -2,6 +2,8 @@ package io.ternmq.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.log.CommandLimits;
+import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.SettingKey;
 import io.ternmq.shard.catalog.TopicConfig;
@@ -12,8 +14,6 @@ import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.record.CommittedOffset;
-import io.ternmq.log.CommandLimits;
-import io.ternmq.log.storage.FaultyDisk;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

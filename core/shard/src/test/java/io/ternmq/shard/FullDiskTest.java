@@ -2,6 +2,8 @@ package io.ternmq.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.log.LogSettings;
+import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.shard.ShardSettings.Flush;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Names;
@@ -15,8 +17,6 @@ import io.ternmq.shard.delay.DelayRule;
 import io.ternmq.shard.record.CommittedOffset;
 import io.ternmq.shard.transaction.TransactionEnd;
 import io.ternmq.shard.transaction.TransactionEnd.Verdict;
-import io.ternmq.log.LogSettings;
-import io.ternmq.log.storage.FaultyDisk;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -127,7 +127,8 @@ class FullDiskTest {
             fill(shard);
 
             shard.advance(11_000);
-            assertThat(waiting.answered || waiting.errorCode == ErrorCode.DISK_FULL).isTrue();
+            assertThat(waiting.answered || waiting.errorCode == ErrorCode.DISK_FULL)
+                    .isTrue();
 
             empty(shard);
             shard.send("orders", "first");

@@ -1,13 +1,13 @@
 package io.ternmq.shard;
 
+import io.ternmq.log.LogSettings;
+import io.ternmq.log.storage.FaultyDisk;
+import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.shard.Consuming.Held;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.RetryPolicy;
 import io.ternmq.shard.lease.ChangedLease;
 import io.ternmq.shard.lease.LeaseStatus;
-import io.ternmq.log.LogSettings;
-import io.ternmq.log.storage.FaultyDisk;
-import io.ternmq.protocol.message.PropertyNames;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -134,8 +134,7 @@ final class LeaseLife {
         long forMs = 1L + random.nextInt(20_000);
         if (random.nextBoolean()) {
             long delayMs = forMs * 5; // some wait on the disk
-            shard.<ChangedLease>tell(
-                    outcome -> shard.shard().leases().nack(group.handle(held), delayMs, 0, outcome));
+            shard.<ChangedLease>tell(outcome -> shard.shard().leases().nack(group.handle(held), delayMs, 0, outcome));
             book.givenBack(body);
             return;
         }

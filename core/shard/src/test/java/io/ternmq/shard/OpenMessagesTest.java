@@ -2,15 +2,15 @@ package io.ternmq.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.log.LogSettings;
+import io.ternmq.log.storage.FaultyDisk;
+import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.shard.Consuming.Held;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.catalog.RetryPolicy;
-import io.ternmq.shard.lease.LeaseStatus;
 import io.ternmq.shard.lease.AcquireLeases;
-import io.ternmq.log.LogSettings;
-import io.ternmq.log.storage.FaultyDisk;
-import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.shard.lease.LeaseStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -2,6 +2,7 @@ package io.ternmq.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.shard.Consuming.Held;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.MessageType;
@@ -12,7 +13,6 @@ import io.ternmq.shard.catalog.RetryPolicy;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.command.StateCommands;
-import io.ternmq.log.storage.FaultyDisk;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -2,14 +2,14 @@ package io.ternmq.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.log.LogSettings;
+import io.ternmq.log.TurnedClock;
+import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.shard.ShardSettings.Flush;
 import io.ternmq.shard.SteppedShard.Fate;
 import io.ternmq.shard.SteppedShard.Send;
 import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.command.StateCommands;
-import io.ternmq.log.LogSettings;
-import io.ternmq.log.TurnedClock;
-import io.ternmq.log.storage.FaultyDisk;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

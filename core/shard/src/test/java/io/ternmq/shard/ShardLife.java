@@ -2,13 +2,13 @@ package io.ternmq.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.shard.ShardSettings.Flush;
 import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.delay.DelayLevels;
 import io.ternmq.shard.delay.DelayRule;
 import io.ternmq.shard.record.CommittedOffset;
-import io.ternmq.log.storage.FaultyDisk;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;

@@ -2,6 +2,7 @@ package io.ternmq.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.log.storage.DiskDirectory;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.catalog.RetryPolicy;
@@ -12,7 +13,6 @@ import io.ternmq.shard.delay.DelayLevels;
 import io.ternmq.shard.delay.DelayRule;
 import io.ternmq.shard.record.CommittedOffset;
 import io.ternmq.shard.state.Progress;
-import io.ternmq.log.storage.DiskDirectory;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;

@@ -1,14 +1,14 @@
 package io.ternmq.shard;
 
+import io.ternmq.log.ReadLimits;
+import io.ternmq.log.ReadScratch;
+import io.ternmq.log.TagFilter;
+import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.AppendCommand;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.record.RecordOutput;
 import io.ternmq.shard.state.ShardState;
-import io.ternmq.log.ReadLimits;
-import io.ternmq.log.ReadScratch;
-import io.ternmq.log.TagFilter;
-import io.ternmq.protocol.message.MessageRecord;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,10 +2,10 @@ package io.ternmq.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ternmq.shard.catalog.TopicConfig;
-import io.ternmq.shard.command.StateCommands;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.FaultyDisk;
+import io.ternmq.shard.catalog.TopicConfig;
+import io.ternmq.shard.command.StateCommands;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

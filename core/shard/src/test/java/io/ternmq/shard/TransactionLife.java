@@ -2,12 +2,12 @@ package io.ternmq.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.log.LogSettings;
+import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.transaction.TransactionEnd;
 import io.ternmq.shard.transaction.TransactionEnd.Verdict;
-import io.ternmq.log.LogSettings;
-import io.ternmq.log.storage.FaultyDisk;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -161,8 +161,8 @@ final class TransactionLife {
         shard.maintain();
         Set<String> givenUp = new HashSet<>();
         if (shard.shard().catalog().topic(Names.DISCARDED_HALF_TOPIC) != null) {
-            givenUp.addAll(
-                    shard.read(Names.DISCARDED_HALF_TOPIC, 0, record -> new String(record.body(), StandardCharsets.UTF_8)));
+            givenUp.addAll(shard.read(
+                    Names.DISCARDED_HALF_TOPIC, 0, record -> new String(record.body(), StandardCharsets.UTF_8)));
         }
         Map<String, ShardFixture.Sent> left = new TreeMap<>(undecided);
         undecided.clear();

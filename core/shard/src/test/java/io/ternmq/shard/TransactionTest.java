@@ -2,6 +2,12 @@ package io.ternmq.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.log.LogSettings;
+import io.ternmq.log.ReadScratch;
+import io.ternmq.log.storage.DiskDirectory;
+import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.message.SysFlag;
 import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.ErrorCode;
@@ -13,12 +19,6 @@ import io.ternmq.shard.transaction.HalfMessageCopier;
 import io.ternmq.shard.transaction.TransactionEnd;
 import io.ternmq.shard.transaction.TransactionEnd.Verdict;
 import io.ternmq.shard.transaction.TransactionSettings;
-import io.ternmq.log.LogSettings;
-import io.ternmq.log.ReadScratch;
-import io.ternmq.log.storage.DiskDirectory;
-import io.ternmq.protocol.message.MessageRecord;
-import io.ternmq.protocol.message.PropertyNames;
-import io.ternmq.protocol.message.SysFlag;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -104,7 +104,8 @@ class TransactionTest {
         for (Verdict verdict : Verdict.values()) {
             assertThat(shard.endAs("payments"::equals, half, verdict).errorCode).isEqualTo(ErrorCode.NOT_PERMITTED);
         }
-        assertThat(shard.endAs("orders"::equals, half, Verdict.COMMIT).errorCode).isNull();
+        assertThat(shard.endAs("orders"::equals, half, Verdict.COMMIT).errorCode)
+                .isNull();
         assertThat(shard.read("orders")).containsExactly("paid");
     }
 

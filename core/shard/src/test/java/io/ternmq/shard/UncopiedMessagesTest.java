@@ -2,6 +2,9 @@ package io.ternmq.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.log.LogSettings;
+import io.ternmq.log.storage.FaultyDisk;
+import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.shard.Consuming.Held;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Names;
@@ -13,9 +16,6 @@ import io.ternmq.shard.delay.DelayLevels;
 import io.ternmq.shard.delay.DelayRule;
 import io.ternmq.shard.transaction.TransactionEnd.Verdict;
 import io.ternmq.shard.transaction.TransactionSettings;
-import io.ternmq.log.LogSettings;
-import io.ternmq.log.storage.FaultyDisk;
-import io.ternmq.protocol.message.PropertyNames;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -57,7 +57,9 @@ class UncopiedMessagesTest {
         List<Held> held = billing.take(3);
         shard.events.clear();
         held.forEach(message -> assertThat(shard.shard()
-                        .submit(shard.shard().leases().deadLetter(billing.handle(message), "", new ShardFixture.Answer<>())))
+                        .submit(shard.shard()
+                                .leases()
+                                .deadLetter(billing.handle(message), "", new ShardFixture.Answer<>())))
                 .isTrue());
         shard.advance(2_000);
 

@@ -9,8 +9,8 @@ import io.ternmq.TernMQException;
 import io.ternmq.TransactionChecker.Decision;
 import io.ternmq.client.admin.ServerAdmin;
 import io.ternmq.client.lease.KnownServers;
-import io.ternmq.client.lease.PopContext;
 import io.ternmq.client.lease.PopClient;
+import io.ternmq.client.lease.PopContext;
 import io.ternmq.client.member.ClientRegistration;
 import io.ternmq.client.member.OffsetResetListeners;
 import io.ternmq.client.message.Bodies;
@@ -22,8 +22,8 @@ import io.ternmq.client.route.NameServers;
 import io.ternmq.client.route.RouteCache;
 import io.ternmq.client.route.ServerList;
 import io.ternmq.client.send.RecallClient;
-import io.ternmq.client.send.SendContext;
 import io.ternmq.client.send.SendClient;
+import io.ternmq.client.send.SendContext;
 import io.ternmq.client.transaction.EndTransactionClient;
 import io.ternmq.client.transaction.TransactionCheckResponder;
 import io.ternmq.client.wire.ConnectionSettings;
@@ -35,8 +35,8 @@ import io.ternmq.engine.HalfMessageHandle;
 import io.ternmq.engine.MemberOptions;
 import io.ternmq.engine.OffsetRange;
 import io.ternmq.engine.OutgoingMessage;
-import io.ternmq.engine.ReadResponse;
 import io.ternmq.engine.ReadRequest;
+import io.ternmq.engine.ReadResponse;
 import io.ternmq.engine.RequestState;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.engine.Wakeups;
@@ -106,15 +106,16 @@ final class ServerEngine implements Engine {
         NameServers names = new NameServers(connections, nameServers);
         this.routeCache = new RouteCache(names, connections, nanoClock, timeoutMs);
         String clientId = options.instance().isEmpty() ? ClientIds.next() : options.instance();
-        this.clientRegistration = new ClientRegistration(new ClientRegistration.Parts(clientId, connections, routeCache, clock, timeoutMs));
+        this.clientRegistration = new ClientRegistration(
+                new ClientRegistration.Parts(clientId, connections, routeCache, clock, timeoutMs));
         this.offsetResetListeners = new OffsetResetListeners(connections);
         this.sendClient = new SendClient(
                 new SendContext(settings.producerGroup(), timeoutMs, routeCache),
                 new Bodies(settings.compressionThreshold()),
                 clock);
         this.endTransactionClient = new EndTransactionClient(routeCache, timeoutMs);
-        this.replies = new Replies(
-                new Replies.Parts(sendClient, clientRegistration, connections, routeCache, clock, settings.producerGroup(), timeoutMs));
+        this.replies = new Replies(new Replies.Parts(
+                sendClient, clientRegistration, connections, routeCache, clock, settings.producerGroup(), timeoutMs));
         this.recallClient = new RecallClient(routeCache, settings.producerGroup(), timeoutMs);
         this.pullClient = new PullClient(routeCache, clock, nanoClock, timeoutMs);
         this.offsetClient = new OffsetClient(routeCache, timeoutMs);
@@ -126,8 +127,10 @@ final class ServerEngine implements Engine {
     /** Enables transaction checks for the producer group. Must be called before any other operation. */
     void enableTransactionChecks(
             String producerGroup, Predicate<StoredMessage> isOpen, Function<StoredMessage, Decision> checker) {
-        transactionCheckResponder = new TransactionCheckResponder(producerGroup, isOpen, checker, endTransactionClient, connections);
-        CompletableFuture<Void> unused = clientRegistration.joinProducers(producerGroup); // the heartbeat retries on failure
+        transactionCheckResponder =
+                new TransactionCheckResponder(producerGroup, isOpen, checker, endTransactionClient, connections);
+        CompletableFuture<Void> unused =
+                clientRegistration.joinProducers(producerGroup); // the heartbeat retries on failure
     }
 
     @Override
@@ -188,7 +191,8 @@ final class ServerEngine implements Engine {
 
     @Override
     public CompletableFuture<HalfMessageHandle> prepare(Partition partition, OutgoingMessage message) {
-        return guarded(() -> clientRegistration.joinProducers(transactionGroup)
+        return guarded(() -> clientRegistration
+                .joinProducers(transactionGroup)
                 .thenCompose(joined -> sendClient.prepare(partition, message, transactionGroup))
                 .thenApply(endTransactionClient::halfMessage));
     }
@@ -225,12 +229,14 @@ final class ServerEngine implements Engine {
 
     @Override
     public CompletableFuture<GroupMember> join(MemberOptions context, Runnable events) {
-        PopClient popClient = new PopClient(new PopContext(context, routeCache, connections, servers, clock, nanoClock, timeoutMs));
-        return guarded(() -> clientRegistration.join(context, events)
+        PopClient popClient =
+                new PopClient(new PopContext(context, routeCache, connections, servers, clock, nanoClock, timeoutMs));
+        return guarded(() -> clientRegistration
+                .join(context, events)
                 .thenCompose(membership -> LatestStart.skipExisting(this, context, PEER_START_GRACE)
                         .thenCompose(begun -> popClient.enterLane())
-                        .<GroupMember>thenApply(
-                                entered -> new ServerGroupMember(clientRegistration.clientId(), context, membership, popClient, offsetResetListeners))
+                        .<GroupMember>thenApply(entered -> new ServerGroupMember(
+                                clientRegistration.clientId(), context, membership, popClient, offsetResetListeners))
                         .whenComplete((member, failure) -> {
                             if (failure != null) {
                                 CompletableFuture<Void> unused = membership.leave();

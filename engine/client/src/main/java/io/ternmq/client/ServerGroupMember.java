@@ -27,7 +27,12 @@ final class ServerGroupMember implements GroupMember {
     private final OffsetResetListeners offsetResetListeners;
     private final Queue<Runnable> unsubscribers = new ConcurrentLinkedQueue<>();
 
-    ServerGroupMember(String name, MemberOptions context, ClientRegistration.Membership membership, PopClient popClient, OffsetResetListeners offsetResetListeners) {
+    ServerGroupMember(
+            String name,
+            MemberOptions context,
+            ClientRegistration.Membership membership,
+            PopClient popClient,
+            OffsetResetListeners offsetResetListeners) {
         this.name = name;
         this.context = context;
         this.membership = membership;

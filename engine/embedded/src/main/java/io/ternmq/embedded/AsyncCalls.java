@@ -1,8 +1,8 @@
 package io.ternmq.embedded;
 
 import io.ternmq.InvalidRequestException;
-import io.ternmq.shard.command.RejectedException;
 import io.ternmq.protocol.message.MalformedMessageException;
+import io.ternmq.shard.command.RejectedException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 

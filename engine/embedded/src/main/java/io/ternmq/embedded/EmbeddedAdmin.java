@@ -3,19 +3,19 @@ package io.ternmq.embedded;
 import io.ternmq.Health;
 import io.ternmq.Lag;
 import io.ternmq.TopicDescription;
-import io.ternmq.shard.ShardStats;
-import io.ternmq.broker.core.Broker;
-import io.ternmq.shard.catalog.GroupConfig;
-import io.ternmq.shard.catalog.Topic;
-import io.ternmq.shard.catalog.TopicConfig;
-import io.ternmq.broker.admin.Consumption;
-import io.ternmq.broker.admin.AdminService;
 import io.ternmq.broker.admin.AdminExecutor;
+import io.ternmq.broker.admin.AdminService;
+import io.ternmq.broker.admin.Consumption;
 import io.ternmq.broker.admin.OffsetResets;
 import io.ternmq.broker.admin.Topics.Change;
 import io.ternmq.broker.admin.Topics.Mode;
+import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.request.Client;
 import io.ternmq.engine.EngineAdmin;
+import io.ternmq.shard.ShardStats;
+import io.ternmq.shard.catalog.GroupConfig;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.catalog.TopicConfig;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -78,8 +78,9 @@ final class EmbeddedAdmin implements EngineAdmin, AutoCloseable {
 
     @Override
     public CompletableFuture<List<String>> topics() {
-        return execute(adminService ->
-                adminService.topics().ofApplications().stream().map(TopicConfig::name).toList());
+        return execute(adminService -> adminService.topics().ofApplications().stream()
+                .map(TopicConfig::name)
+                .toList());
     }
 
     @Override
@@ -97,7 +98,8 @@ final class EmbeddedAdmin implements EngineAdmin, AutoCloseable {
     @Override
     public CompletableFuture<Void> putTopic(String name, int partitions, Map<String, String> attributes) {
         Change change = new Change(partitions, null, null, null, null, attributes);
-        return execute(adminService -> adminService.topics().put(name, change, Mode.PUT)).thenAccept(created -> {});
+        return execute(adminService -> adminService.topics().put(name, change, Mode.PUT))
+                .thenAccept(created -> {});
     }
 
     @Override
@@ -107,8 +109,8 @@ final class EmbeddedAdmin implements EngineAdmin, AutoCloseable {
 
     @Override
     public CompletableFuture<List<String>> groups() {
-        return execute(
-                adminService -> adminService.groups().configs().stream().map(GroupConfig::name).toList());
+        return execute(adminService ->
+                adminService.groups().configs().stream().map(GroupConfig::name).toList());
     }
 
     @Override
@@ -144,8 +146,10 @@ final class EmbeddedAdmin implements EngineAdmin, AutoCloseable {
     @Override
     public CompletableFuture<Void> reset(String group, String topic, Instant time) {
         OffsetResets.Target target = new OffsetResets.Target(topic, null, null, time, null);
-        return embeddedTopics.getOrCreateGroup(group)
-                .thenCompose(created -> execute(adminService -> adminService.resets().resetReaders(group, target, true)))
+        return embeddedTopics
+                .getOrCreateGroup(group)
+                .thenCompose(
+                        created -> execute(adminService -> adminService.resets().resetReaders(group, target, true)))
                 .thenAccept(done -> {});
     }
 
@@ -154,7 +158,8 @@ final class EmbeddedAdmin implements EngineAdmin, AutoCloseable {
         return execute(adminService -> {
             Lag sum = Lag.NONE;
             if (adminService.groups().exists(group)) {
-                for (Consumption.PartitionOffsets partition : adminService.consumption().of(group, List.of(topic))) {
+                for (Consumption.PartitionOffsets partition :
+                        adminService.consumption().of(group, List.of(topic))) {
                     Duration age = Duration.ofMillis(adminService.consumption().waitingMs(partition));
                     sum = sum.plus(new Lag(partition.lag(), age));
                 }

@@ -2,13 +2,13 @@ package io.ternmq.embedded;
 
 import io.ternmq.ClosedException;
 import io.ternmq.broker.account.Principal;
-import io.ternmq.shard.command.Command;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.CommittedReplies;
 import io.ternmq.broker.request.Completion;
 import io.ternmq.broker.request.LoopReplies;
 import io.ternmq.broker.request.MemoryLimit;
 import io.ternmq.protocol.message.HostAddress;
+import io.ternmq.shard.command.Command;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;

@@ -11,14 +11,11 @@ import io.ternmq.UnsupportedException;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.ConsumerRules;
 import io.ternmq.broker.core.CreationRules;
-import io.ternmq.shard.command.StateCommands;
 import io.ternmq.broker.member.Membership;
-import io.ternmq.broker.receive.Offsets;
 import io.ternmq.broker.receive.ConsumeService;
-import io.ternmq.shard.record.CommittedOffset;
+import io.ternmq.broker.receive.Offsets;
 import io.ternmq.broker.request.CommittedReplies;
 import io.ternmq.broker.send.RecallService;
-import io.ternmq.shard.timer.TimerKey;
 import io.ternmq.embedded.message.EmbeddedMessageDecoder;
 import io.ternmq.engine.Engine;
 import io.ternmq.engine.EngineAdmin;
@@ -27,14 +24,17 @@ import io.ternmq.engine.HalfMessageHandle;
 import io.ternmq.engine.MemberOptions;
 import io.ternmq.engine.OffsetRange;
 import io.ternmq.engine.OutgoingMessage;
-import io.ternmq.engine.ReadResponse;
 import io.ternmq.engine.ReadRequest;
+import io.ternmq.engine.ReadResponse;
 import io.ternmq.engine.RequestState;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.runtime.CallbackThread;
 import io.ternmq.runtime.message.EpochMillis;
 import io.ternmq.runtime.read.LatestStart;
+import io.ternmq.shard.command.StateCommands;
+import io.ternmq.shard.record.CommittedOffset;
+import io.ternmq.shard.timer.TimerKey;
 import io.ternmq.spi.OpenOptions;
 import java.time.Duration;
 import java.time.Instant;
@@ -105,7 +105,10 @@ final class EmbeddedEngine implements Engine {
         this.requests = new Requests(time);
         this.transactions = new EmbeddedTransactions(access, sends, readers, decoder, options);
         access.shard().start();
-        access.submitEventually(access.shard().leases().releaseHeld(new CommandFuture<>())); // leases do not outlive the process, since neither do its consumers
+        access.submitEventually(access.shard()
+                .leases()
+                .releaseHeld(
+                        new CommandFuture<>())); // leases do not outlive the process, since neither do its consumers
         time.attach(this::processDue);
         schedules.start();
     }
@@ -188,7 +191,8 @@ final class EmbeddedEngine implements Engine {
         return AsyncCalls.of(() -> sendRequest(partition, message, timeout));
     }
 
-    private CompletableFuture<StoredMessage> sendRequest(Partition partition, OutgoingMessage message, Duration timeout) {
+    private CompletableFuture<StoredMessage> sendRequest(
+            Partition partition, OutgoingMessage message, Duration timeout) {
         if (message.message().isDelayed()) {
             throw new InvalidRequestException("message: delayed (expected: a request is sent at once)");
         }
@@ -246,8 +250,9 @@ final class EmbeddedEngine implements Engine {
             throw new ClosedException("cannot join '" + terms.group() + "': the queue is closed");
         }
         if (terms.mode() == MemberOptions.Mode.PARTITIONED) {
-            throw new UnsupportedException(
-                    "group '" + terms.group() + "': partition assignment is not supported (expected: leased messages, so no allocate(); " + "use ordered() if messages depend on one another)");
+            throw new UnsupportedException("group '" + terms.group()
+                    + "': partition assignment is not supported (expected: leased messages, so no allocate(); "
+                    + "use ordered() if messages depend on one another)");
         }
         String instance = options.instance().isEmpty() ? FIRST_INSTANCE : options.instance();
         EmbeddedMember member = new EmbeddedMember(
@@ -282,7 +287,9 @@ final class EmbeddedEngine implements Engine {
     public CompletableFuture<Long> offsetAt(Partition partition, Instant at) {
         return AsyncCalls.of(() -> {
             CommandFuture<Long> offset = new CommandFuture<>();
-            consumeService.offsets().ofTime(embeddedClient, partition.topic(), partition.id(), EpochMillis.ms(at), offset);
+            consumeService
+                    .offsets()
+                    .ofTime(embeddedClient, partition.topic(), partition.id(), EpochMillis.ms(at), offset);
             return offset;
         });
     }
@@ -291,7 +298,9 @@ final class EmbeddedEngine implements Engine {
     public CompletableFuture<OptionalLong> committed(String group, Partition partition) {
         return AsyncCalls.of(() -> {
                     CommandFuture<Long> offset = new CommandFuture<>();
-                    consumeService.offsets().committed(embeddedClient, group, partition.topic(), partition.id(), offset);
+                    consumeService
+                            .offsets()
+                            .committed(embeddedClient, group, partition.topic(), partition.id(), offset);
                     return offset;
                 })
                 .thenApply(offset -> offset == Offsets.NONE ? OptionalLong.empty() : OptionalLong.of(offset));
@@ -305,7 +314,10 @@ final class EmbeddedEngine implements Engine {
             CommandFuture<CommittedOffset> commit = new CommandFuture<>();
             consumeService
                     .offsets()
-                    .commit(embeddedClient, new CommittedOffset(group, partition.topic(), partition.id(), offset), commit);
+                    .commit(
+                            embeddedClient,
+                            new CommittedOffset(group, partition.topic(), partition.id(), offset),
+                            commit);
             return commit;
         })));
         return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new));

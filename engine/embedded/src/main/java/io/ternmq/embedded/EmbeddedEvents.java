@@ -1,9 +1,9 @@
 package io.ternmq.embedded;
 
-import io.ternmq.shard.ShardListener;
-import io.ternmq.shard.catalog.Names;
 import io.ternmq.broker.request.CommittedReplies;
 import io.ternmq.runtime.CallbackThread;
+import io.ternmq.shard.ShardListener;
+import io.ternmq.shard.catalog.Names;
 import io.ternmq.spi.Address;
 import java.time.Duration;
 import org.slf4j.Logger;
@@ -65,7 +65,8 @@ final class EmbeddedEvents implements ShardListener {
     public void timeAhead(long aheadMs) {
         if (aheadMs > 0) {
             LOG.warn(
-                    "The system clock is {} behind the log time of '{}'; until it catches up, delays and " + "timeouts take an eighth longer",
+                    "The system clock is {} behind the log time of '{}'; until it catches up, delays and "
+                            + "timeouts take an eighth longer",
                     Duration.ofMillis(aheadMs),
                     address);
         }
@@ -74,31 +75,30 @@ final class EmbeddedEvents implements ShardListener {
     @Override
     public void clockJumped(long unseenMs) {
         LOG.info(
-                "The system clock has jumped {} ahead since '{}' last observed it; retention of existing " + "data is extended by the same amount",
+                "The system clock has jumped {} ahead since '{}' last observed it; retention of existing "
+                        + "data is extended by the same amount",
                 Duration.ofMillis(unseenMs),
                 address);
     }
 
     @Override
     public void commandFailed(Throwable cause) {
-        LOG.error("A request to '{}' failed unexpectedly and was rejected; nothing was changed. Please " + "report this bug.", address, cause);
+        LOG.error(
+                "A request to '{}' failed unexpectedly and was rejected; nothing was changed. Please "
+                        + "report this bug.",
+                address,
+                cause);
     }
 
     @Override
     public void onCheckpointFailed(Throwable cause) {
-        LOG.warn(
-                "Failed to write a checkpoint of '{}', retrying later: {}",
-                address,
-                cause.toString());
+        LOG.warn("Failed to write a checkpoint of '{}', retrying later: {}", address, cause.toString());
     }
 
     @Override
     public void onSegmentDeletionFailed(String name, Throwable cause) {
         LOG.warn(
-                "Failed to delete or truncate segment {} of '{}', retrying later: {}",
-                name,
-                address,
-                cause.toString());
+                "Failed to delete or truncate segment {} of '{}', retrying later: {}", name, address, cause.toString());
     }
 
     @Override
@@ -118,7 +118,10 @@ final class EmbeddedEvents implements ShardListener {
 
     @Override
     public void halfMessageLost(long position, String producerGroup) {
-        LOG.error("Lost a pending transactional message of producer group '{}': unreadable at position {}", producerGroup, position);
+        LOG.error(
+                "Lost a pending transactional message of producer group '{}': unreadable at position {}",
+                producerGroup,
+                position);
     }
 
     @Override

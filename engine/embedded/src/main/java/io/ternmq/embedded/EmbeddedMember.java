@@ -5,24 +5,24 @@ import io.ternmq.ClosedException;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.LeaseLostException;
 import io.ternmq.UnsupportedException;
-import io.ternmq.shard.lease.ChangedLease;
-import io.ternmq.shard.lease.LaneMember;
-import io.ternmq.shard.lease.LeaseStatus;
-import io.ternmq.shard.lease.LeaseHandle;
-import io.ternmq.shard.lease.Leases;
-import io.ternmq.shard.lease.QueueRef;
-import io.ternmq.shard.lease.LeasedMessageSink;
 import io.ternmq.broker.member.TopicSubscription;
 import io.ternmq.broker.receive.ConsumeService;
-import io.ternmq.broker.receive.Settlement;
-import io.ternmq.broker.receive.ReceiveOutcome;
 import io.ternmq.broker.receive.ReceiveCollector;
+import io.ternmq.broker.receive.ReceiveOutcome;
+import io.ternmq.broker.receive.Settlement;
 import io.ternmq.broker.request.Client;
 import io.ternmq.embedded.message.EmbeddedMessageDecoder;
 import io.ternmq.engine.GroupMember;
 import io.ternmq.engine.LeasedMessage;
 import io.ternmq.engine.MemberOptions;
 import io.ternmq.engine.StoredMessage;
+import io.ternmq.shard.lease.ChangedLease;
+import io.ternmq.shard.lease.LaneMember;
+import io.ternmq.shard.lease.LeaseHandle;
+import io.ternmq.shard.lease.LeaseStatus;
+import io.ternmq.shard.lease.LeasedMessageSink;
+import io.ternmq.shard.lease.Leases;
+import io.ternmq.shard.lease.QueueRef;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -75,7 +75,8 @@ final class EmbeddedMember implements GroupMember {
             if (others != null && !isSame(filter, others)) {
                 throw new InvalidRequestException("filter of topic '" + topic + "' in group '" + terms.group() + "': "
                         + filter.expression() + " (expected: " + others.expression()
-                        + ", like the group's other consumers; use one group per filter, or one consumer whose " + "filter covers both)");
+                        + ", like the group's other consumers; use one group per filter, or one consumer whose "
+                        + "filter covers both)");
             }
         });
     }
@@ -129,7 +130,8 @@ final class EmbeddedMember implements GroupMember {
     }
 
     /** A receive request in progress. */
-    private final class PendingReceive extends FutureResponseBuilder<LeasedMessageSink, ReceiveOutcome, LeasedMessage, List<LeasedMessage>>
+    private final class PendingReceive
+            extends FutureResponseBuilder<LeasedMessageSink, ReceiveOutcome, LeasedMessage, List<LeasedMessage>>
             implements ReceiveCollector {
 
         private final Duration invisible;
@@ -182,7 +184,8 @@ final class EmbeddedMember implements GroupMember {
     }
 
     private void putBackQuietly(LeasedMessage message) {
-        CompletableFuture<Void> unused = release(message); // if this fails, the message is redelivered when its lease expires
+        CompletableFuture<Void> unused =
+                release(message); // if this fails, the message is redelivered when its lease expires
     }
 
     @Override
@@ -224,7 +227,8 @@ final class EmbeddedMember implements GroupMember {
     @Override
     public CompletableFuture<Void> sendBack(StoredMessage message, Duration delay, int attemptsMax) {
         return CompletableFuture.failedFuture(new UnsupportedException(
-                "partition assignment in an embedded queue (expected: leased messages, which need no " + "allocation)"));
+                "partition assignment in an embedded queue (expected: leased messages, which need no "
+                        + "allocation)"));
     }
 
     @Override
@@ -243,7 +247,10 @@ final class EmbeddedMember implements GroupMember {
     private CompletableFuture<ChangedLease> settle(LeasedMessage lease, Settlement settlement) {
         CompletableFuture<ChangedLease> pending = AsyncCalls.of(() -> {
             CommandFuture<ChangedLease> future = new CommandFuture<>();
-            dependencies.receiving().settlements().settle(dependencies.application(), handle(lease), settlement, future);
+            dependencies
+                    .receiving()
+                    .settlements()
+                    .settle(dependencies.application(), handle(lease), settlement, future);
             return future;
         });
         return pending.thenApply(changed -> {

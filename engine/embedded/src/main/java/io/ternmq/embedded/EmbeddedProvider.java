@@ -2,7 +2,6 @@ package io.ternmq.embedded;
 
 import io.ternmq.TernMQ;
 import io.ternmq.UnavailableException;
-import io.ternmq.shard.Shard;
 import io.ternmq.broker.request.CommittedReplies;
 import io.ternmq.embedded.memory.MemoryDirectory;
 import io.ternmq.log.LogOpenException;
@@ -12,6 +11,7 @@ import io.ternmq.log.storage.LogDirectory;
 import io.ternmq.protocol.BufferAccess;
 import io.ternmq.runtime.CallbackThread;
 import io.ternmq.runtime.EngineMQ;
+import io.ternmq.shard.Shard;
 import io.ternmq.spi.Address;
 import io.ternmq.spi.EngineProvider;
 import io.ternmq.spi.OpenOptions;
@@ -110,7 +110,9 @@ public final class EmbeddedProvider implements EngineProvider {
             shard.acceptCorruption();
         } else {
             LOG.warn(
-                    "The log of '{}' is read-only and sends are rejected: {}. Open it once with the setting " + "accept-damage=true to allow writes again; state changes in the corrupt ranges may be " + "lost",
+                    "The log of '{}' is read-only and sends are rejected: {}. Open it once with the setting "
+                            + "accept-damage=true to allow writes again; state changes in the corrupt ranges may be "
+                            + "lost",
                     address,
                     reason);
         }

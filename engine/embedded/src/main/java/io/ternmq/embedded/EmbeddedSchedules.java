@@ -1,12 +1,12 @@
 package io.ternmq.embedded;
 
 import io.ternmq.broker.core.Broker;
-import io.ternmq.shard.catalog.SettingKey;
-import io.ternmq.shard.command.RejectedException;
 import io.ternmq.broker.schedule.ScheduleRequests;
 import io.ternmq.broker.schedule.ScheduleService;
 import io.ternmq.broker.send.ProduceOptions;
 import io.ternmq.engine.Engine.Scheduled;
+import io.ternmq.shard.catalog.SettingKey;
+import io.ternmq.shard.command.RejectedException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -37,10 +37,11 @@ final class EmbeddedSchedules implements AutoCloseable {
 
     private synchronized ScheduleService getOrCreate() {
         if (scheduleService == null) {
-            scheduleService = new ScheduleService(broker, new ProduceOptions(EmbeddedClient.HOST, "", true), (delayMs, call) -> {
-                Scheduled alarm = time.schedule(Duration.ofMillis(delayMs), call);
-                return alarm::cancel;
-            });
+            scheduleService =
+                    new ScheduleService(broker, new ProduceOptions(EmbeddedClient.HOST, "", true), (delayMs, call) -> {
+                        Scheduled alarm = time.schedule(Duration.ofMillis(delayMs), call);
+                        return alarm::cancel;
+                    });
             if (closed) {
                 scheduleService.close();
             }

@@ -1,9 +1,9 @@
 package io.ternmq.embedded;
 
 import io.ternmq.OutcomeUnknownException;
-import io.ternmq.shard.command.RejectedException;
 import io.ternmq.broker.send.ProduceCallback;
 import io.ternmq.broker.send.StoredMessages;
+import io.ternmq.shard.command.RejectedException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 

@@ -1,9 +1,9 @@
 package io.ternmq.embedded;
 
-import io.ternmq.shard.ShardSettings;
-import io.ternmq.shard.ShardSettings.Flush;
 import io.ternmq.engine.Quantities;
 import io.ternmq.log.LogSettings;
+import io.ternmq.shard.ShardSettings;
+import io.ternmq.shard.ShardSettings.Flush;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
@@ -99,8 +99,8 @@ record EmbeddedSettings(
     ShardSettings shard() {
         LogSettings log = LogSettings.defaults();
         boolean isSync = flush == Flush.SYNC;
-        LogSettings.RetentionPolicy retentionPolicy =
-                new LogSettings.RetentionPolicy(retention.toMillis(), retentionBytes == 0 ? Long.MAX_VALUE : retentionBytes);
+        LogSettings.RetentionPolicy retentionPolicy = new LogSettings.RetentionPolicy(
+                retention.toMillis(), retentionBytes == 0 ? Long.MAX_VALUE : retentionBytes);
         LogSettings sized = log.withSizes(
                         segmentBytes, isSync ? Math.min(log.zeroFillAheadBytes(), segmentBytes) : 0, log.entryBytes())
                 .withSpace(retentionPolicy, reserveBytes)

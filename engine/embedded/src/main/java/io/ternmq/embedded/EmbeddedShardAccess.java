@@ -2,10 +2,10 @@ package io.ternmq.embedded;
 
 import io.ternmq.BusyException;
 import io.ternmq.ClosedException;
+import io.ternmq.runtime.CallbackThread;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Outcome;
-import io.ternmq.runtime.CallbackThread;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -65,7 +65,9 @@ final class EmbeddedShardAccess implements AutoCloseable {
             failing.completeExceptionally(
                     closed
                             ? new ClosedException("the queue is closed")
-                            : new BusyException("the shard is overloaded (expected: capacity in its mailbox, and future callbacks that " + "keep up)"));
+                            : new BusyException(
+                                    "the shard is overloaded (expected: capacity in its mailbox, and future callbacks that "
+                                            + "keep up)"));
         }
     }
 

@@ -3,10 +3,6 @@ package io.ternmq.embedded;
 import io.ternmq.Partition;
 import io.ternmq.SendReceipt;
 import io.ternmq.TransactionChecker.Decision;
-import io.ternmq.shard.command.EncodedMessage;
-import io.ternmq.shard.transaction.HalfMessageCopier;
-import io.ternmq.shard.transaction.TransactionEnd;
-import io.ternmq.shard.transaction.TransactionEnd.Verdict;
 import io.ternmq.embedded.message.EmbeddedMessageDecoder;
 import io.ternmq.engine.HalfMessageHandle;
 import io.ternmq.engine.OutgoingMessage;
@@ -14,6 +10,10 @@ import io.ternmq.engine.StoredMessage;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.runtime.EngineMQ;
+import io.ternmq.shard.command.EncodedMessage;
+import io.ternmq.shard.transaction.HalfMessageCopier;
+import io.ternmq.shard.transaction.TransactionEnd;
+import io.ternmq.shard.transaction.TransactionEnd.Verdict;
 import io.ternmq.spi.OpenOptions;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -42,7 +42,11 @@ final class EmbeddedTransactions implements AutoCloseable {
     });
 
     EmbeddedTransactions(
-            EmbeddedShardAccess access, Sends sends, ReaderThreads readers, EmbeddedMessageDecoder stored, OpenOptions options) {
+            EmbeddedShardAccess access,
+            Sends sends,
+            ReaderThreads readers,
+            EmbeddedMessageDecoder stored,
+            OpenOptions options) {
         this.access = access;
         this.sends = sends;
         this.readers = readers;
@@ -103,7 +107,10 @@ final class EmbeddedTransactions implements AutoCloseable {
         CompletableFuture<StoredMessage> question = new CompletableFuture<>();
         CompletableFuture<Void> unused = question.thenAccept(message -> scheduleCheck(half, message))
                 .exceptionally(failure -> {
-                    LOG.warn("Failed to check the pending transactional message at position {}", half.position(), failure);
+                    LOG.warn(
+                            "Failed to check the pending transactional message at position {}",
+                            half.position(),
+                            failure);
                     return null;
                 });
         readers.read(question, scratch -> read(half, scratch));
@@ -132,12 +139,14 @@ final class EmbeddedTransactions implements AutoCloseable {
             return; // belongs to another application that used this directory earlier
         }
         if (EngineMQ.isOpen(message)) {
-            CompletableFuture<Void> unused = endTransaction(half.id(), half.offset(), half.producerGroup(), Verdict.WORKING);
+            CompletableFuture<Void> unused =
+                    endTransaction(half.id(), half.offset(), half.producerGroup(), Verdict.WORKING);
             return;
         }
         Decision decision = EngineMQ.check(message, options);
         if (decision != Decision.UNKNOWN) {
-            CompletableFuture<Void> unused = endTransaction(half.id(), half.offset(), half.producerGroup(), verdict(decision));
+            CompletableFuture<Void> unused =
+                    endTransaction(half.id(), half.offset(), half.producerGroup(), verdict(decision));
         }
     }
 

@@ -1,13 +1,13 @@
 package io.ternmq.embedded;
 
 import io.ternmq.broker.member.TopicSubscription;
+import io.ternmq.broker.receive.ConsumeService;
 import io.ternmq.broker.receive.OffsetReadRequest;
 import io.ternmq.broker.receive.OffsetReadResult;
-import io.ternmq.broker.receive.ConsumeService;
 import io.ternmq.broker.request.Client;
 import io.ternmq.embedded.message.EmbeddedMessageDecoder;
-import io.ternmq.engine.ReadResponse;
 import io.ternmq.engine.ReadRequest;
+import io.ternmq.engine.ReadResponse;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.log.RecordSink;
 import io.ternmq.protocol.message.MessageRecord;
@@ -24,7 +24,11 @@ final class Reads {
     private final Client application;
     private final EmbeddedMessageDecoder decoder;
 
-    Reads(EmbeddedShardAccess access, ConsumeService consumeService, Client application, EmbeddedMessageDecoder decoder) {
+    Reads(
+            EmbeddedShardAccess access,
+            ConsumeService consumeService,
+            Client application,
+            EmbeddedMessageDecoder decoder) {
         this.access = access;
         this.consumeService = consumeService;
         this.application = application;
@@ -34,20 +38,26 @@ final class Reads {
     CompletableFuture<ReadResponse> read(ReadRequest request) {
         CompletableFuture<ReadResponse> response = new CompletableFuture<>();
         access.limit(response, new ReadResponse(List.of(), request.offset()), request.waitAtMost());
-        TopicSubscription subscription = Filters.subscription(request.partition().topic(), request.filter());
+        TopicSubscription subscription =
+                Filters.subscription(request.partition().topic(), request.filter());
         long untilMs = access.shard().timeMs() + request.waitAtMost().toMillis();
         new PendingRead(request, subscription, untilMs, response).from(request.offset());
         return response;
     }
 
     /** A read request in progress. */
-    private final class PendingRead extends FutureResponseBuilder<RecordSink, OffsetReadResult, StoredMessage, ReadResponse> {
+    private final class PendingRead
+            extends FutureResponseBuilder<RecordSink, OffsetReadResult, StoredMessage, ReadResponse> {
 
         private final ReadRequest request;
         private final TopicSubscription subscription;
         private final long untilMs;
 
-        PendingRead(ReadRequest request, TopicSubscription subscription, long untilMs, CompletableFuture<ReadResponse> response) {
+        PendingRead(
+                ReadRequest request,
+                TopicSubscription subscription,
+                long untilMs,
+                CompletableFuture<ReadResponse> response) {
             super(response);
             this.request = request;
             this.subscription = subscription;

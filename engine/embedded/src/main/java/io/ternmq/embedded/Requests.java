@@ -65,11 +65,21 @@ final class Requests implements AutoCloseable {
             return;
         }
         response.complete(new StoredMessage(
-                request.partition(), request.offset(), request.id(), body, request.headers(), Map.of(), 1, now, now, ""));
+                request.partition(),
+                request.offset(),
+                request.id(),
+                body,
+                request.headers(),
+                Map.of(),
+                1,
+                now,
+                now,
+                ""));
     }
 
     @Override
     public void close() {
-        waiting.values().forEach(response -> response.completeExceptionally(new ClosedException("the queue is closed")));
+        waiting.values()
+                .forEach(response -> response.completeExceptionally(new ClosedException("the queue is closed")));
     }
 }

@@ -2,12 +2,12 @@ package io.ternmq.embedded;
 
 import io.ternmq.Partition;
 import io.ternmq.SendReceipt;
-import io.ternmq.shard.Shard;
 import io.ternmq.broker.send.ProduceOptions;
 import io.ternmq.broker.send.ProduceService;
 import io.ternmq.broker.send.StoredMessages;
-import io.ternmq.shard.timer.TimerKey;
 import io.ternmq.engine.OutgoingMessage;
+import io.ternmq.shard.Shard;
+import io.ternmq.shard.timer.TimerKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +26,8 @@ final class Sends {
     Sends(Shard shard, EmbeddedClient embeddedClient) {
         this.shard = shard;
         this.embeddedClient = embeddedClient;
-        this.produceService = new ProduceService(shard, TERMS, group -> false, (topic, kind, messages, bytes, sentMs) -> {});
+        this.produceService =
+                new ProduceService(shard, TERMS, group -> false, (topic, kind, messages, bytes, sentMs) -> {});
     }
 
     CompletableFuture<SendReceipt> send(Partition partition, OutgoingMessage message) {
@@ -65,7 +66,10 @@ final class Sends {
             String producerGroup,
             Function<StoredMessages, T> result) {
         EmbeddedSendFuture<T> embeddedSendFuture = new EmbeddedSendFuture<>(result);
-        produceService.send(embeddedClient, new EmbeddedProduceRequest(partition, messages, added, producerGroup, shard.timeMs()), embeddedSendFuture);
+        produceService.send(
+                embeddedClient,
+                new EmbeddedProduceRequest(partition, messages, added, producerGroup, shard.timeMs()),
+                embeddedSendFuture);
         return embeddedSendFuture;
     }
 

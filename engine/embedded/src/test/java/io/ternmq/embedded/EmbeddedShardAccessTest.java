@@ -4,16 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ternmq.BusyException;
+import io.ternmq.broker.request.CommittedReplies;
+import io.ternmq.embedded.memory.MemoryDirectory;
+import io.ternmq.log.LogSettings;
+import io.ternmq.runtime.CallbackThread;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.ShardSettings;
 import io.ternmq.shard.ShardSettings.Flush;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.StateCommands;
-import io.ternmq.broker.request.CommittedReplies;
 import io.ternmq.shard.transaction.TransactionSettings;
-import io.ternmq.embedded.memory.MemoryDirectory;
-import io.ternmq.log.LogSettings;
-import io.ternmq.runtime.CallbackThread;
 import io.ternmq.spi.Address;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -131,7 +131,8 @@ class EmbeddedShardAccessTest {
         shard.start();
         CompletableFuture<Boolean> onItsThread = new CompletableFuture<>();
         access.submit(
-                StateCommands.readProgress(progress -> onItsThread.complete(access.mustNotWait()), new CommandFuture<>()),
+                StateCommands.readProgress(
+                        progress -> onItsThread.complete(access.mustNotWait()), new CommandFuture<>()),
                 onItsThread);
         assertThat(onItsThread.get(10, TimeUnit.SECONDS)).isTrue();
         assertThat(access.mustNotWait()).isFalse();

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ternmq.Filter;
 import io.ternmq.Message;
 import io.ternmq.Partition;
-import io.ternmq.shard.Shard;
 import io.ternmq.broker.request.CommittedReplies;
 import io.ternmq.embedded.memory.MemoryDirectory;
 import io.ternmq.engine.OutgoingMessage;
-import io.ternmq.engine.ReadResponse;
 import io.ternmq.engine.ReadRequest;
+import io.ternmq.engine.ReadResponse;
 import io.ternmq.runtime.CallbackThread;
+import io.ternmq.shard.Shard;
 import io.ternmq.spi.Address;
 import io.ternmq.spi.OpenOptions;
 import java.io.IOException;
@@ -82,6 +82,11 @@ class ReadsTest {
                 time,
                 new EmbeddedEvents(Address.parse("mem:"), callbacks, replies));
         return new EmbeddedEngine(
-                new EmbeddedShardAccess(shard, time, callbacks), settings, OpenOptions.NONE, time, replies, () -> false);
+                new EmbeddedShardAccess(shard, time, callbacks),
+                settings,
+                OpenOptions.NONE,
+                time,
+                replies,
+                () -> false);
     }
 }

@@ -2,9 +2,9 @@ package io.ternmq.jdbc;
 
 import io.ternmq.UnavailableException;
 import io.ternmq.jdbc.schema.Schema;
+import io.ternmq.jdbc.sql.BorrowedConnection;
 import io.ternmq.jdbc.sql.ConnectionSource;
 import io.ternmq.jdbc.sql.Dialect;
-import io.ternmq.jdbc.sql.BorrowedConnection;
 import io.ternmq.jdbc.sql.MySqlDialect;
 import io.ternmq.jdbc.sql.PostgresDialect;
 import io.ternmq.jdbc.sql.PostgresDriver;
@@ -58,7 +58,8 @@ record Database(BorrowedConnection.Source source, boolean isPooled, Dialect dial
         boolean isPooled;
         boolean isUnnamed;
         boolean needsMultiQueries;
-        try (BorrowedConnection borrowedConnection = BorrowedConnection.of(address.connect(false)).withUnnamedStatements()) {
+        try (BorrowedConnection borrowedConnection =
+                BorrowedConnection.of(address.connect(false)).withUnnamedStatements()) {
             Connection connection = borrowedConnection.connection();
             isPooled = address.checkPool(connection);
             String product = connection.getMetaData().getDatabaseProductName();

@@ -66,8 +66,8 @@ final class DatabaseHealth {
         long fullMs =
                 number(connection, "SELECT $now - max(began) FROM tern_logs HAVING count(*) >= " + Dialect.LOG_TABLES);
         if (fullMs > RETENTION_GRACE.toMillis()) {
-            reasons.add(
-                    "old messages: not deleted although all log tables are in use; see the logs of the " + "processes that have the queue open");
+            reasons.add("old messages: not deleted although all log tables are in use; see the logs of the "
+                    + "processes that have the queue open");
         }
         return Health.degradedBy(reasons);
     }

@@ -8,8 +8,8 @@ import io.ternmq.TernMQ;
 import io.ternmq.engine.Engine;
 import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.engine.StoredMessage;
-import io.ternmq.jdbc.consume.JdbcConsumers;
 import io.ternmq.jdbc.consume.GroupPosition;
+import io.ternmq.jdbc.consume.JdbcConsumers;
 import io.ternmq.jdbc.message.MessageRows;
 import io.ternmq.jdbc.message.RowOrigin;
 import io.ternmq.jdbc.send.WaitingMessages;
@@ -116,7 +116,8 @@ public final class DatabaseTools implements AutoCloseable {
         int part = components.topics().part(partition).id();
         return components.session().submit("listing redriven messages", connection -> {
             Set<Long> offsets = new HashSet<>();
-            try (PreparedStatement statement = connection.prepareStatement(components.dialect()
+            try (PreparedStatement statement = connection.prepareStatement(components
+                    .dialect()
                     .sql("SELECT pos FROM tern_once WHERE grp = ? AND part = ? AND pos >= ? AND pos < ?"))) {
                 statement.setInt(1, NO_GROUP);
                 statement.setInt(2, part);
@@ -144,7 +145,8 @@ public final class DatabaseTools implements AutoCloseable {
         NewMessage row = MessageRows.of(outgoing, engine.clock().millis());
         RowOrigin rowOrigin = (RowOrigin) dead.origin();
         return engine.writable(message.topic()).thenCompose(writable -> {
-            int part = components.topics().part(selector.select(message, writable)).id();
+            int part =
+                    components.topics().part(selector.select(message, writable)).id();
             return components.session().submit("redriving a dead letter", connection -> {
                 connection.setAutoCommit(false);
                 try {
@@ -165,8 +167,9 @@ public final class DatabaseTools implements AutoCloseable {
     }
 
     private boolean mark(Connection connection, RowOrigin dead) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(
-                components.dialect().insertIgnore("INSERT INTO tern_once (grp, part, pos, since) VALUES (?, ?, ?, $now)"))) {
+        try (PreparedStatement statement = connection.prepareStatement(components
+                .dialect()
+                .insertIgnore("INSERT INTO tern_once (grp, part, pos, since) VALUES (?, ?, ?, $now)"))) {
             statement.setInt(1, NO_GROUP);
             statement.setInt(2, dead.part());
             statement.setLong(3, dead.pos());

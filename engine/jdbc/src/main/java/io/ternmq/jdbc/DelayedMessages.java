@@ -62,7 +62,8 @@ public final class DelayedMessages {
                     while (rows.next()) {
                         long dueMs = rows.getLong(3);
                         String name = rows.getString(4);
-                        String handle = new JdbcRecallHandle(rows.getLong(1), 0, rows.getInt(2), dueMs, name).toString();
+                        String handle =
+                                new JdbcRecallHandle(rows.getLong(1), 0, rows.getInt(2), dueMs, name).toString();
                         found.add(new Delayed(rows.getString(5), name, dueMs, handle));
                     }
                 }
@@ -95,8 +96,8 @@ public final class DelayedMessages {
 
     /** Written before the update, so that a recall does not mistake an early delivery for a cancellation. */
     private void markAdvanced(Connection connection, long seq) throws SQLException {
-        String insert =
-                dialect.insertIgnore("INSERT INTO tern_once (grp, part, pos, since) VALUES (" + ADVANCED_GROUP + ", 0, ?, $now)");
+        String insert = dialect.insertIgnore(
+                "INSERT INTO tern_once (grp, part, pos, since) VALUES (" + ADVANCED_GROUP + ", 0, ?, $now)");
         try (PreparedStatement statement = connection.prepareStatement(insert)) {
             statement.setLong(1, seq);
             int unused = statement.executeUpdate();
@@ -108,7 +109,8 @@ public final class DelayedMessages {
      * if it was recalled before it was due.
      */
     Optional<Long> deliveredSince(Connection connection, JdbcRecallHandle handle) throws SQLException {
-        String select = dialect.sql("SELECT since FROM tern_once WHERE grp = " + ADVANCED_GROUP + " AND part = 0 AND pos = ?");
+        String select =
+                dialect.sql("SELECT since FROM tern_once WHERE grp = " + ADVANCED_GROUP + " AND part = 0 AND pos = ?");
         try (PreparedStatement statement = connection.prepareStatement(select)) {
             statement.setLong(1, handle.seq());
             try (ResultSet row = statement.executeQuery()) {

@@ -2,8 +2,8 @@ package io.ternmq.jdbc;
 
 import io.ternmq.Lag;
 import io.ternmq.Partition;
-import io.ternmq.jdbc.consume.JdbcConsumers;
 import io.ternmq.jdbc.consume.GroupPosition;
+import io.ternmq.jdbc.consume.JdbcConsumers;
 import io.ternmq.jdbc.read.LogTableReader;
 import io.ternmq.jdbc.sql.DatabaseClock;
 import io.ternmq.jdbc.sql.Session;
@@ -25,7 +25,12 @@ final class GroupLag {
     private final JdbcConsumers jdbcConsumers;
     private final DatabaseClock clock;
 
-    GroupLag(Session session, JdbcTopics jdbcTopics, LogTableReader log, JdbcConsumers jdbcConsumers, DatabaseClock clock) {
+    GroupLag(
+            Session session,
+            JdbcTopics jdbcTopics,
+            LogTableReader log,
+            JdbcConsumers jdbcConsumers,
+            DatabaseClock clock) {
         this.session = session;
         this.jdbcTopics = jdbcTopics;
         this.log = log;
@@ -34,7 +39,8 @@ final class GroupLag {
     }
 
     CompletableFuture<Lag> of(String group, String topicName) {
-        return jdbcTopics.find(topicName)
+        return jdbcTopics
+                .find(topicName)
                 .thenCombine(jdbcTopics.findGroup(group), (topic, found) -> found.flatMap(any -> topic))
                 .thenCompose(topic -> topic.isEmpty()
                         ? CompletableFuture.completedFuture(Lag.NONE)
@@ -46,11 +52,13 @@ final class GroupLag {
     }
 
     /** @param positions the group's position in each partition that it has consumed */
-    private Lag lag(Connection connection, JdbcTopic jdbcTopic, Map<Partition, GroupPosition> positions) throws SQLException {
+    private Lag lag(Connection connection, JdbcTopic jdbcTopic, Map<Partition, GroupPosition> positions)
+            throws SQLException {
         Lag lag = Lag.NONE;
         for (JdbcPartition jdbcPartition : jdbcTopic.parts()) {
             GroupPosition position = positions.getOrDefault(jdbcPartition.partition(), GroupPosition.START);
-            long left = position.lag(jdbcPartition.begin(), log.range(connection, jdbcPartition).end());
+            long left = position.lag(
+                    jdbcPartition.begin(), log.range(connection, jdbcPartition).end());
             if (left > 0) {
                 long sinceMs = log.storedMs(connection, jdbcPartition, position.oldest(jdbcPartition.begin()));
                 long ageMs = sinceMs == Long.MIN_VALUE ? 0 : Math.max(0, clock.nowMs() - sinceMs);

@@ -58,7 +58,8 @@ final class JdbcAdmin implements EngineAdmin {
 
     @Override
     public CompletableFuture<Optional<TopicDescription>> topic(String name) {
-        return jdbcTopics.find(name)
+        return jdbcTopics
+                .find(name)
                 .thenCompose(found -> found.isEmpty()
                         ? CompletableFuture.completedFuture(Optional.empty())
                         : session.submit(
@@ -77,7 +78,8 @@ final class JdbcAdmin implements EngineAdmin {
             statement.setInt(1, jdbcTopic.id());
             try (ResultSet row = statement.executeQuery()) {
                 row.next();
-                return Optional.of(new TopicDescription(jdbcTopic.name(), jdbcTopic.partitions(), messages, row.getLong(1)));
+                return Optional.of(
+                        new TopicDescription(jdbcTopic.name(), jdbcTopic.partitions(), messages, row.getLong(1)));
             }
         }
     }
@@ -119,7 +121,9 @@ final class JdbcAdmin implements EngineAdmin {
             return session.submit("finding offsets by time in topic '" + topicName + "'", connection -> {
                         Map<Partition, Long> offsets = new LinkedHashMap<>();
                         for (JdbcPartition jdbcPartition : jdbcTopic.parts()) {
-                            offsets.put(jdbcPartition.partition(), log.positionAt(connection, jdbcPartition, EpochMillis.ms(time)));
+                            offsets.put(
+                                    jdbcPartition.partition(),
+                                    log.positionAt(connection, jdbcPartition, EpochMillis.ms(time)));
                         }
                         return offsets;
                     })

@@ -15,26 +15,26 @@ import io.ternmq.engine.HalfMessageHandle;
 import io.ternmq.engine.MemberOptions;
 import io.ternmq.engine.OffsetRange;
 import io.ternmq.engine.OutgoingMessage;
-import io.ternmq.engine.ReadResponse;
 import io.ternmq.engine.ReadRequest;
+import io.ternmq.engine.ReadResponse;
 import io.ternmq.engine.RequestState;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.engine.Wakeups;
 import io.ternmq.jdbc.consume.JdbcConsumers;
 import io.ternmq.jdbc.message.MessageRows;
 import io.ternmq.jdbc.message.RowOrigin;
-import io.ternmq.jdbc.read.LogTableReader;
 import io.ternmq.jdbc.read.LogPoller;
+import io.ternmq.jdbc.read.LogTableReader;
 import io.ternmq.jdbc.send.Appender;
 import io.ternmq.jdbc.send.OutboxRelay;
 import io.ternmq.jdbc.send.PreparedMessages;
 import io.ternmq.jdbc.send.WaitingMessages;
+import io.ternmq.jdbc.sql.AppendPosition;
 import io.ternmq.jdbc.sql.BackgroundFailures;
 import io.ternmq.jdbc.sql.DatabaseClock;
 import io.ternmq.jdbc.sql.DedicatedConnection;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.NewMessage;
-import io.ternmq.jdbc.sql.AppendPosition;
 import io.ternmq.jdbc.sql.PooledConnections;
 import io.ternmq.jdbc.sql.Session;
 import io.ternmq.jdbc.topic.JdbcPartition;
@@ -137,7 +137,8 @@ final class JdbcEngine implements Engine {
                 appending, dialect, databaseClock, parts -> tail.wake(), this::schedule, nanoTime, settings.poll());
         this.prepared = new PreparedMessages(waiting, outboxRelay, databaseClock, dialect);
         this.offsetReads = new OffsetReads(reading, log, tail, jdbcTopics, this::schedule);
-        this.jdbcRequestReply = new JdbcRequestReply(jdbcTopics, reading, log, tail, appender, this::schedule, process.hashCode());
+        this.jdbcRequestReply =
+                new JdbcRequestReply(jdbcTopics, reading, log, tail, appender, this::schedule, process.hashCode());
         this.jdbcConsumers = new JdbcConsumers(
                 new JdbcConsumers.Dependencies(
                         reading,
@@ -155,7 +156,12 @@ final class JdbcEngine implements Engine {
                 settings.heartbeat());
         this.lag = new GroupLag(checkpointing, jdbcTopics, log, jdbcConsumers, databaseClock);
         this.admin = new JdbcAdmin(
-                checkpointing, dialect, jdbcTopics, log, jdbcConsumers, new DatabaseHealth(appending, checkpointing, dialect, failures));
+                checkpointing,
+                dialect,
+                jdbcTopics,
+                log,
+                jdbcConsumers,
+                new DatabaseHealth(appending, checkpointing, dialect, failures));
         this.once = new OnceRows(dialect);
         DelayedMessages delayed = new DelayedMessages(checkpointing, dialect, databaseClock);
         this.jdbcRecalls = new JdbcRecalls(recalling, dialect, delayed, log, jdbcTopics, this::schedule);
@@ -173,7 +179,10 @@ final class JdbcEngine implements Engine {
         }
         if (options.transactions().isPresent()) {
             String group = options.transactions().get().producerGroup();
-            every(CHECKS_EVERY, () -> prepared.check(checkpointing, background, group, message -> EngineMQ.check(message, options)));
+            every(
+                    CHECKS_EVERY,
+                    () -> prepared.check(
+                            checkpointing, background, group, message -> EngineMQ.check(message, options)));
         }
     }
 
@@ -222,7 +231,8 @@ final class JdbcEngine implements Engine {
 
     @Override
     public CompletableFuture<List<Partition>> readable(String topic) {
-        return jdbcTopics.find(topic)
+        return jdbcTopics
+                .find(topic)
                 .thenApply(found -> found.map(JdbcTopic::partitions).orElseGet(List::of));
     }
 
@@ -233,7 +243,8 @@ final class JdbcEngine implements Engine {
             NewMessage row = MessageRows.of(message, clock.millis());
             return delayMs > 0
                     ? sendLater(partition, row, delayMs)
-                    : appender.append(partition, List.of(row)).thenApply(appendPosition -> receipt(row, partition, appendPosition, 0));
+                    : appender.append(partition, List.of(row))
+                            .thenApply(appendPosition -> receipt(row, partition, appendPosition, 0));
         });
     }
 
@@ -381,7 +392,8 @@ final class JdbcEngine implements Engine {
 
     @Override
     public CompletableFuture<RecallResult> recall(String topic, String handle, Object resource) {
-        return async(() -> TransactionBinding.with(resource, connection -> jdbcRecalls.recall(connection, topic, handle)));
+        return async(
+                () -> TransactionBinding.with(resource, connection -> jdbcRecalls.recall(connection, topic, handle)));
     }
 
     @Override

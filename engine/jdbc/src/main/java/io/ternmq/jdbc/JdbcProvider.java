@@ -37,7 +37,8 @@ public final class JdbcProvider implements EngineProvider {
     static JdbcEngine engine(Address address, OpenOptions options, JdbcSettings settings) {
         if (options.tls().isPresent()) {
             throw new IllegalArgumentException(
-                    "tls: with a JDBC URL (expected: the driver's TLS options in the URL, such as " + "sslmode=verify-full)");
+                    "tls: with a JDBC URL (expected: the driver's TLS options in the URL, such as "
+                            + "sslmode=verify-full)");
         }
         try {
             Database database = Database.open(DatabaseAddress.of(address, options), settings);

@@ -81,7 +81,9 @@ final class JdbcRecalls {
                 statement.setLong(2, handle.dueMs() + CLOCK_DRIFT_MS);
                 statement.setString(3, handle.id());
                 try (ResultSet row = statement.executeQuery()) {
-                    return row.next() ? new JdbcRecallHandle(row.getLong(1), 0, -1, handle.dueMs(), handle.id()) : handle;
+                    return row.next()
+                            ? new JdbcRecallHandle(row.getLong(1), 0, -1, handle.dueMs(), handle.id())
+                            : handle;
                 }
             }
         });
@@ -182,7 +184,8 @@ final class JdbcRecalls {
 
     /** Runs on a connection of the engine: the snapshot of a caller's transaction may be older than the delivery. */
     private CompletableFuture<RecallResult> outcome(String topic, JdbcRecallHandle handle) {
-        return jdbcTopics.find(topic)
+        return jdbcTopics
+                .find(topic)
                 .thenCompose(found -> session.submit(
                         "finding message " + handle.id(), connection -> outcome(connection, found, handle)));
     }
@@ -195,8 +198,10 @@ final class JdbcRecalls {
         }
         List<JdbcPartition> parts = topic.map(JdbcTopic::parts).orElseGet(List::of);
         for (JdbcPartition jdbcPartition : parts) {
-            boolean isCandidate = handle.isReserved() || jdbcPartition.partition().id() == handle.partition();
-            if (isCandidate && log.findSince(connection, jdbcPartition, handle.id(), sinceMs.get() - EARLY_MS) != null) {
+            boolean isCandidate =
+                    handle.isReserved() || jdbcPartition.partition().id() == handle.partition();
+            if (isCandidate
+                    && log.findSince(connection, jdbcPartition, handle.id(), sinceMs.get() - EARLY_MS) != null) {
                 return RecallResult.DELIVERED;
             }
         }

@@ -13,9 +13,9 @@ import io.ternmq.engine.RequestState;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.jdbc.message.MessageRow;
 import io.ternmq.jdbc.message.RowOrigin;
-import io.ternmq.jdbc.read.LogTableReader;
-import io.ternmq.jdbc.read.LogPoller;
 import io.ternmq.jdbc.read.FetchRange;
+import io.ternmq.jdbc.read.LogPoller;
+import io.ternmq.jdbc.read.LogTableReader;
 import io.ternmq.jdbc.send.Appender;
 import io.ternmq.jdbc.sql.NewMessage;
 import io.ternmq.jdbc.sql.Session;
@@ -143,9 +143,11 @@ final class JdbcRequestReply implements LogPoller.Subscriber, AutoCloseable {
                     "message " + request.id() + ": not a request (expected: a message that was sent as a request)");
         }
         NewMessage response = new NewMessage(id, nowMs, properties, body);
-        return jdbcTopics.getOrCreate(JdbcNames.REPLIES)
+        return jdbcTopics
+                .getOrCreate(JdbcNames.REPLIES)
                 .thenCompose(jdbcTopic -> appender.append(
-                        new Partition(JdbcNames.REPLIES, JdbcTopics.BROKER, Integer.parseInt(replyTo)), List.of(response)))
+                        new Partition(JdbcNames.REPLIES, JdbcTopics.BROKER, Integer.parseInt(replyTo)),
+                        List.of(response)))
                 .thenAccept(appendPosition -> {});
     }
 
@@ -178,6 +180,7 @@ final class JdbcRequestReply implements LogPoller.Subscriber, AutoCloseable {
 
     @Override
     public void close() {
-        waiting.values().forEach(response -> response.completeExceptionally(new ClosedException("the queue is closed")));
+        waiting.values()
+                .forEach(response -> response.completeExceptionally(new ClosedException("the queue is closed")));
     }
 }

@@ -77,7 +77,8 @@ final class JdbcRetention {
      */
     void enforce(Session querying, Session background) {
         try {
-            if (querying.submit("acquiring the retention lease", this::acquireLease).join()) {
+            if (querying.submit("acquiring the retention lease", this::acquireLease)
+                    .join()) {
                 long beganNanos = nanoTime.getAsLong();
                 do {
                     boolean unused = background.call("deleting old messages", this::enforce);
@@ -119,7 +120,8 @@ final class JdbcRetention {
                     newest.beganMs());
             logs.add(newest);
         }
-        for (LogRow each : logs.subList(0, logs.size() - 1)) { // includes partitions that were concurrently created in an old log
+        for (LogRow each :
+                logs.subList(0, logs.size() - 1)) { // includes partitions that were concurrently created in an old log
             int unused = dialect.rollOver(connection, each.number(), newest.number());
         }
         if (logs.size() > 1 && nowMs - logs.get(1).beganMs() > retentionMs) {

@@ -68,7 +68,8 @@ final class LogTable {
             if (!isWarned) {
                 isWarned = true;
                 LOG.warn(
-                        "Old messages are deleted row by row, which costs as much as storing them: the user may " + "not empty the table {} (expected: the right to {}): {}",
+                        "Old messages are deleted row by row, which costs as much as storing them: the user may "
+                                + "not empty the table {} (expected: the right to {}): {}",
                         dialect.sql(table),
                         dialect.family().equals("mysql") ? "DROP" : "TRUNCATE",
                         e.getMessage());

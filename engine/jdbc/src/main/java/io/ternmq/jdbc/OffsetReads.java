@@ -2,14 +2,14 @@ package io.ternmq.jdbc;
 
 import io.ternmq.TernMQException;
 import io.ternmq.engine.Engine.Scheduled;
-import io.ternmq.engine.ReadResponse;
 import io.ternmq.engine.ReadRequest;
+import io.ternmq.engine.ReadResponse;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.jdbc.message.MessageRow;
 import io.ternmq.jdbc.message.RowFilters;
-import io.ternmq.jdbc.read.LogTableReader;
-import io.ternmq.jdbc.read.LogPoller;
 import io.ternmq.jdbc.read.FetchRange;
+import io.ternmq.jdbc.read.LogPoller;
+import io.ternmq.jdbc.read.LogTableReader;
 import io.ternmq.jdbc.sql.Session;
 import io.ternmq.jdbc.topic.JdbcPartition;
 import io.ternmq.jdbc.topic.JdbcTopics;

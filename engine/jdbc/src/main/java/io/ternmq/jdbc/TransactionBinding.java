@@ -31,7 +31,8 @@ final class TransactionBinding {
         if (resource instanceof DataSource source) {
             if (!hasSpring()) {
                 throw new UnsupportedException(
-                        "joining a DataSource without Spring, which tracks the current transaction (expected: " + "spring-jdbc on the class path, or the Connection itself)");
+                        "joining a DataSource without Spring, which tracks the current transaction (expected: "
+                                + "spring-jdbc on the class path, or the Connection itself)");
             }
             return SpringTransaction.with(source, connection -> connectionAction.apply(checked(connection)));
         }
@@ -42,7 +43,9 @@ final class TransactionBinding {
     private static Connection checked(Connection connection) {
         try {
             if (connection.getAutoCommit()) {
-                throw new InvalidRequestException("connection: in auto-commit mode (expected: setAutoCommit(false), so that there is a " + "transaction to join)");
+                throw new InvalidRequestException(
+                        "connection: in auto-commit mode (expected: setAutoCommit(false), so that there is a "
+                                + "transaction to join)");
             }
             return connection;
         } catch (SQLException e) {

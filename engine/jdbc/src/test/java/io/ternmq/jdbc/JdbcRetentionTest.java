@@ -51,7 +51,8 @@ class JdbcRetentionTest {
                     sent.add(Integer.toString(sent.size()));
                     mq.send(Message.to("news").body(sent.get(sent.size() - 1)));
                 }
-                log = session.submit("keeping", connection -> jdbcRetention.enforce(connection) ? newest(connection) : -1L)
+                log = session.submit(
+                                "keeping", connection -> jdbcRetention.enforce(connection) ? newest(connection) : -1L)
                         .join();
             }
             await().until(() -> handled.size() >= sent.size());

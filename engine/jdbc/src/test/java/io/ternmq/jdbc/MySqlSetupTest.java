@@ -119,7 +119,8 @@ class MySqlSetupTest {
                 "CREATE TABLE backup.users AS SELECT 'last table' AS name");
         Dialect dialect = new MySqlDialect("tern_", 2);
         boolean truncates = JdbcSettings.of(Map.of()).truncates(dialect);
-        JdbcRetention jdbcRetention = new JdbcRetention(dialect, "test", Duration.ofMillis(60), truncates, System::nanoTime);
+        JdbcRetention jdbcRetention =
+                new JdbcRetention(dialect, "test", Duration.ofMillis(60), truncates, System::nanoTime);
         try (TernMQ mq = TernMQ.open(url);
                 Session session =
                         new Session("retention", () -> DriverManager.getConnection(url), dialect, System::nanoTime)) {

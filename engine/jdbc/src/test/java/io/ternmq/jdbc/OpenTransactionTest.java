@@ -58,7 +58,8 @@ class OpenTransactionTest {
                             IntStream.range(1, 1_200)
                                     .mapToObj(i -> "(0, " + i % 7 + ", " + i + ", 0)")
                                     .toList()));
-            JdbcRetention jdbcRetention = new JdbcRetention(dialect, "test", Duration.ofDays(1), false, System::nanoTime);
+            JdbcRetention jdbcRetention =
+                    new JdbcRetention(dialect, "test", Duration.ofDays(1), false, System::nanoTime);
             session.submit("tidying", jdbcRetention::enforce).join();
             assertThat(Queries.number(database.url(), "SELECT count(*) FROM open_once"))
                     .isZero();

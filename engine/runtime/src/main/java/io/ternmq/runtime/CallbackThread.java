@@ -62,7 +62,9 @@ public final class CallbackThread implements Executor, AutoCloseable {
      * Wakes the thread if callbacks are queued. Makes no system call if the queue is empty or the thread is running.
      */
     public void wake() {
-        VarHandle.fullFence(); // publish the enqueue before reading sleeper; the thread rechecks the queue after setting sleeper
+        VarHandle
+                .fullFence(); // publish the enqueue before reading sleeper; the thread rechecks the queue after setting
+        // sleeper
         if (queue.isEmpty() && !closing) {
             return;
         }

@@ -17,19 +17,19 @@ import io.ternmq.TransactionChecker;
 import io.ternmq.TransactionChecker.Decision;
 import io.ternmq.engine.Engine;
 import io.ternmq.engine.StoredMessage;
+import io.ternmq.runtime.consume.ConsumerRegistry;
 import io.ternmq.runtime.consume.EngineConsumerBuilder;
 import io.ternmq.runtime.consume.EngineReceiverBuilder;
-import io.ternmq.runtime.consume.ConsumerRegistry;
-import io.ternmq.runtime.message.Converters;
 import io.ternmq.runtime.message.ContextPropagation;
+import io.ternmq.runtime.message.Converters;
 import io.ternmq.runtime.message.MessageIds;
 import io.ternmq.runtime.message.Received;
 import io.ternmq.runtime.read.EngineReaderBuilder;
 import io.ternmq.runtime.read.OpenReceivers;
 import io.ternmq.runtime.send.EngineProducer;
 import io.ternmq.runtime.send.EngineProducerBuilder;
-import io.ternmq.runtime.send.OpenTransactions;
 import io.ternmq.runtime.send.MessagePreparer;
+import io.ternmq.runtime.send.OpenTransactions;
 import io.ternmq.runtime.send.SendGate;
 import io.ternmq.runtime.send.SendPlan;
 import io.ternmq.spi.OpenOptions;
@@ -152,7 +152,9 @@ public final class EngineMQ implements TernMQ {
     @Override
     public Transaction prepare(Message message) {
         if (options.transactions().isEmpty()) {
-            throw new IllegalStateException("transactions: no checker (expected: one set with TernMQ.at(…).transactions(group, " + "checker), to resolve transactions left pending by a crash)");
+            throw new IllegalStateException(
+                    "transactions: no checker (expected: one set with TernMQ.at(…).transactions(group, "
+                            + "checker), to resolve transactions left pending by a crash)");
         }
         if (message.isDelayed()) {
             throw new IllegalArgumentException("message: delayed (expected: none in a transaction)");

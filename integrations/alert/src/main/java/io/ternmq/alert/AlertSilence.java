@@ -23,7 +23,8 @@ public record AlertSilence(String id, String rule, String subject, long untilMs,
     public AlertSilence {
         if (rule.length() + subject.length() + reason.length() > TEXT_CHARS_MAX) {
             throw new RejectedException(
-                    ErrorCode.ILLEGAL, "reason: too long (expected: at most " + TEXT_CHARS_MAX + " characters in total)");
+                    ErrorCode.ILLEGAL,
+                    "reason: too long (expected: at most " + TEXT_CHARS_MAX + " characters in total)");
         }
     }
 

@@ -5,9 +5,9 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.ternmq.alert.rule.AlertRule;
+import io.ternmq.broker.admin.ShardAccess;
 import io.ternmq.shard.catalog.SettingKey;
 import io.ternmq.shard.command.StateCommands;
-import io.ternmq.broker.admin.ShardAccess;
 import java.util.Map;
 import java.util.TreeMap;
 import org.slf4j.Logger;
@@ -81,7 +81,7 @@ final class AlertStore {
     }
 
     void delete(EntryKind entryKind, String name) {
-        boolean unused =
-                shard.execute(outcome -> StateCommands.deleteSetting(new SettingKey(entryKind.namespace(), name), outcome));
+        boolean unused = shard.execute(
+                outcome -> StateCommands.deleteSetting(new SettingKey(entryKind.namespace(), name), outcome));
     }
 }

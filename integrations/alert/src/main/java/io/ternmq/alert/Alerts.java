@@ -1,25 +1,25 @@
 package io.ternmq.alert;
 
 import io.ternmq.alert.AlertStore.EntryKind;
-import io.ternmq.alert.channel.Channel;
-import io.ternmq.alert.channel.NotificationSender;
-import io.ternmq.alert.channel.DeliveryException;
 import io.ternmq.alert.channel.AlertNotification;
+import io.ternmq.alert.channel.Channel;
+import io.ternmq.alert.channel.DeliveryException;
+import io.ternmq.alert.channel.NotificationSender;
 import io.ternmq.alert.rule.ActiveAlerts;
 import io.ternmq.alert.rule.Alert;
+import io.ternmq.alert.rule.AlertMetric;
 import io.ternmq.alert.rule.AlertRule;
-import io.ternmq.alert.rule.RuleEvaluator;
-import io.ternmq.alert.rule.RuleViolation;
 import io.ternmq.alert.rule.AlertSampler;
 import io.ternmq.alert.rule.Reading;
-import io.ternmq.alert.rule.AlertMetric;
-import io.ternmq.broker.core.Broker;
+import io.ternmq.alert.rule.RuleEvaluator;
+import io.ternmq.alert.rule.RuleViolation;
 import io.ternmq.broker.account.Authentication;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
 import io.ternmq.broker.admin.AdminService;
 import io.ternmq.broker.admin.ShardAccess;
+import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.schedule.ScheduleService;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -132,7 +132,8 @@ public final class Alerts implements AutoCloseable {
             return null;
         }
         try {
-            notifiers.put(name, new ChannelNotifier(stored.unseal(authentication.records()), channelNotifier.notified()));
+            notifiers.put(
+                    name, new ChannelNotifier(stored.unseal(authentication.records()), channelNotifier.notified()));
             sealed.remove(name);
             return null;
         } catch (RejectedException noKey) {
@@ -173,7 +174,8 @@ public final class Alerts implements AutoCloseable {
                         : ruleEvaluator.evaluate(rule);
                 update(rule, found, nowMs);
             } catch (RejectedException unknown) { // another rule reports a stopped server
-                LOG.debug("Failed to evaluate alert rule {}, skipping it this round: {}", rule.name(), unknown.detail());
+                LOG.debug(
+                        "Failed to evaluate alert rule {}, skipping it this round: {}", rule.name(), unknown.detail());
             }
         }
         sendNotifications(nowMs);
@@ -190,9 +192,10 @@ public final class Alerts implements AutoCloseable {
         List<AlertSilence> currentSilences = List.copyOf(silences.values());
         List.copyOf(sealed.keySet()).forEach(this::unseal);
         for (ChannelNotifier channelNotifier : notifiers.values()) {
-            AlertNotification alertNotification = sealed.containsKey(channelNotifier.channel().name())
-                    ? null
-                    : channelNotifier.next(server, firing, rules, currentSilences, nowMs);
+            AlertNotification alertNotification =
+                    sealed.containsKey(channelNotifier.channel().name())
+                            ? null
+                            : channelNotifier.next(server, firing, rules, currentSilences, nowMs);
             if (alertNotification != null) {
                 try {
                     threads.execute(() -> deliver(channelNotifier, alertNotification));
@@ -342,7 +345,8 @@ public final class Alerts implements AutoCloseable {
         synchronized (this) {
             sealed.remove(name);
             ChannelNotifier before = notifiers.get(name);
-            ChannelNotifier now = new ChannelNotifier(channel, before == null ? NotifiedAlerts.EMPTY : before.notified());
+            ChannelNotifier now =
+                    new ChannelNotifier(channel, before == null ? NotifiedAlerts.EMPTY : before.notified());
             notifiers.put(name, now);
             return now.view();
         }
@@ -420,7 +424,8 @@ public final class Alerts implements AutoCloseable {
             while (silences.containsKey(Long.toString(number, Character.MAX_RADIX))) {
                 number++;
             }
-            alertSilence = new AlertSilence(Long.toString(number, Character.MAX_RADIX), rule, subject, nowMs + timeMs, reason);
+            alertSilence =
+                    new AlertSilence(Long.toString(number, Character.MAX_RADIX), rule, subject, nowMs + timeMs, reason);
             checkLimit("silences", silences, alertSilence.id());
             silences.put(alertSilence.id(), alertSilence);
         }
@@ -454,8 +459,7 @@ public final class Alerts implements AutoCloseable {
 
     private static <T> T requireExisting(String kind, String name, @Nullable T found) {
         if (found == null) {
-            throw new RejectedException(
-                    ErrorCode.UNKNOWN_NAME, kind + ": " + name + " (expected: an existing name)");
+            throw new RejectedException(ErrorCode.UNKNOWN_NAME, kind + ": " + name + " (expected: an existing name)");
         }
         return found;
     }

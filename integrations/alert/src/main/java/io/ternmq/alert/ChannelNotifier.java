@@ -1,7 +1,7 @@
 package io.ternmq.alert;
 
-import io.ternmq.alert.channel.Channel;
 import io.ternmq.alert.channel.AlertNotification;
+import io.ternmq.alert.channel.Channel;
 import io.ternmq.alert.rule.Alert;
 import io.ternmq.alert.rule.AlertRule;
 import java.time.Instant;
@@ -51,7 +51,8 @@ final class ChannelNotifier {
      * {@link #failed} is called.
      */
     @Nullable
-    AlertNotification next(String server, List<Alert> active, Map<String, AlertRule> rules, List<AlertSilence> silences, long nowMs) {
+    AlertNotification next(
+            String server, List<Alert> active, Map<String, AlertRule> rules, List<AlertSilence> silences, long nowMs) {
         if (busy || !channel.enabled() || nowMs < notBeforeMs) {
             return null;
         }
@@ -63,7 +64,8 @@ final class ChannelNotifier {
                 continue;
             }
             NotifiedAlerts.Entry previous = remaining.remove(alert.key());
-            if (!isSilenced(alert, silences, nowMs) && (previous == null || nowMs - previous.toldMs() >= rule.repeatMs())) {
+            if (!isSilenced(alert, silences, nowMs)
+                    && (previous == null || nowMs - previous.toldMs() >= rule.repeatMs())) {
                 firing.add(alert);
             }
         }

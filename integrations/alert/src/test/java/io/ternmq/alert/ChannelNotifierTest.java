@@ -2,12 +2,12 @@ package io.ternmq.alert;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.alert.channel.AlertNotification;
 import io.ternmq.alert.channel.Channel;
 import io.ternmq.alert.channel.ChannelKind;
-import io.ternmq.alert.channel.AlertNotification;
 import io.ternmq.alert.rule.Alert;
-import io.ternmq.alert.rule.AlertRule;
 import io.ternmq.alert.rule.AlertMetric;
+import io.ternmq.alert.rule.AlertRule;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -67,7 +67,8 @@ class ChannelNotifierTest {
 
     /** @return what was delivered, if anything */
     private @Nullable AlertNotification told(long nowMs, Alert... active) {
-        AlertNotification alertNotification = channelNotifier.next("s", List.of(active), Map.of("r", RULE), silences, nowMs);
+        AlertNotification alertNotification =
+                channelNotifier.next("s", List.of(active), Map.of("r", RULE), silences, nowMs);
         if (alertNotification != null) {
             channelNotifier.delivered(alertNotification, nowMs);
         }

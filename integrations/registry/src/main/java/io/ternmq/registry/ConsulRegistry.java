@@ -1,7 +1,7 @@
 package io.ternmq.registry;
 
-import io.ternmq.registry.RegistryHttp.Response;
 import io.ternmq.registry.RegistryHttp.Request;
+import io.ternmq.registry.RegistryHttp.Response;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -82,7 +82,9 @@ final class ConsulRegistry implements Registry {
 
     private Response updateCheck(ServiceInstance instance) throws IOException, InterruptedException {
         return send(
-                PUT, "/v1/agent/check/update/service:" + id(instance), RegistryJson.write(Map.of("Status", status(instance))));
+                PUT,
+                "/v1/agent/check/update/service:" + id(instance),
+                RegistryJson.write(Map.of("Status", status(instance))));
     }
 
     @Override

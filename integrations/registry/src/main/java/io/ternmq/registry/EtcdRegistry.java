@@ -1,7 +1,7 @@
 package io.ternmq.registry;
 
-import io.ternmq.registry.RegistryHttp.Response;
 import io.ternmq.registry.RegistryHttp.Request;
+import io.ternmq.registry.RegistryHttp.Response;
 import io.ternmq.registry.RegistryHttp.ResponseTimeoutException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -84,7 +84,9 @@ final class EtcdRegistry implements Registry {
         Object response = call("/v3/kv/range", all());
         List<ServiceInstance> found = new ArrayList<>();
         for (Object entry : RegistryJson.list(RegistryJson.member(response, "kvs"))) {
-            read(RegistryJson.text(entry, "value")).filter(ServiceInstance::isReady).ifPresent(found::add);
+            read(RegistryJson.text(entry, "value"))
+                    .filter(ServiceInstance::isReady)
+                    .ifPresent(found::add);
         }
         revision = Long.parseLong(RegistryJson.text(RegistryJson.object(response, "header"), "revision"));
         return found;
@@ -94,7 +96,8 @@ final class EtcdRegistry implements Registry {
         Map<String, Object> watched = new HashMap<>(all());
         watched.put("start_revision", Long.toString(known + 1));
         try {
-            Response unused = send("/v3/watch", RegistryJson.write(Map.of("create_request", watched)), waitMax, WATCH_LINES);
+            Response unused =
+                    send("/v3/watch", RegistryJson.write(Map.of("create_request", watched)), waitMax, WATCH_LINES);
         } catch (ResponseTimeoutException nothingChanged) {
             return; // or etcd is down, which the next request reveals
         }
@@ -117,14 +120,16 @@ final class EtcdRegistry implements Registry {
     private Map<String, Object> entry(ServiceInstance instance) {
         Map<String, String> metadata = new TreeMap<>(instance.metadata());
         metadata.put(READY, Boolean.toString(instance.isReady()));
-        String value = RegistryJson.write(new TreeMap<>(Map.of("Op", 0, "Addr", instance.address(), "Metadata", metadata)));
+        String value =
+                RegistryJson.write(new TreeMap<>(Map.of("Op", 0, "Addr", instance.address(), "Metadata", metadata)));
         return Map.of("key", encoded(key(instance)), "value", encoded(value), "lease", lease);
     }
 
     /** Returns empty for a value that does not describe a server. */
     private static Optional<ServiceInstance> read(String encodedValue) {
         try {
-            Object value = RegistryJson.read(new String(Base64.getDecoder().decode(encodedValue), StandardCharsets.UTF_8));
+            Object value =
+                    RegistryJson.read(new String(Base64.getDecoder().decode(encodedValue), StandardCharsets.UTF_8));
             String address = RegistryJson.text(value, "Addr");
             int colon = address.lastIndexOf(':');
             Map<String, String> metadata = RegistryJson.texts(RegistryJson.member(value, "Metadata"));
@@ -166,7 +171,8 @@ final class EtcdRegistry implements Registry {
         int colon = credentials.indexOf(':');
         Map<String, String> login = Map.of(
                 "name", credentials.substring(0, Math.max(0, colon)), "password", credentials.substring(colon + 1));
-        Response response = post("/v3/auth/authenticate", RegistryJson.write(login), RegistryHttp.TIMEOUT, Integer.MAX_VALUE);
+        Response response =
+                post("/v3/auth/authenticate", RegistryJson.write(login), RegistryHttp.TIMEOUT, Integer.MAX_VALUE);
         token = RegistryJson.text(RegistryJson.read(response.requireSuccess().body()), "token");
     }
 

@@ -113,7 +113,8 @@ final class RegistryHttp {
             HttpResponse<String> received = answer.get(question.timeout.toMillis(), TimeUnit.MILLISECONDS);
             return new Response(received.statusCode(), received.headers(), received.body());
         } catch (TimeoutException timeout) {
-            throw new ResponseTimeoutException(server + " did not respond within " + question.timeout.toSeconds() + " s");
+            throw new ResponseTimeoutException(
+                    server + " did not respond within " + question.timeout.toSeconds() + " s");
         } catch (ExecutionException failed) {
             throw new IOException(reason(server, failed.getCause()), failed);
         } finally {

@@ -12,7 +12,8 @@ final class RegistryOutage {
      * Records a failure and returns whether to log it: the first one, or a change between unreachable and rejected.
      */
     boolean begins(Exception problem) {
-        Class<?> newKind = problem instanceof RegistryRejectedException ? RegistryRejectedException.class : IOException.class;
+        Class<?> newKind =
+                problem instanceof RegistryRejectedException ? RegistryRejectedException.class : IOException.class;
         boolean changed = newKind != kind;
         kind = newKind;
         return changed;

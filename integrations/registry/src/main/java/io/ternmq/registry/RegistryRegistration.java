@@ -107,9 +107,13 @@ public final class RegistryRegistration implements AutoCloseable {
         try {
             registry.remove(last);
         } catch (RegistryRejectedException rejected) {
-            LOG.debug("Deregistration from {} was rejected; the server is no longer registered there", address, rejected);
+            LOG.debug(
+                    "Deregistration from {} was rejected; the server is no longer registered there", address, rejected);
         } catch (IOException | RuntimeException problem) {
-            LOG.info("Deregistration from {} failed; the server stays listed until its TTL expires: {}", address, problem.getMessage());
+            LOG.info(
+                    "Deregistration from {} failed; the server stays listed until its TTL expires: {}",
+                    address,
+                    problem.getMessage());
         }
     }
 

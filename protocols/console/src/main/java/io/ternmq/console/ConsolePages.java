@@ -99,7 +99,8 @@ public final class ConsolePages implements Pages {
         LIBRARY_FILES.forEach(file -> contents.put(file.name, read(file)));
         String tag = tag(contents);
         Map<String, File> files = new HashMap<>();
-        contents.forEach((name, bytes) -> files.put(PATH_PREFIX + tag + '/' + name, new File(type(name), bytes, tag, true)));
+        contents.forEach(
+                (name, bytes) -> files.put(PATH_PREFIX + tag + '/' + name, new File(type(name), bytes, tag, true)));
         byte[] indexPage = indexPage(PATH_PREFIX.substring(1) + tag + '/').getBytes(StandardCharsets.UTF_8);
         files.put("/", new File(type(INDEX_PAGE), indexPage, tag(Map.of(INDEX_PAGE, indexPage)), false));
         return files;

@@ -82,7 +82,11 @@ final class MessagingMethods {
         HostAddress address = HostAddress.of(new InetSocketAddress(settings.advertisedHost(), settings.port()));
         ProduceService produceService = new ProduceService(broker, new ProduceOptions(address, "", false));
         SendHandler sends = new SendHandler(
-                broker::timeMs, produceService, settings.brokerName(), inbound, new TransactionProducers(broker, sessions));
+                broker::timeMs,
+                produceService,
+                settings.brokerName(),
+                inbound,
+                new TransactionProducers(broker, sessions));
         broker.transactionChecks().register(new GrpcTransactionCheckSender());
         add(MessagingServiceGrpc.getSendMessageMethod(), sends::send);
         add(MessagingServiceGrpc.getEndTransactionMethod(), new EndTransactionHandler(produceService)::end);

@@ -1,8 +1,8 @@
 package io.ternmq.http;
 
 import io.ternmq.alert.Alerts;
-import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.admin.AdminExecutor;
+import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.schedule.ScheduleRequests;
 import io.ternmq.broker.schedule.ScheduleService;
 import io.ternmq.broker.send.ProduceOptions;
@@ -15,7 +15,8 @@ import java.nio.file.Path;
  * @param schedules sends scheduled messages
  * @param alerts evaluates alert rules and sends notifications
  */
-public record BackgroundServices(AdminExecutor management, ScheduleService schedules, Alerts alerts) implements AutoCloseable {
+public record BackgroundServices(AdminExecutor management, ScheduleService schedules, Alerts alerts)
+        implements AutoCloseable {
     /**
      * Creates the services; they are idle until {@link #start}.
      *
@@ -26,7 +27,9 @@ public record BackgroundServices(AdminExecutor management, ScheduleService sched
     public static BackgroundServices of(Broker broker, ProduceOptions sendOptions, String name, Path dataDirectory) {
         ScheduleService scheduleService = new ScheduleService(broker, sendOptions);
         return new BackgroundServices(
-                new AdminExecutor(broker, sendOptions, name), scheduleService, new Alerts(name, broker, scheduleService, dataDirectory));
+                new AdminExecutor(broker, sendOptions, name),
+                scheduleService,
+                new Alerts(name, broker, scheduleService, dataDirectory));
     }
 
     /**

@@ -138,7 +138,8 @@ final class BodyReader {
                                     408,
                                     "timeout",
                                     "The request took too long",
-                                    "body: " + length + " bytes after " + UPLOAD_MS_MAX + " ms (expected: the complete body)")));
+                                    "body: " + length + " bytes after " + UPLOAD_MS_MAX
+                                            + " ms (expected: the complete body)")));
             context.addEndHandler(ended -> release());
         }
     }

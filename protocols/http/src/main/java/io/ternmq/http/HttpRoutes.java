@@ -1,24 +1,24 @@
 package io.ternmq.http;
 
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
 import io.ternmq.broker.request.Client;
+import io.ternmq.http.auth.CrossSiteFilter;
+import io.ternmq.http.auth.HttpAuthenticator;
+import io.ternmq.http.auth.TrustedProxies;
 import io.ternmq.http.call.AdminRequests;
+import io.ternmq.http.call.CallerIdentity;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.HttpCallers;
 import io.ternmq.http.call.HttpMemory;
 import io.ternmq.http.call.Json;
-import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
 import io.ternmq.http.call.RequestOrigin;
-import io.ternmq.http.call.CallerIdentity;
-import io.ternmq.http.auth.CrossSiteFilter;
-import io.ternmq.http.auth.TrustedProxies;
-import io.ternmq.http.auth.HttpAuthenticator;
+import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.page.PageRoute;
 import io.ternmq.http.shards.ShardToken;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
@@ -87,7 +87,8 @@ final class HttpRoutes {
      * @param shardToken authenticates other shards
      * @param proxies finds the client behind a reverse proxy
      */
-    record Access(CrossSiteFilter guard, HttpAuthenticator authenticator, ShardToken shardToken, TrustedProxies proxies) {}
+    record Access(
+            CrossSiteFilter guard, HttpAuthenticator authenticator, ShardToken shardToken, TrustedProxies proxies) {}
 
     /** @param pages served without authentication */
     HttpRoutes(
@@ -189,7 +190,8 @@ final class HttpRoutes {
         try {
             CallerIdentity shardCaller = access.shardToken.verify(request);
             RequestOrigin origin = access.proxies.originOf(request, shardCaller != null);
-            CallerIdentity caller = shardCaller == null ? access.authenticator.authenticate(request, origin.address()) : shardCaller;
+            CallerIdentity caller =
+                    shardCaller == null ? access.authenticator.authenticate(request, origin.address()) : shardCaller;
             int bytesMax = ANONYMOUS_BODY_BYTES_MAX;
             if (operation.requiredRole() != RequiredRole.NOTHING) {
                 caller.principal().get().requireAuthenticated();
@@ -199,7 +201,8 @@ final class HttpRoutes {
             context.addEndHandler(ended -> memory.close());
             Consumer<byte[]> run = body -> {
                 Client client = httpCallers.of(context, caller, origin.address());
-                new HttpCall(context, operation, admin, client, caller, new HttpCall.Incoming(origin, body, memory)).run();
+                new HttpCall(context, operation, admin, client, caller, new HttpCall.Incoming(origin, body, memory))
+                        .run();
             };
             if (operation.requiredRole() == RequiredRole.NOTHING && operation.body() == null) {
                 run.accept(new byte[0]); // health probes must succeed even when memory is exhausted

@@ -2,14 +2,12 @@ package io.ternmq.http;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
+import io.ternmq.broker.account.Account;
+import io.ternmq.broker.admin.AdminExecutor;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.CannotListenException;
 import io.ternmq.broker.core.ConsumerRules;
 import io.ternmq.broker.core.RateLimitedLog;
-import io.ternmq.broker.account.Account;
-import io.ternmq.broker.admin.AdminExecutor;
-import io.ternmq.shard.memory.MemoryAccount;
-import io.ternmq.shard.memory.MemoryUse;
 import io.ternmq.broker.receive.ConsumeService;
 import io.ternmq.broker.send.ProduceOptions;
 import io.ternmq.broker.send.ProduceService;
@@ -17,10 +15,10 @@ import io.ternmq.http.api.AlertResource;
 import io.ternmq.http.api.AttentionResource;
 import io.ternmq.http.api.AuditResource;
 import io.ternmq.http.api.ClusterResource;
+import io.ternmq.http.api.CompatibilityRoutes;
 import io.ternmq.http.api.DeadLetterResource;
 import io.ternmq.http.api.DefinitionResource;
 import io.ternmq.http.api.EventResource;
-import io.ternmq.http.api.CompatibilityRoutes;
 import io.ternmq.http.api.GroupResource;
 import io.ternmq.http.api.HealthResource;
 import io.ternmq.http.api.HistoryResource;
@@ -29,6 +27,7 @@ import io.ternmq.http.api.KeyValueResource;
 import io.ternmq.http.api.LoginResource;
 import io.ternmq.http.api.MemberResource;
 import io.ternmq.http.api.MessageResource;
+import io.ternmq.http.api.PendingMessageResource;
 import io.ternmq.http.api.ScheduleResource;
 import io.ternmq.http.api.SearchResource;
 import io.ternmq.http.api.ServerResource;
@@ -36,25 +35,24 @@ import io.ternmq.http.api.TopicGroupResource;
 import io.ternmq.http.api.TopicResource;
 import io.ternmq.http.api.TraceResource;
 import io.ternmq.http.api.UserResource;
-import io.ternmq.http.api.PendingMessageResource;
+import io.ternmq.http.auth.CrossSiteFilter;
+import io.ternmq.http.auth.HttpAuthenticator;
+import io.ternmq.http.auth.ServerToken;
+import io.ternmq.http.auth.SessionCookies;
 import io.ternmq.http.call.AdminRequests;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.HttpCallers;
 import io.ternmq.http.call.HttpMemory;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.ResponseSchema;
-import io.ternmq.http.auth.CrossSiteFilter;
-import io.ternmq.http.auth.SessionCookies;
-import io.ternmq.http.auth.ServerToken;
-import io.ternmq.http.auth.HttpAuthenticator;
 import io.ternmq.http.history.History;
-import io.ternmq.http.messaging.HttpSendExecutor;
-import io.ternmq.http.messaging.FastPathHandler;
 import io.ternmq.http.messaging.FastPathContext;
+import io.ternmq.http.messaging.FastPathHandler;
+import io.ternmq.http.messaging.HttpSendExecutor;
+import io.ternmq.http.messaging.ReceiveResource;
 import io.ternmq.http.messaging.SendResource;
 import io.ternmq.http.messaging.SendRouter;
 import io.ternmq.http.messaging.ShardSendResource;
-import io.ternmq.http.messaging.ReceiveResource;
 import io.ternmq.http.metrics.Metrics;
 import io.ternmq.http.openapi.OpenApi;
 import io.ternmq.http.page.PageRoute;
@@ -62,6 +60,8 @@ import io.ternmq.http.shards.ClusterApi;
 import io.ternmq.http.shards.ClusterShards;
 import io.ternmq.http.shards.ShardToken;
 import io.ternmq.protocol.message.HostAddress;
+import io.ternmq.shard.memory.MemoryAccount;
+import io.ternmq.shard.memory.MemoryUse;
 import io.ternmq.tls.TlsDetector;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
@@ -126,7 +126,8 @@ public final class HttpServer implements AutoCloseable {
     private final ShardToken pass;
     private @Nullable ClusterApi clusterApi;
 
-    private HttpServer(VertxOptions options, HttpSettings settings, Broker broker, BackgroundServices backgroundServices) {
+    private HttpServer(
+            VertxOptions options, HttpSettings settings, Broker broker, BackgroundServices backgroundServices) {
         RateLimitedLog warnings = new RateLimitedLog(LOG, broker::timeMs);
         this.tls = new TlsDetector(
                 settings.tls(),
@@ -172,7 +173,8 @@ public final class HttpServer implements AutoCloseable {
         ServerToken serverToken = isRemotelyReachable(settings.host()) ? token(settings.tokenDirectory()) : null;
         History history = new History(broker, settings.dataDirectory().resolve("history"));
         adminExecutor.schedulePeriodic(History.EVERY_MS, history::sample);
-        backgroundServices.alerts()
+        backgroundServices
+                .alerts()
                 .setPeerReadings(() ->
                         isMultiShard(settings.shards()) ? clusterApi(settings).peerReadings() : List.of());
         Handler<HttpServerRequest> router = new LazyRequestHandler(() -> router(settings, serverToken, history));
@@ -182,20 +184,27 @@ public final class HttpServer implements AutoCloseable {
     }
 
     private Router router(HttpSettings settings, @Nullable ServerToken serverToken, History history) {
-        SessionCookies sessionCookies =
-                new SessionCookies(serverToken == null ? ServerToken.random() : serverToken.secret(), adminExecutor::timeMs, this::credentialFingerprint);
+        SessionCookies sessionCookies = new SessionCookies(
+                serverToken == null ? ServerToken.random() : serverToken.secret(),
+                adminExecutor::timeMs,
+                this::credentialFingerprint);
         CrossSiteFilter crossSiteFilter = new CrossSiteFilter(settings.hostNames());
-        HttpAuthenticator httpAuthenticator = new HttpAuthenticator(serverToken, sessionCookies, broker.authentication());
+        HttpAuthenticator httpAuthenticator =
+                new HttpAuthenticator(serverToken, sessionCookies, broker.authentication());
         ProduceService produceService = new ProduceService(broker, sendOptions(settings));
-        SendRouter router = isMultiShard(settings.shards()) ? clusterApi(settings).sends() : SendRouter.LOCAL_ONLY;
+        SendRouter router =
+                isMultiShard(settings.shards()) ? clusterApi(settings).sends() : SendRouter.LOCAL_ONLY;
         List<Operation> localOperations = operations(settings, history, produceService, router);
-        localOperations.addAll(new LoginResource(sessionCookies, httpAuthenticator, serverToken, broker.authentication()).operations());
+        localOperations.addAll(
+                new LoginResource(sessionCookies, httpAuthenticator, serverToken, broker.authentication())
+                        .operations());
         List<Operation> operations =
                 isMultiShard(settings.shards()) ? clusterApi(settings).wrap(localOperations) : localOperations;
         documentedOperations = operations;
         HttpCallers httpCallers = new HttpCallers(broker);
         HttpMemory memory = HttpMemory.forClients(broker.memory());
-        fastPathContext = new FastPathContext(produceService, crossSiteFilter, httpAuthenticator, httpCallers, broker.clock(), router, memory);
+        fastPathContext = new FastPathContext(
+                produceService, crossSiteFilter, httpAuthenticator, httpCallers, broker.clock(), router, memory);
         return new HttpRoutes(
                         new HttpRoutes.Access(crossSiteFilter, httpAuthenticator, pass, settings.proxies()),
                         new AdminRequests(adminExecutor),
@@ -229,12 +238,13 @@ public final class HttpServer implements AutoCloseable {
     }
 
     /** Routes are matched in this order, so the most frequently called ones come first. */
-    private List<Operation> operations(HttpSettings settings, History history, ProduceService produceService, SendRouter router) {
+    private List<Operation> operations(
+            HttpSettings settings, History history, ProduceService produceService, SendRouter router) {
         Metrics metrics = new Metrics(
                 broker, settings.identity().cluster(), settings.identity().broker(), settings.dataDirectory());
         List<Operation> all = new ArrayList<>();
-        HttpSendExecutor store =
-                new HttpSendExecutor(produceService, broker.clock(), settings.identity().broker(), router.broker());
+        HttpSendExecutor store = new HttpSendExecutor(
+                produceService, broker.clock(), settings.identity().broker(), router.broker());
         SendResource sends = new SendResource(store, router);
         all.addAll(sends.operations());
         if (router != SendRouter.LOCAL_ONLY) {
@@ -242,9 +252,10 @@ public final class HttpServer implements AutoCloseable {
         }
         ConsumerRules rules = new ConsumerRules(broker, settings.creation());
         ConsumeService consumeService = new ConsumeService(broker, rules);
-        all.addAll(new ReceiveResource(consumeService, rules, broker.membership().pollers()).operations());
-        HealthResource health =
-                new HealthResource(broker, settings.dataDirectory(), settings.reserveBytes(), isRemotelyReachable(settings.host()));
+        all.addAll(
+                new ReceiveResource(consumeService, rules, broker.membership().pollers()).operations());
+        HealthResource health = new HealthResource(
+                broker, settings.dataDirectory(), settings.reserveBytes(), isRemotelyReachable(settings.host()));
         all.addAll(health.operations());
         all.addAll(new AttentionResource(health).operations());
         all.addAll(new HostResource(settings.dataDirectory()).operations());
@@ -272,7 +283,8 @@ public final class HttpServer implements AutoCloseable {
         all.add(Operation.get(HttpCall.BASE + "/openapi.json", "Returns the OpenAPI 3.1 description of this API.")
                 .responds(
                         ResponseSchema.of(Object.class),
-                        httpCall -> httpCall.json(OpenApi.document(settings.identity().version(), documentedOperations))));
+                        httpCall -> httpCall.json(
+                                OpenApi.document(settings.identity().version(), documentedOperations))));
         return all;
     }
 
@@ -378,7 +390,10 @@ public final class HttpServer implements AutoCloseable {
             vertx.close().toCompletionStage().toCompletableFuture().get(CLOSE_S_MAX, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException e) {
             // Do not throw: the caller must still close the remaining components.
-            LOG.warn("HTTP server did not close within {} s; its ports may stay bound until this process exits", CLOSE_S_MAX, e);
+            LOG.warn(
+                    "HTTP server did not close within {} s; its ports may stay bound until this process exits",
+                    CLOSE_S_MAX,
+                    e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -69,10 +69,7 @@ public final class LeaderlessHttp {
         boolean isLocal = client.remoteAddress() instanceof InetSocketAddress remote
                 && remote.getAddress().isLoopbackAddress();
         client.pipeline()
-                .addLast(
-                        isLocal ? tls.newLoopbackHandler() : tls.newHandler(),
-                        new HttpServerCodec(),
-                        new Responder());
+                .addLast(isLocal ? tls.newLoopbackHandler() : tls.newHandler(), new HttpServerCodec(), new Responder());
         var timeout = client.eventLoop()
                 .schedule(
                         () -> {

@@ -20,12 +20,12 @@ import io.netty.util.concurrent.Future;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.CannotListenException;
 import io.ternmq.broker.core.RateLimitedLog;
-import io.ternmq.shard.catalog.SettingKey;
-import io.ternmq.mqtt.context.MqttContext;
-import io.ternmq.mqtt.connection.MqttConnections;
 import io.ternmq.mqtt.connection.MqttAuthenticator;
+import io.ternmq.mqtt.connection.MqttConnections;
 import io.ternmq.mqtt.connection.PacketReader;
+import io.ternmq.mqtt.context.MqttContext;
 import io.ternmq.mqtt.session.MqttSessions;
+import io.ternmq.shard.catalog.SettingKey;
 import io.ternmq.tls.TlsDetector;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -68,10 +68,7 @@ public final class MqttServer implements AutoCloseable {
         this.loop = (EventLoop) group.iterator().next();
         RateLimitedLog warnings = new RateLimitedLog(LOG, broker::timeMs);
         this.tls = new TlsDetector(
-                settings.tls(),
-                broker::timeMs,
-                broker.readers()::offload,
-                line -> warnings.warn("plain text", line));
+                settings.tls(), broker::timeMs, broker.readers()::offload, line -> warnings.warn("plain text", line));
     }
 
     /**

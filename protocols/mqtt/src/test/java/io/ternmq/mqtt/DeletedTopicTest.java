@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ternmq.mqtt.message.ApplicationMessage;
 import io.ternmq.shard.catalog.SettingKey;
 import io.ternmq.shard.command.StateCommands;
-import io.ternmq.mqtt.message.ApplicationMessage;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.ternmq.mqtt;
 
-import io.ternmq.shard.ShardLog;
 import io.ternmq.broker.core.PeerShardReader;
+import io.ternmq.log.ReadScratch;
+import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.shard.ShardLog;
 import io.ternmq.shard.command.FormerPosition;
 import io.ternmq.shard.tail.FoundRecord;
 import io.ternmq.shard.tail.LogTail;
-import io.ternmq.log.ReadScratch;
-import io.ternmq.protocol.message.MessageRecord;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;

@@ -3,13 +3,13 @@ package io.ternmq.mqtt;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ternmq.mqtt.connection.MqttConnectionLimits;
+import io.ternmq.mqtt.session.SessionLimits;
 import io.ternmq.shard.catalog.SettingKey;
 import io.ternmq.shard.catalog.SystemTopics;
 import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.memory.MemoryBudget;
 import io.ternmq.shard.memory.MemoryUse;
-import io.ternmq.mqtt.connection.MqttConnectionLimits;
-import io.ternmq.mqtt.session.SessionLimits;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,7 +44,8 @@ class MemoryReleaseTest {
                 .mapToInt(TopicConfig::queueCount)
                 .sum();
         MemoryBudget budget = MemoryBudget.ofHeap().withDirectMemory(2L * 40 * (ownCount + 20));
-        try (var server = new MqttFixture(folder, MqttConnectionLimits.DEFAULT, SessionLimits.DEFAULT, List.of(), budget)) {
+        try (var server =
+                new MqttFixture(folder, MqttConnectionLimits.DEFAULT, SessionLimits.DEFAULT, List.of(), budget)) {
             List<Integer> reasonCodes = new ArrayList<>();
             for (int i = 0; i < 21; i++) {
                 reasonCodes.add(connect(server, true, 60));

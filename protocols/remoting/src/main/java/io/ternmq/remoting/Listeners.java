@@ -76,7 +76,8 @@ final class Listeners {
                 .toList();
     }
 
-    private static ServerBootstrap bootstrap(RemotingTransport remotingTransport, RemotingLimits limits, ChannelHandler connections) {
+    private static ServerBootstrap bootstrap(
+            RemotingTransport remotingTransport, RemotingLimits limits, ChannelHandler connections) {
         return new ServerBootstrap()
                 .group(remotingTransport.group())
                 .channel(remotingTransport.channelType())

@@ -5,22 +5,22 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
+import io.ternmq.broker.admin.AdminExecutor;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.CannotListenException;
 import io.ternmq.broker.core.RateLimitedLog;
-import io.ternmq.broker.admin.AdminExecutor;
 import io.ternmq.broker.member.Membership;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.remoting.NameCache;
 import io.ternmq.protocol.remoting.RemotingFrameDecoder;
-import io.ternmq.remoting.context.RemotingContext;
-import io.ternmq.remoting.context.BrokerIdentity;
 import io.ternmq.remoting.admin.RemotingConsumerSender;
 import io.ternmq.remoting.connection.AdmissionControl;
-import io.ternmq.remoting.connection.RemotingConnectionHandler;
-import io.ternmq.remoting.connection.RemotingLimits;
 import io.ternmq.remoting.connection.Dispatcher;
 import io.ternmq.remoting.connection.LoopContext;
+import io.ternmq.remoting.connection.RemotingConnectionHandler;
+import io.ternmq.remoting.connection.RemotingLimits;
+import io.ternmq.remoting.context.BrokerIdentity;
+import io.ternmq.remoting.context.RemotingContext;
 import io.ternmq.remoting.transaction.RemotingTransactionCheckSender;
 import io.ternmq.tls.TlsDetector;
 import java.net.InetSocketAddress;
@@ -51,12 +51,10 @@ public final class RemotingServer implements AutoCloseable {
         RateLimitedLog warnings = new RateLimitedLog(LOG, broker::timeMs);
         remotingTransport = RemotingTransport.open(Runtime.getRuntime().availableProcessors());
         tls = new TlsDetector(
-                settings.tls(),
-                broker::timeMs,
-                broker.readers()::offload,
-                line -> warnings.warn("plain text", line));
+                settings.tls(), broker::timeMs, broker.readers()::offload, line -> warnings.warn("plain text", line));
         listeners = listen(settings, broker.membership(), warnings);
-        RemotingContext access = RemotingContext.of(broker, identity(settings, listeners.brokerPort()), settings.creation());
+        RemotingContext access =
+                RemotingContext.of(broker, identity(settings, listeners.brokerPort()), settings.creation());
         adminExecutor = access.management();
         broker.transactionChecks().register(new RemotingTransactionCheckSender(settings.brokerName()));
         broker.consumerInspector().register(new RemotingConsumerSender(settings.brokerName()));

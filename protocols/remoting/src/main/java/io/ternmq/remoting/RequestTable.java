@@ -5,14 +5,13 @@ import io.ternmq.broker.account.Principal;
 import io.ternmq.protocol.remoting.NameCache;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
-import io.ternmq.remoting.context.RemotingContext;
-import io.ternmq.remoting.admin.AclRequests;
 import io.ternmq.remoting.admin.AccountHandler;
+import io.ternmq.remoting.admin.AclRequests;
 import io.ternmq.remoting.admin.BrokerRequests;
 import io.ternmq.remoting.admin.ConsumerRequests;
+import io.ternmq.remoting.admin.GroupOffsetRequests;
 import io.ternmq.remoting.admin.GroupRequests;
 import io.ternmq.remoting.admin.MessageRequests;
-import io.ternmq.remoting.admin.GroupOffsetRequests;
 import io.ternmq.remoting.admin.ScheduleHandler;
 import io.ternmq.remoting.admin.TopicRequests;
 import io.ternmq.remoting.client.AssignmentRequests;
@@ -22,16 +21,17 @@ import io.ternmq.remoting.client.OffsetRequests;
 import io.ternmq.remoting.client.UnregisterHandler;
 import io.ternmq.remoting.connection.MetadataShardForwarder;
 import io.ternmq.remoting.connection.RemotingHandler;
+import io.ternmq.remoting.context.RemotingContext;
 import io.ternmq.remoting.lease.ChangeInvisibleTimeHandler;
-import io.ternmq.remoting.lease.PopAckHandler;
 import io.ternmq.remoting.lease.NotificationHandler;
+import io.ternmq.remoting.lease.PopAckHandler;
 import io.ternmq.remoting.lease.PopHandler;
 import io.ternmq.remoting.pull.RemotingPullHandler;
 import io.ternmq.remoting.route.RouteRequests;
 import io.ternmq.remoting.send.RemotingRecallHandler;
+import io.ternmq.remoting.send.RemotingSendHandler;
 import io.ternmq.remoting.send.ReplyHandler;
 import io.ternmq.remoting.send.SendBackHandler;
-import io.ternmq.remoting.send.RemotingSendHandler;
 import io.ternmq.remoting.transaction.RemotingEndTransactionHandler;
 import java.util.HashMap;
 import java.util.Map;
@@ -137,7 +137,9 @@ final class RequestTable {
     private void topics(RemotingContext context) {
         TopicRequests topics = new TopicRequests(context);
         add(topics::put, RequestCode.UPDATE_AND_CREATE_TOPIC);
-        add(topics::put, RequestCode.UPDATE_AND_CREATE_STATIC_TOPIC); // A broker's queues never move, so every topic is static.
+        add(
+                topics::put,
+                RequestCode.UPDATE_AND_CREATE_STATIC_TOPIC); // A broker's queues never move, so every topic is static.
         add(topics::putAll, RequestCode.UPDATE_AND_CREATE_TOPIC_LIST);
         add(topics::delete, RequestCode.DELETE_TOPIC_IN_BROKER);
         add(topics::get, RequestCode.GET_TOPIC_CONFIG);
@@ -206,7 +208,8 @@ final class RequestTable {
         add(Principal::requireOperator, broker::enableWrites, RequestCode.ADD_WRITE_PERM_OF_BROKER);
         add(
                 (exchange, request) -> exchange.respond(
-                        ResponseCode.NO_PERMISSION, "server settings cannot be changed through this request; change the startup configuration"),
+                        ResponseCode.NO_PERMISSION,
+                        "server settings cannot be changed through this request; change the startup configuration"),
                 RequestCode.UPDATE_BROKER_CONFIG,
                 RequestCode.UPDATE_NAMESRV_CONFIG);
         add(

@@ -12,7 +12,16 @@ final class UnsupportedRequests {
 
     private static Map<Integer, String> reasons() {
         Map<Integer, String> reasons = new HashMap<>();
-        add(reasons, "brokers do not register with a name server; each server serves its own routes", 103, 104, 322, 901, 904, 905, 906);
+        add(
+                reasons,
+                "brokers do not register with a name server; each server serves its own routes",
+                103,
+                104,
+                322,
+                901,
+                904,
+                905,
+                906);
         add(reasons, "it is a server-to-client request", 39, 40, 220, 221, 326);
         add(reasons, "use requests 14 and 30 to query offsets", 13);
         add(reasons, "client settings are managed by the client", 47);
@@ -33,12 +42,7 @@ final class UnsupportedRequests {
         for (int code = 1_001; code <= 1_013; code++) {
             add(reasons, "there are no replicas and no controller", code);
         }
-        add(
-                reasons,
-                "there is no cold data flow control; cold reads use dedicated threads",
-                2_001,
-                2_002,
-                2_003);
+        add(reasons, "there is no cold data flow control; cold reads use dedicated threads", 2_001, 2_002, 2_003);
         add(reasons, "read-ahead is managed by the operating system", 2_004);
         add(reasons, "there is only one timer engine", 5_001);
         for (int code = 200_070; code <= 200_079; code++) {

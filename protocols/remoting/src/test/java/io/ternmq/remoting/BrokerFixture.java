@@ -1,8 +1,5 @@
 package io.ternmq.remoting;
 
-import io.ternmq.shard.Shard;
-import io.ternmq.shard.ShardListener;
-import io.ternmq.shard.ShardSettings;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.member.Membership;
 import io.ternmq.broker.request.CommittedReplies;
@@ -13,6 +10,9 @@ import io.ternmq.log.storage.LogDirectory;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RequestCode;
+import io.ternmq.shard.Shard;
+import io.ternmq.shard.ShardListener;
+import io.ternmq.shard.ShardSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

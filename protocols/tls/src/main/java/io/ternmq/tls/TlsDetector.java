@@ -53,7 +53,11 @@ public final class TlsDetector {
      * @param protocols the ALPN names in order of preference
      */
     public TlsDetector(
-            ServerTls tls, List<String> protocols, LongSupplier clockMs, Executor executor, Consumer<String> rejections) {
+            ServerTls tls,
+            List<String> protocols,
+            LongSupplier clockMs,
+            Executor executor,
+            Consumer<String> rejections) {
         this.tls = tls;
         this.protocols = List.copyOf(protocols);
         this.clockMs = clockMs;
@@ -128,8 +132,8 @@ public final class TlsDetector {
                 }
                 ctx.pipeline().addAfter(ctx.name(), null, context().newHandler(channel.alloc()));
             } else if (isTlsRequired) {
-                rejections.accept(
-                        "Closed " + channel.remoteAddress() + ": plain-text connection rejected (expected: TLS, because tls.required is set)");
+                rejections.accept("Closed " + channel.remoteAddress()
+                        + ": plain-text connection rejected (expected: TLS, because tls.required is set)");
                 in.skipBytes(in.readableBytes());
                 ctx.close();
                 return;

@@ -108,7 +108,8 @@ final class AlertCommands {
             name = "rule",
             description = {
                 "Creates or replaces an alert rule.",
-                "Metrics: lag-messages, lag-seconds, no-consumer, dead-letters, disk (percent), damage, " + "rate-drop (percent), failed-schedule.",
+                "Metrics: lag-messages, lag-seconds, no-consumer, dead-letters, disk (percent), damage, "
+                        + "rate-drop (percent), failed-schedule.",
                 "With --json it prints the rule as an object."
             },
             footer = {
@@ -123,16 +124,25 @@ final class AlertCommands {
             @Parameters(paramLabel = "RULE", description = "rule name") String name,
             @Option(names = "--watch", paramLabel = "WHAT", required = true, description = "the metric to monitor")
                     String watch,
-            @Option(names = "--above", paramLabel = "N", description = "threshold: higher values trigger the alert") @Nullable Long above,
+            @Option(names = "--above", paramLabel = "N", description = "threshold: higher values trigger the alert")
+                    @Nullable
+                    Long above,
             @Option(names = "--of", paramLabel = "NAME", description = "only matching groups, topics or schedules")
                     @Nullable
                     List<String> of,
-            @Option(names = "--except", paramLabel = "NAME", description = "exclude matching names") @Nullable List<String> except,
-            @Option(names = "--lasting", paramLabel = "DURATION", description = "how long the condition must hold") @Nullable
+            @Option(names = "--except", paramLabel = "NAME", description = "exclude matching names") @Nullable
+                    List<String> except,
+            @Option(names = "--lasting", paramLabel = "DURATION", description = "how long the condition must hold")
+                    @Nullable
                     String lasting,
-            @Option(names = "--repeat", paramLabel = "DURATION", description = "interval between repeated notifications") @Nullable
+            @Option(
+                            names = "--repeat",
+                            paramLabel = "DURATION",
+                            description = "interval between repeated notifications")
+                    @Nullable
                     String repeat,
-            @Option(names = "--channel", paramLabel = "CHANNEL", description = "channel to notify (default: all)") @Nullable
+            @Option(names = "--channel", paramLabel = "CHANNEL", description = "channel to notify (default: all)")
+                    @Nullable
                     List<String> channels,
             @Option(names = "--off", description = "disable the rule") boolean off) {
         Map<String, Object> body = new LinkedHashMap<>();
@@ -144,14 +154,16 @@ final class AlertCommands {
         put(body, "repeat", repeat);
         put(body, "channels", channels);
         put(body, "enabled", !off);
-        return printResult(common, server.request("PUT", "alerts/rules/" + pathSegment(name), body), "rule " + name + " is set");
+        return printResult(
+                common, server.request("PUT", "alerts/rules/" + pathSegment(name), body), "rule " + name + " is set");
     }
 
     @Command(
             name = "channel",
             description = {
                 "Creates or replaces a notification channel: webhook, email, dingtalk, feishu, wecom or slack.",
-                "The secret is read from a file, because command lines are visible to other users of the " + "machine. Omitted options keep their values.",
+                "The secret is read from a file, because command lines are visible to other users of the "
+                        + "machine. Omitted options keep their values.",
                 "With --json it prints the channel as an object, without its secrets."
             },
             footer = {
@@ -166,11 +178,12 @@ final class AlertCommands {
             @Mixin HttpOptions server,
             @Mixin CommonOptions common,
             @Parameters(paramLabel = "CHANNEL", description = "channel name") String name,
-            @Option(names = "--kind", paramLabel = "SERVICE", required = true, description = "channel type") String kind,
-            @Option(names = "--url", paramLabel = "URL", description = "webhook URL of the service")
-                    @Nullable
+            @Option(names = "--kind", paramLabel = "SERVICE", required = true, description = "channel type")
+                    String kind,
+            @Option(names = "--url", paramLabel = "URL", description = "webhook URL of the service") @Nullable
                     String url,
-            @Option(names = "--secret-file", paramLabel = "FILE", description = "file with the secret or password") @Nullable
+            @Option(names = "--secret-file", paramLabel = "FILE", description = "file with the secret or password")
+                    @Nullable
                     Path secretFile,
             @Option(names = "--keyword", paramLabel = "TEXT", description = "prefix for each notification") @Nullable
                     String keyword,
@@ -181,7 +194,9 @@ final class AlertCommands {
                     String security,
             @Option(names = "--user", paramLabel = "USER", description = "SMTP user") @Nullable String user,
             @Option(names = "--from", paramLabel = "ADDRESS", description = "sender address") @Nullable String from,
-            @Option(names = "--to", paramLabel = "ADDRESS", description = "recipient address; may be repeated") @Nullable List<String> to,
+            @Option(names = "--to", paramLabel = "ADDRESS", description = "recipient address; may be repeated")
+                    @Nullable
+                    List<String> to,
             @Option(names = "--off", description = "disable the channel") boolean off) {
         Map<String, Object> body = new LinkedHashMap<>();
         put(body, "kind", kind);
@@ -201,7 +216,10 @@ final class AlertCommands {
         put(body, "from", from);
         put(body, "to", to);
         put(body, "enabled", !off);
-        return printResult(common, server.request("PUT", "alerts/channels/" + pathSegment(name), body), "channel " + name + " is set");
+        return printResult(
+                common,
+                server.request("PUT", "alerts/channels/" + pathSegment(name), body),
+                "channel " + name + " is set");
     }
 
     @Command(
@@ -234,21 +252,31 @@ final class AlertCommands {
     int silence(
             @Mixin HttpOptions server,
             @Mixin CommonOptions common,
-            @Option(names = "--lasting", paramLabel = "DURATION", required = true, description = "duration of the silence")
+            @Option(
+                            names = "--lasting",
+                            paramLabel = "DURATION",
+                            required = true,
+                            description = "duration of the silence")
                     String lasting,
-            @Option(names = "--rule", paramLabel = "RULE", description = "only alerts of this rule (default: all)") @Nullable
+            @Option(names = "--rule", paramLabel = "RULE", description = "only alerts of this rule (default: all)")
+                    @Nullable
                     String rule,
-            @Option(names = "--subject", paramLabel = "NAME", description = "only alerts about this group, topic or schedule")
+            @Option(
+                            names = "--subject",
+                            paramLabel = "NAME",
+                            description = "only alerts about this group, topic or schedule")
                     @Nullable
                     String subject,
-            @Option(names = "--reason", paramLabel = "TEXT", description = "reason, shown to other operators") @Nullable String reason) {
+            @Option(names = "--reason", paramLabel = "TEXT", description = "reason, shown to other operators") @Nullable
+                    String reason) {
         Map<String, Object> body = new LinkedHashMap<>();
         put(body, "lasting", lasting);
         put(body, "rule", rule);
         put(body, "subject", subject);
         put(body, "reason", reason);
         JsonObject created = server.request("POST", "alerts/silences", body);
-        return printResult(common, created, "silence " + created.text("id", "") + " until " + created.text("until", ""));
+        return printResult(
+                common, created, "silence " + created.text("id", "") + " until " + created.text("until", ""));
     }
 
     @Command(
@@ -261,7 +289,8 @@ final class AlertCommands {
     int delete(
             @Mixin HttpOptions server,
             @Mixin CommonOptions common,
-            @Parameters(index = "0", paramLabel = "rule|channel|silence", description = "the kind of object to delete") String what,
+            @Parameters(index = "0", paramLabel = "rule|channel|silence", description = "the kind of object to delete")
+                    String what,
             @Parameters(index = "1", paramLabel = "NAME", description = "its name or id") String name) {
         if (!List.of("rule", "channel", "silence").contains(what)) {
             throw new UsageException("'" + what + "' (expected: rule, channel or silence)");

@@ -3,8 +3,8 @@ package io.ternmq.server.cli;
 import io.ternmq.client.json.JsonObject;
 import io.ternmq.client.route.TopicRoute;
 import io.ternmq.engine.OffsetRange;
-import io.ternmq.server.client.AuditTrail;
 import io.ternmq.server.client.AdminConnection;
+import io.ternmq.server.client.AuditTrail;
 import io.ternmq.server.client.TopicAdminClient;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -21,7 +21,9 @@ import picocli.CommandLine.Option;
 @Command(
         name = "audit",
         description = {
-            "Shows the audit log: resets, deletions, and command-line operations on dead letters and " + "scheduled messages. It is stored in the topic " + AuditTrail.TOPIC + " with the same retention as other messages.",
+            "Shows the audit log: resets, deletions, and command-line operations on dead letters and "
+                    + "scheduled messages. It is stored in the topic " + AuditTrail.TOPIC
+                    + " with the same retention as other messages.",
             "With --json it prints a line for each entry: when, who, action, subject, and any details."
         },
         footer = {"", "Examples:", "  tern audit", "  tern audit --max 100 --json"})
@@ -53,11 +55,13 @@ final class AuditCommand implements Callable<Integer> {
             Optional<TopicRoute> route = new TopicAdminClient(adminConnection).find(AuditTrail.TOPIC);
             List<String> lines = new ArrayList<>();
             route.ifPresent(found -> found.readable().forEach(queue -> {
-                OffsetRange range = adminConnection.await(adminConnection.offsets().range(queue));
+                OffsetRange range =
+                        adminConnection.await(adminConnection.offsets().range(queue));
                 long offset = Math.max(range.begin(), range.end() - countMax);
                 while (offset < range.end()) {
                     var response = adminConnection.read(queue, offset, AdminConnection.TOOLS_COUNT_MAX);
-                    response.messages().forEach(message -> lines.add(new String(message.body(), StandardCharsets.UTF_8)));
+                    response.messages()
+                            .forEach(message -> lines.add(new String(message.body(), StandardCharsets.UTF_8)));
                     if (response.nextOffset() <= offset) {
                         break;
                     }

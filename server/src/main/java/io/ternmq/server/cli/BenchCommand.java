@@ -3,8 +3,8 @@ package io.ternmq.server.cli;
 import io.ternmq.Filter;
 import io.ternmq.StartAt;
 import io.ternmq.client.json.JsonText;
-import io.ternmq.server.client.CliConsumer;
 import io.ternmq.server.client.AdminConnection;
+import io.ternmq.server.client.CliConsumer;
 import io.ternmq.server.client.TopicAdminClient;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -45,7 +45,11 @@ final class BenchCommand implements Callable<Integer> {
     @Mixin
     private final CommonOptions common = new CommonOptions();
 
-    @Option(names = "--topic", paramLabel = "TOPIC", defaultValue = "bench", description = "topic to send to (default: bench)")
+    @Option(
+            names = "--topic",
+            paramLabel = "TOPIC",
+            defaultValue = "bench",
+            description = "topic to send to (default: bench)")
     private String topic = "";
 
     @Option(
@@ -83,10 +87,7 @@ final class BenchCommand implements Callable<Integer> {
             description = "in-flight sends per thread (default: ${DEFAULT-VALUE}, synchronous)")
     private int inFlight;
 
-    @Option(
-            names = "--rate",
-            paramLabel = "N",
-            description = "total messages per second (default: unlimited)")
+    @Option(names = "--rate", paramLabel = "N", description = "total messages per second (default: unlimited)")
     private int rate;
 
     @Option(names = "--consume", description = "also consume, and measure end-to-end latency")

@@ -1,8 +1,8 @@
 package io.ternmq.server.cli;
 
+import io.ternmq.server.client.AdminConnection;
 import io.ternmq.server.client.CliConsumer;
 import io.ternmq.server.client.MessageDetails;
-import io.ternmq.server.client.AdminConnection;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.ternmq.server.cli;
 
 import io.ternmq.TernMQException;
-import io.ternmq.server.client.MessageSender;
-import io.ternmq.server.client.CliMessage;
 import io.ternmq.server.client.AdminConnection;
+import io.ternmq.server.client.CliMessage;
+import io.ternmq.server.client.MessageSender;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
@@ -23,7 +23,11 @@ final class BenchSender implements Runnable {
     private final AtomicBoolean stopped;
 
     BenchSender(
-            CommandContext context, BenchPlan plan, AdminConnection.Options options, BenchMeters meters, AtomicBoolean stopped) {
+            CommandContext context,
+            BenchPlan plan,
+            AdminConnection.Options options,
+            BenchMeters meters,
+            AtomicBoolean stopped) {
         this.context = context;
         this.plan = plan;
         this.options = options;

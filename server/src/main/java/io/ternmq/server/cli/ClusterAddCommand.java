@@ -15,7 +15,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "add",
         description = {
-            "Prints how to start a new node, and waits until it has joined the cluster. The node " + "catches up first, while the cluster keeps serving.",
+            "Prints how to start a new node, and waits until it has joined the cluster. The node "
+                    + "catches up first, while the cluster keeps serving.",
             "With --json it prints an object: node, added."
         },
         footer = {"", "Example:", "  tern cluster add 10.0.0.4:10911"})

@@ -20,7 +20,9 @@ import picocli.CommandLine.Option;
 @Command(
         name = "rescue",
         description = {
-            "Forced recovery after most nodes are permanently lost: prepares a stopped node's data " + "directory to bootstrap a new cluster. First run it without --yes on each surviving node " + "to see its log position, then with --yes on the node with the highest position.",
+            "Forced recovery after most nodes are permanently lost: prepares a stopped node's data "
+                    + "directory to bootstrap a new cluster. First run it without --yes on each surviving node "
+                    + "to see its log position, then with --yes on the node with the highest position.",
             "With --json it prints an object: position (null where the node does not have the shard), completed, and lostCluster with"
                     + " --yes."
         },
@@ -68,7 +70,8 @@ final class ClusterRescueCommand implements Callable<Integer> {
             if (!found.get(number).hasReplica()) {
                 throw new IOException("shard " + number + " is not on this node (expected: the directories "
                         + directories.get(number).resolve("shard-0") + " and "
-                        + directories.get(number).resolve("cluster") + ", copied from the node with the highest position)");
+                        + directories.get(number).resolve("cluster")
+                        + ", copied from the node with the highest position)");
             }
         }
     }
@@ -88,14 +91,17 @@ final class ClusterRescueCommand implements Callable<Integer> {
         Path backupDirectory = shards.get(0).backupDirectory();
         lines.add(
                 backupDirectory == null
-                        ? "This node has not left its cluster yet: run again with --yes on the node with the " + "highest position"
-                        : "Later writes that only other nodes stored are lost. Bootstrap the new cluster with:\n  " + "tern server --data " + data + " --cluster HOST:PORT"
+                        ? "This node has not left its cluster yet: run again with --yes on the node with the "
+                                + "highest position"
+                        : "Later writes that only other nodes stored are lost. Bootstrap the new cluster with:\n  "
+                                + "tern server --data " + data + " --cluster HOST:PORT"
                                 + (shards.size() == 1 ? "" : " --set cluster.shards=" + shards.size())
                                 + (shards.get(0).replicas() == ClusterLayout.EVERY_NODE
                                         ? ""
                                         : " --set cluster.replicas="
                                                 + shards.get(0).replicas())
-                                + "     with only this node's address\nand let empty nodes join. The old cluster's files are in " + backupDirectory);
+                                + "     with only this node's address\nand let empty nodes join. The old cluster's files are in "
+                                + backupDirectory);
         return String.join("\n", lines);
     }
 

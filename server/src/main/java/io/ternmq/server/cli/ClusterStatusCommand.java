@@ -15,7 +15,8 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "status",
         description = {
-            "Shows the nodes of a cluster with their roles and replication progress. Queries each " + "node directly, so it also works without a leader.",
+            "Shows the nodes of a cluster with their roles and replication progress. Queries each "
+                    + "node directly, so it also works without a leader.",
             "With --json it prints an array of objects: address, role (leader, follower, copies, silent), term, batch, behind,"
                     + " logBytes. With several shards there is one for each node and shard, and shard says which."
         },
@@ -62,7 +63,9 @@ final class ClusterStatusCommand implements Callable<Integer> {
                 List<NodeView> nodes = shards.get(number).nodes();
                 for (NodeView view : nodes) {
                     listing.row(
-                            isSingleShard ? cells(view).toArray() : cells(number, view).toArray());
+                            isSingleShard
+                                    ? cells(view).toArray()
+                                    : cells(number, view).toArray());
                 }
                 if (nodes.stream().noneMatch(view -> view.role().equals("leader"))) {
                     problems.add(isSingleShard ? "there is no leader" : "shard " + number + " has no leader");

@@ -14,7 +14,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "transfer",
         description = {
-            "Transfers leadership to another node and waits until it serves clients. In-flight " + "requests complete first.",
+            "Transfers leadership to another node and waits until it serves clients. In-flight "
+                    + "requests complete first.",
             "With --json it prints an object: leader."
         },
         footer = {"", "Example:", "  tern cluster transfer 10.0.0.2:10911"})

@@ -1,7 +1,7 @@
 package io.ternmq.server.cli;
 
-import io.ternmq.server.client.AuditTrail;
 import io.ternmq.server.client.AdminConnection;
+import io.ternmq.server.client.AuditTrail;
 import java.util.Map;
 
 /**
@@ -16,10 +16,17 @@ final class CommandAudit {
      * @param action the command, such as {@code dlq purge}
      * @param subject the affected group or topic
      */
-    static void add(CommandContext context, AdminConnection adminConnection, String action, String subject, Map<String, ?> details) {
-        new AuditTrail(adminConnection, context.clock()).record(action, subject, details).ifPresent(problem -> {
-            context.console().err().println("tern " + action + ": " + problem);
-            context.console().err().flush();
-        });
+    static void add(
+            CommandContext context,
+            AdminConnection adminConnection,
+            String action,
+            String subject,
+            Map<String, ?> details) {
+        new AuditTrail(adminConnection, context.clock())
+                .record(action, subject, details)
+                .ifPresent(problem -> {
+                    context.console().err().println("tern " + action + ": " + problem);
+                    context.console().err().flush();
+                });
     }
 }

@@ -75,8 +75,7 @@ final class CommandTree {
                 () -> family("Lists, shows, edits, redrives and purges dead letters.", dlqCommands(), arguments));
         commands.put(
                 "timer",
-                () -> family(
-                        "Lists, reschedules and cancels pending delayed messages.", timerCommands(), arguments));
+                () -> family("Lists, reschedules and cancels pending delayed messages.", timerCommands(), arguments));
         if (isDatabase) {
             commands.put("topic", () -> new CommandLine(new DatabaseTopicCommands(context)));
             commands.put("group", () -> new CommandLine(new DatabaseGroupCommands(context)));

@@ -14,7 +14,13 @@ import java.nio.charset.StandardCharsets;
  * @param interactiveInput whether {@code in} is a terminal
  * @param reader the process that reads {@code out}
  */
-record Console(InputStream in, PrintWriter out, PrintWriter err, boolean terminal, boolean interactiveInput, OutputReader reader) {
+record Console(
+        InputStream in,
+        PrintWriter out,
+        PrintWriter err,
+        boolean terminal,
+        boolean interactiveInput,
+        OutputReader reader) {
 
     /** Set by the launcher script, because Java 17 cannot tell whether standard error is a terminal. */
     private static final String TERMINAL_PROPERTY = "tern.terminal";

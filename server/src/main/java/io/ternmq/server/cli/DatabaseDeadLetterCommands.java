@@ -122,7 +122,8 @@ final class DatabaseDeadLetterCommands {
     @Command(
             name = "redrive",
             description = {
-                "Resends dead letters to their original topics. Each is sent once, even if the command is" + " repeated or interrupted.",
+                "Resends dead letters to their original topics. Each is sent once, even if the command is"
+                        + " repeated or interrupted.",
                 "With --json it prints an object: group, redriven, topics, failed (objects: offset, id, reason), left."
             },
             footer = {"", "Examples:", "  tern dlq redrive billing --all", "  tern dlq redrive billing --offset 4"})
@@ -131,7 +132,10 @@ final class DatabaseDeadLetterCommands {
             @Mixin CommonOptions common,
             @Parameters(paramLabel = "GROUP", description = "consumer group") String group,
             @Option(names = "--all", description = "all dead letters not yet redriven") boolean all,
-            @Option(names = "--offset", paramLabel = "N", description = "the dead letter at this offset; may be repeated")
+            @Option(
+                            names = "--offset",
+                            paramLabel = "N",
+                            description = "the dead letter at this offset; may be repeated")
                     List<Long> offsets,
             @Option(
                             names = "--rate",
@@ -211,7 +215,8 @@ final class DatabaseDeadLetterCommands {
     @Command(
             name = "edit",
             description = {
-                "Resends a modified copy of a dead letter. Without --body or --file it opens the body in " + "your editor (VISUAL, EDITOR). The original is unchanged and marked as redriven.",
+                "Resends a modified copy of a dead letter. Without --body or --file it opens the body in "
+                        + "your editor (VISUAL, EDITOR). The original is unchanged and marked as redriven.",
                 "With --json it prints an object: group, offset, topic, id."
             },
             footer = {

@@ -174,13 +174,18 @@ final class DatabaseGroupCommands {
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
             @Parameters(paramLabel = "GROUP", description = "group name") String group,
-            @Option(names = "--topic", paramLabel = "TOPIC", required = true, description = "topic whose offsets are reset")
+            @Option(
+                            names = "--topic",
+                            paramLabel = "TOPIC",
+                            required = true,
+                            description = "topic whose offsets are reset")
                     String topic,
             @Option(
                             names = "--to",
                             paramLabel = "earliest|latest|TIME",
                             required = true,
-                            description = "new position: the oldest message, the end, or the first message stored since TIME")
+                            description =
+                                    "new position: the oldest message, the end, or the first message stored since TIME")
                     String to) {
         NameArguments.checkGroup(group);
         NameArguments.checkTopic(topic);
@@ -216,7 +221,8 @@ final class DatabaseGroupCommands {
     @Command(
             name = "delete",
             description = {
-                "Deletes a consumer group and its offsets, without confirmation. Messages and dead " + "letters are kept.",
+                "Deletes a consumer group and its offsets, without confirmation. Messages and dead "
+                        + "letters are kept.",
                 "With --json it prints an object: group, deleted."
             },
             footer = {"", "Example:", "  tern group delete billing"})

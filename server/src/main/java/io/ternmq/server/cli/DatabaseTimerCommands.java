@@ -118,8 +118,10 @@ final class DatabaseTimerCommands {
     @Command(
             name = "cancel",
             description = {
-                "Cancels delayed messages, so that they are never delivered. Exits with 1 if any was " + "already delivered.",
-                "With --json it prints an object: topic, cancelled (ids), delivered (ids that were " + "already delivered)."
+                "Cancels delayed messages, so that they are never delivered. Exits with 1 if any was "
+                        + "already delivered.",
+                "With --json it prints an object: topic, cancelled (ids), delivered (ids that were "
+                        + "already delivered)."
             },
             footer = {"", "Example:", "  tern timer cancel orders 7F0000010B2018B4AAC2512C4C7E0000"})
     int cancel(

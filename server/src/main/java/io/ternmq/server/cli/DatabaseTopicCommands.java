@@ -133,7 +133,8 @@ final class DatabaseTopicCommands {
     @Command(
             name = "describe",
             description = {
-                "Shows each queue's first retained offset, end offset and message count, and the topic's " + "number of pending delayed messages.",
+                "Shows each queue's first retained offset, end offset and message count, and the topic's "
+                        + "number of pending delayed messages.",
                 "With --json it prints an object: topic, permission, waiting, queues (objects: broker, queue, first, end,"
                         + " messages)."
             },

@@ -35,10 +35,7 @@ final class DeadLetterChange {
     @Option(names = "--key", paramLabel = "KEY", description = "new keys; may be repeated")
     private List<String> keys = List.of();
 
-    @Option(
-            names = "--property",
-            paramLabel = "NAME=VALUE",
-            description = "set a property; may be repeated")
+    @Option(names = "--property", paramLabel = "NAME=VALUE", description = "set a property; may be repeated")
     private Map<String, String> properties = Map.of();
 
     /**

@@ -2,12 +2,12 @@ package io.ternmq.server.cli;
 
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.SysFlag;
-import io.ternmq.server.client.DeadLetterQueue;
-import io.ternmq.server.client.DeadLetterAdminClient;
+import io.ternmq.server.client.AdminConnection;
 import io.ternmq.server.client.CliMessage;
+import io.ternmq.server.client.DeadLetterAdminClient;
+import io.ternmq.server.client.DeadLetterQueue;
 import io.ternmq.server.client.MessageDetails;
 import io.ternmq.server.client.Redriver;
-import io.ternmq.server.client.AdminConnection;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,7 +23,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "edit",
         description = {
-            "Resends a modified copy of a dead letter. Without --body or --file it opens the body in " + "your editor (VISUAL, EDITOR). The original is unchanged and marked as redriven.",
+            "Resends a modified copy of a dead letter. Without --body or --file it opens the body in "
+                    + "your editor (VISUAL, EDITOR). The original is unchanged and marked as redriven.",
             "With --json it prints an object: group, offset, topic, id."
         },
         footer = {

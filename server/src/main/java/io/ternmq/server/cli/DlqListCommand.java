@@ -1,9 +1,9 @@
 package io.ternmq.server.cli;
 
 import io.ternmq.server.cli.Listing.Column;
-import io.ternmq.server.client.DeadLetterQueue;
-import io.ternmq.server.client.DeadLetterAdminClient;
 import io.ternmq.server.client.AdminConnection;
+import io.ternmq.server.client.DeadLetterAdminClient;
+import io.ternmq.server.client.DeadLetterQueue;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

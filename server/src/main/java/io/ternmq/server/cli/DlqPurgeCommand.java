@@ -1,9 +1,9 @@
 package io.ternmq.server.cli;
 
 import io.ternmq.client.json.JsonText;
-import io.ternmq.server.client.DeadLetterQueue;
-import io.ternmq.server.client.DeadLetterAdminClient;
 import io.ternmq.server.client.AdminConnection;
+import io.ternmq.server.client.DeadLetterAdminClient;
+import io.ternmq.server.client.DeadLetterQueue;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -20,7 +20,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "purge",
         description = {
-            "Permanently deletes all dead letters of a group. Asks for confirmation; without a " + "terminal, --yes is required.",
+            "Permanently deletes all dead letters of a group. Asks for confirmation; without a "
+                    + "terminal, --yes is required.",
             "With --json it prints an object: group, purged."
         },
         footer = {"", "Example:", "  tern dlq purge billing --yes"})

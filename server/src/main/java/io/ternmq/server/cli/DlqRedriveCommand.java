@@ -2,11 +2,11 @@ package io.ternmq.server.cli;
 
 import io.ternmq.TernMQException;
 import io.ternmq.UnavailableException;
-import io.ternmq.server.client.DeadLetterQueue;
+import io.ternmq.server.client.AdminConnection;
 import io.ternmq.server.client.DeadLetterAdminClient;
+import io.ternmq.server.client.DeadLetterQueue;
 import io.ternmq.server.client.MessageDetails;
 import io.ternmq.server.client.Redriver;
-import io.ternmq.server.client.AdminConnection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -19,7 +19,10 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "redrive",
         description = {
-            "Resends a group's dead letters to their original topics: the selected ones, or all not " + "yet redriven. The originals are kept and marked as redriven. An interrupted run resumes " + "where it stopped, and may duplicate the messages that were in flight. A selected dead " + "letter is resent even if it was redriven before.",
+            "Resends a group's dead letters to their original topics: the selected ones, or all not "
+                    + "yet redriven. The originals are kept and marked as redriven. An interrupted run resumes "
+                    + "where it stopped, and may duplicate the messages that were in flight. A selected dead "
+                    + "letter is resent even if it was redriven before.",
             "With --json it prints an object: group, redriven, topics (counts by topic), failed (objects: offset, id,"
                     + " reason), left."
         },
@@ -109,7 +112,8 @@ final class DlqRedriveCommand implements Callable<Integer> {
         }
     }
 
-    private void redrive(AdminConnection adminConnection, DeadLetterQueue queue, Redrive redrive, RedriveReport report) {
+    private void redrive(
+            AdminConnection adminConnection, DeadLetterQueue queue, Redrive redrive, RedriveReport report) {
         if (all) {
             redriveAll(adminConnection, queue, redrive, report);
             return;
@@ -122,7 +126,8 @@ final class DlqRedriveCommand implements Callable<Integer> {
         }
     }
 
-    private void redriveAll(AdminConnection adminConnection, DeadLetterQueue queue, Redrive redrive, RedriveReport report) {
+    private void redriveAll(
+            AdminConnection adminConnection, DeadLetterQueue queue, Redrive redrive, RedriveReport report) {
         long offset = queue.firstLeftOffset();
         while (offset < queue.endOffset()) {
             var response = adminConnection.read(queue.queue(), offset, AdminConnection.TOOLS_COUNT_MAX);

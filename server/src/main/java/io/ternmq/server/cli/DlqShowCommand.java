@@ -2,10 +2,10 @@ package io.ternmq.server.cli;
 
 import io.ternmq.client.json.JsonText;
 import io.ternmq.protocol.message.PropertyNames;
-import io.ternmq.server.client.DeadLetterQueue;
-import io.ternmq.server.client.DeadLetterAdminClient;
-import io.ternmq.server.client.MessageDetails;
 import io.ternmq.server.client.AdminConnection;
+import io.ternmq.server.client.DeadLetterAdminClient;
+import io.ternmq.server.client.DeadLetterQueue;
+import io.ternmq.server.client.MessageDetails;
 import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -18,7 +18,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "show",
         description = {
-            "Shows a group's dead letters, oldest first, with their original topics. If the " + "consumer's client reported it (TernMQ's does), also shows the last failure: member, time" + " and exception.",
+            "Shows a group's dead letters, oldest first, with their original topics. If the "
+                    + "consumer's client reported it (TernMQ's does), also shows the last failure: member, time"
+                    + " and exception.",
             "With --json it prints a line for each message, as 'tern sub --json' does, with originTopic, redriven,"
                     + " failure and failedMs."
         },

@@ -54,12 +54,21 @@ final class GrantCommands {
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
             @Parameters(paramLabel = "USER", description = "user name") String name,
-            @Option(names = "--send", paramLabel = "TOPICS", split = ",", description = "allow sending to these topics; " + NAMES)
+            @Option(
+                            names = "--send",
+                            paramLabel = "TOPICS",
+                            split = ",",
+                            description = "allow sending to these topics; " + NAMES)
                     @Nullable
                     List<String> send,
-            @Option(names = "--receive", paramLabel = "TOPICS", split = ",", description = "allow reading these topics") @Nullable
+            @Option(names = "--receive", paramLabel = "TOPICS", split = ",", description = "allow reading these topics")
+                    @Nullable
                     List<String> receive,
-            @Option(names = "--group", paramLabel = "GROUPS", split = ",", description = "allow consuming as a member of these groups")
+            @Option(
+                            names = "--group",
+                            paramLabel = "GROUPS",
+                            split = ",",
+                            description = "allow consuming as a member of these groups")
                     @Nullable
                     List<String> groups,
             @Option(
@@ -114,9 +123,19 @@ final class GrantCommands {
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
             @Parameters(paramLabel = "USER", description = "user name") String name,
-            @Option(names = "--topic", paramLabel = "TOPICS", split = ",", description = "topic names or patterns, exactly as granted") @Nullable
+            @Option(
+                            names = "--topic",
+                            paramLabel = "TOPICS",
+                            split = ",",
+                            description = "topic names or patterns, exactly as granted")
+                    @Nullable
                     List<String> topics,
-            @Option(names = "--group", paramLabel = "GROUPS", split = ",", description = "group names or patterns, exactly as granted") @Nullable
+            @Option(
+                            names = "--group",
+                            paramLabel = "GROUPS",
+                            split = ",",
+                            description = "group names or patterns, exactly as granted")
+                    @Nullable
                     List<String> groups) {
         List<Map<String, String>> requests = new ArrayList<>();
         (topics == null ? List.<String>of() : topics).forEach(topic -> requests.add(Map.of("on", "topic:" + topic)));
@@ -136,7 +155,9 @@ final class GrantCommands {
         JsonObject user = null;
         try (AdminConnection adminConnection = server.open(context)) {
             for (Map<String, String> request : requests) {
-                user = new AccountAdminClient(adminConnection).users(action, name, request).get(0);
+                user = new AccountAdminClient(adminConnection)
+                        .users(action, name, request)
+                        .get(0);
             }
         }
         if (user != null) {

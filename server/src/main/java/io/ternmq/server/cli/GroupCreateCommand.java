@@ -1,9 +1,9 @@
 package io.ternmq.server.cli;
 
 import io.ternmq.client.json.JsonText;
-import io.ternmq.server.client.GroupSettings;
-import io.ternmq.server.client.GroupAdminClient;
 import io.ternmq.server.client.AdminConnection;
+import io.ternmq.server.client.GroupAdminClient;
+import io.ternmq.server.client.GroupSettings;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -64,7 +64,8 @@ final class GroupCreateCommand implements Callable<Integer> {
                 line.putAll(fields);
                 context.console().out().println(JsonText.line(line));
             } else {
-                String what = known.map(before -> " already exists: " + Changes.text(GroupOptions.fields(before), fields))
+                String what = known.map(
+                                before -> " already exists: " + Changes.text(GroupOptions.fields(before), fields))
                         .orElse(" is created");
                 context.console().out().println("group " + group + what);
             }

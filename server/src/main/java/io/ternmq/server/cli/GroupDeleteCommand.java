@@ -1,8 +1,8 @@
 package io.ternmq.server.cli;
 
 import io.ternmq.client.json.JsonText;
-import io.ternmq.server.client.GroupAdminClient;
 import io.ternmq.server.client.AdminConnection;
+import io.ternmq.server.client.GroupAdminClient;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -13,7 +13,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "delete",
         description = {
-            "Deletes a consumer group with its settings and offsets, without confirmation. Messages " + "and dead letters are kept.",
+            "Deletes a consumer group with its settings and offsets, without confirmation. Messages "
+                    + "and dead letters are kept.",
             "With --json it prints an object: group, deleted."
         },
         footer = {"", "Example:", "  tern group delete billing"})

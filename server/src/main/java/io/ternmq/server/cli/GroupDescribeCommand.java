@@ -1,11 +1,11 @@
 package io.ternmq.server.cli;
 
 import io.ternmq.client.json.JsonText;
+import io.ternmq.server.client.AdminConnection;
+import io.ternmq.server.client.GroupAdminClient;
 import io.ternmq.server.client.GroupClient;
 import io.ternmq.server.client.GroupProgress;
 import io.ternmq.server.client.GroupSettings;
-import io.ternmq.server.client.GroupAdminClient;
-import io.ternmq.server.client.AdminConnection;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,7 +21,9 @@ import picocli.CommandLine.Parameters;
         name = "describe",
         description = {
             "Shows a group's members, and its committed offset and lag in each queue.",
-            "With --json it prints an object: group, members (objects: clientId, address, language, " + "version), queues (objects: topic, broker, queue, end, offset, lag), settings (an object," + " named like the options of 'tern group set').",
+            "With --json it prints an object: group, members (objects: clientId, address, language, "
+                    + "version), queues (objects: topic, broker, queue, end, offset, lag), settings (an object,"
+                    + " named like the options of 'tern group set').",
             "The lag excludes expired messages."
         },
         footer = {"", "Example:", "  tern group describe billing"})
@@ -47,7 +49,8 @@ final class GroupDescribeCommand implements Callable<Integer> {
         NameArguments.checkGroup(group);
         try (AdminConnection adminConnection = server.open(context)) {
             var groupAdminClient = new GroupAdminClient(adminConnection);
-            GroupSettings settings = groupAdminClient.settings(group).orElseThrow(() -> groupAdminClient.missing(group));
+            GroupSettings settings =
+                    groupAdminClient.settings(group).orElseThrow(() -> groupAdminClient.missing(group));
             List<GroupClient> clients = groupAdminClient.clients(group);
             List<GroupProgress> queues = groupAdminClient.progress(group);
             if (common.json()) {

@@ -2,9 +2,9 @@ package io.ternmq.server.cli;
 
 import io.ternmq.client.admin.SystemNames;
 import io.ternmq.server.cli.Listing.Column;
-import io.ternmq.server.client.GroupProgress;
-import io.ternmq.server.client.GroupAdminClient;
 import io.ternmq.server.client.AdminConnection;
+import io.ternmq.server.client.GroupAdminClient;
+import io.ternmq.server.client.GroupProgress;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -28,14 +28,15 @@ final class GroupOptions {
     @Option(
             names = "--retries",
             paramLabel = "N",
-            description = "maximum redeliveries of a failed message before it becomes a dead letter (16 for a new group)")
+            description =
+                    "maximum redeliveries of a failed message before it becomes a dead letter (16 for a new group)")
     private @Nullable Integer retries;
 
     @Option(
             names = "--retry-delays",
             paramLabel = "DELAYS",
-            description =
-                    "delay before each retry: a list such as 10s,1m,10m, whose last value repeats; 1s..10m, " + "doubling each time; or classic (10s 30s 1m 2m … 2h)")
+            description = "delay before each retry: a list such as 10s,1m,10m, whose last value repeats; 1s..10m, "
+                    + "doubling each time; or classic (10s 30s 1m 2m … 2h)")
     private @Nullable String retryDelays;
 
     @Option(names = "--rate", paramLabel = "N", description = "maximum messages per second for the group; 0: no limit")
@@ -47,7 +48,10 @@ final class GroupOptions {
             description = "maximum bytes per second for the group; 0: no limit")
     private @Nullable String byteRate;
 
-    @Option(names = "--client-rate", paramLabel = "N", description = "maximum messages per second for each member; 0: no limit")
+    @Option(
+            names = "--client-rate",
+            paramLabel = "N",
+            description = "maximum messages per second for each member; 0: no limit")
     private @Nullable Long clientRate;
 
     @Option(
@@ -59,7 +63,10 @@ final class GroupOptions {
     @Option(names = "--consuming", paramLabel = "on|off", description = "off pauses delivery to the group")
     private @Nullable String consuming;
 
-    @Option(names = "--broadcast", paramLabel = "on|off", description = "whether members may use broadcast mode, where each receives all messages")
+    @Option(
+            names = "--broadcast",
+            paramLabel = "on|off",
+            description = "whether members may use broadcast mode, where each receives all messages")
     private @Nullable String broadcast;
 
     /** @throws UsageException if an option is invalid */

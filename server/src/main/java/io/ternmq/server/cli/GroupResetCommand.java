@@ -2,8 +2,8 @@ package io.ternmq.server.cli;
 
 import io.ternmq.Partition;
 import io.ternmq.client.json.JsonText;
-import io.ternmq.server.client.GroupAdminClient;
 import io.ternmq.server.client.AdminConnection;
+import io.ternmq.server.client.GroupAdminClient;
 import io.ternmq.server.client.TopicAdminClient;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -48,8 +48,8 @@ final class GroupResetCommand implements Callable<Integer> {
             names = "--to",
             paramLabel = "earliest|latest|TIME",
             required = true,
-            description =
-                    "new position: the oldest message, the end, or the first message stored since TIME, such " + "as '1h ago'")
+            description = "new position: the oldest message, the end, or the first message stored since TIME, such "
+                    + "as '1h ago'")
     private String to = "";
 
     GroupResetCommand(CommandContext context) {
@@ -65,7 +65,8 @@ final class GroupResetCommand implements Callable<Integer> {
             new TopicAdminClient(adminConnection).get(topic);
             printResolvedTime(time);
             print(new GroupAdminClient(adminConnection).reset(group, topic, time));
-            CommandAudit.add(context, adminConnection, "group reset", group, Map.of("topic", topic, "to", describe(time)));
+            CommandAudit.add(
+                    context, adminConnection, "group reset", group, Map.of("topic", topic, "to", describe(time)));
         }
         return ExitStatus.OK;
     }

@@ -1,9 +1,9 @@
 package io.ternmq.server.cli;
 
 import io.ternmq.client.json.JsonText;
-import io.ternmq.server.client.GroupSettings;
-import io.ternmq.server.client.GroupAdminClient;
 import io.ternmq.server.client.AdminConnection;
+import io.ternmq.server.client.GroupAdminClient;
+import io.ternmq.server.client.GroupSettings;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;

@@ -15,7 +15,8 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "health",
         description = {
-            "Reports the health of a server or database queue, with reasons: up, degraded (working, " + "but needs attention) or down. Exits with 1 if it is down.",
+            "Reports the health of a server or database queue, with reasons: up, degraded (working, "
+                    + "but needs attention) or down. Exits with 1 if it is down.",
             "With --json it prints an object: status (UP, DEGRADED, DOWN), reasons."
         },
         footer = {"", "Examples:", "  tern health", "  tern health --connect jdbc:postgresql://db/shop?user=shop"})

@@ -31,7 +31,8 @@ final class HttpOptions {
             names = "--token",
             paramLabel = "TOKEN",
             defaultValue = "${env:TERN_HTTP_TOKEN}",
-            description = "a user's token, or the content of the file http-token in the server's data directory; " + "required if the server has users or is on another machine (default: $TERN_HTTP_TOKEN)")
+            description = "a user's token, or the content of the file http-token in the server's data directory; "
+                    + "required if the server has users or is on another machine (default: $TERN_HTTP_TOKEN)")
     private @Nullable String token;
 
     /**

@@ -3,9 +3,9 @@ package io.ternmq.server.cli;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Partition;
 import io.ternmq.engine.OffsetRange;
-import io.ternmq.server.client.QueueAccess;
-import io.ternmq.server.client.MessageDetails;
 import io.ternmq.server.client.AdminConnection;
+import io.ternmq.server.client.MessageDetails;
+import io.ternmq.server.client.QueueAccess;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -19,7 +19,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "list",
         description = {
-            "Browses a topic's messages, queue by queue, without consuming them. Can also look " + "messages up by key or id.",
+            "Browses a topic's messages, queue by queue, without consuming them. Can also look "
+                    + "messages up by key or id.",
             "With --json it prints a line for each message, as 'tern sub --json' does."
         },
         footer = {

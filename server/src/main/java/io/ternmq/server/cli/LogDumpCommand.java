@@ -16,8 +16,11 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "dump",
         description = {
-            "Prints the log in a data directory: entries, their messages and state changes, and " + "corrupt ranges. It is read-only and works while the server runs, but may then miss the " + "latest entries.",
-            "With --json it prints a line for each item: type (entry, message, control, damage), " + "position, and the fields of that type.",
+            "Prints the log in a data directory: entries, their messages and state changes, and "
+                    + "corrupt ranges. It is read-only and works while the server runs, but may then miss the "
+                    + "latest entries.",
+            "With --json it prints a line for each item: type (entry, message, control, damage), "
+                    + "position, and the fields of that type.",
             "Fails if it finds corruption."
         },
         footer = {"", "Examples:", "  tern log dump data", "  tern log dump data --from 1048576 --max 100 --json"})
@@ -51,7 +54,8 @@ final class LogDumpCommand implements Callable<Integer> {
         Ranges.check("--max", countMax, 0, Long.MAX_VALUE);
         Path shard = DataDirectory.shard(dataDir);
         if (!Files.isDirectory(shard)) {
-            throw new UsageException("DATA_DIR: '" + dataDir + "' (expected: a server's data directory; there is no " + shard + ")");
+            throw new UsageException(
+                    "DATA_DIR: '" + dataDir + "' (expected: a server's data directory; there is no " + shard + ")");
         }
         var printer =
                 new LogDumpPrinter(context.console().out(), common.json(), countMax == 0 ? Long.MAX_VALUE : countMax);

@@ -1,10 +1,10 @@
 package io.ternmq.server.cli;
 
-import io.ternmq.shard.record.ControlRecord;
 import io.ternmq.client.json.JsonText;
 import io.ternmq.log.LogDump;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.shard.record.ControlRecord;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.LinkedHashMap;

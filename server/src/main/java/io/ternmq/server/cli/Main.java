@@ -12,8 +12,7 @@ public final class Main {
     private static final String HELP = "help";
 
     /** Maps conventional spellings to the actual commands and options. */
-    private static final Map<String, String> ALIASES =
-            Map.of("--version", "version", "-V", "version", HELP, "--help");
+    private static final Map<String, String> ALIASES = Map.of("--version", "version", "-V", "version", HELP, "--help");
 
     private Main() {}
 

@@ -24,7 +24,8 @@ final class MessageTexts {
         boolean valid = tag.equals(tag.strip()) && !tag.contains("||") && !tag.equals("*") && isStorable(tag);
         if (!valid) {
             throw new UsageException(option + ": '" + tag
-                    + "' (expected: a tag that consumers can subscribe to, without '||' and without spaces " + "around it)");
+                    + "' (expected: a tag that consumers can subscribe to, without '||' and without spaces "
+                    + "around it)");
         }
     }
 

@@ -42,8 +42,7 @@ final class NodeOptions {
     private @Nullable NodeIdentity identity() {
         return config.isEmpty()
                 ? null
-                : NodeConfig.identity(
-                        new SettingsReader().file(Path.of(config)).settings());
+                : NodeConfig.identity(new SettingsReader().file(Path.of(config)).settings());
     }
 
     static NodeAddress address(String name, String text) {

@@ -6,8 +6,8 @@ import io.ternmq.TernMQException;
 import io.ternmq.UnavailableException;
 import io.ternmq.client.json.JsonText;
 import io.ternmq.client.send.RawSendResult;
-import io.ternmq.server.client.OutageReporter;
 import io.ternmq.server.client.CliMessage;
+import io.ternmq.server.client.OutageReporter;
 import io.ternmq.server.client.QueueAccess;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -140,7 +140,8 @@ final class PipelinedSender {
     }
 
     private Optional<RawSendResult> retryOrFail(String reason, boolean isRetryable, Exception cause) {
-        if (isRetryable && outageReporter.elapsedSeconds() < options.retryDuration().toSeconds()) {
+        if (isRetryable
+                && outageReporter.elapsedSeconds() < options.retryDuration().toSeconds()) {
             outageReporter.onFailure(reason);
             return Optional.empty();
         }

@@ -146,7 +146,8 @@ final class PlainAcl {
     /** Permissions are only additive here, so an exception from a broader default cannot be expressed. */
     private void grants(MappingNode account, String kind, String defaultName, String listName, List<String> grants) {
         Node defaultNode = value(account, defaultName);
-        Set<String> defaultRights = defaultNode == null ? Set.of() : rights(kind, defaultNode, text(account, defaultName, DENY));
+        Set<String> defaultRights =
+                defaultNode == null ? Set.of() : rights(kind, defaultNode, text(account, defaultName, DENY));
         add(grants, kind, "*", defaultRights);
         Node list = value(account, listName);
         for (Node entry : list instanceof SequenceNode several ? several.getValue() : List.<Node>of()) {
@@ -160,7 +161,8 @@ final class PlainAcl {
                 throw invalid(
                         entry,
                         listName + ": " + text + ", less than " + defaultName,
-                        defaultName + ": DENY, and each " + kind + " that is allowed, since permissions are only additive");
+                        defaultName + ": DENY, and each " + kind
+                                + " that is allowed, since permissions are only additive");
             }
             add(grants, kind, text.substring(0, equals).strip(), rights);
         }

@@ -21,9 +21,12 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "pub",
         description = {
-            "Sends messages: one with --body, --file or --size, or one for each line of standard " + "input. Bodies are sent byte for byte. On standard input, a leading UTF-8 byte order mark" + " is dropped and UTF-16 is rejected.",
+            "Sends messages: one with --body, --file or --size, or one for each line of standard "
+                    + "input. Bodies are sent byte for byte. On standard input, a leading UTF-8 byte order mark"
+                    + " is dropped and UTF-16 is rejected.",
             "While the server is unavailable, lines of standard input are retried until it is back " + "(--retry-for).",
-            "With --json it prints a line for each message: topic, broker, queue, offset, id, " + "offsetId; and recallHandle for a delayed message."
+            "With --json it prints a line for each message: topic, broker, queue, offset, id, "
+                    + "offsetId; and recallHandle for a delayed message."
         },
         footer = {
             "",
@@ -113,7 +116,8 @@ final class PubCommand implements Callable<Integer> {
         return ExitStatus.OK;
     }
 
-    private void publish(MessageBodies source, Map<String, String> allProperties, PipelinedSender pipelinedSender) throws IOException {
+    private void publish(MessageBodies source, Map<String, String> allProperties, PipelinedSender pipelinedSender)
+            throws IOException {
         if (bodies.areLines() && context.console().interactiveInput()) {
             context.console().err().println("tern pub: each line that you type is a message; Ctrl-D ends");
             context.console().err().flush();

@@ -2,8 +2,8 @@ package io.ternmq.server.cli;
 
 import io.ternmq.InvalidRequestException;
 import io.ternmq.client.send.RawSendResult;
-import io.ternmq.server.client.DeadLetterQueue;
 import io.ternmq.server.client.DeadLetterAdminClient;
+import io.ternmq.server.client.DeadLetterQueue;
 import io.ternmq.server.client.MessageDetails;
 import io.ternmq.server.client.Redriver;
 import java.util.ArrayList;
@@ -34,7 +34,11 @@ final class Redrive implements AutoCloseable {
     /** A dead letter that cannot be redriven, and the reason. */
     record Failure(MessageDetails message, String reason) {}
 
-    Redrive(DeadLetterAdminClient deadLetterAdminClient, DeadLetterQueue queue, Redriver redriver, PacingLimiter rateLimiter) {
+    Redrive(
+            DeadLetterAdminClient deadLetterAdminClient,
+            DeadLetterQueue queue,
+            Redriver redriver,
+            PacingLimiter rateLimiter) {
         this.deadLetterAdminClient = deadLetterAdminClient;
         this.queue = queue;
         this.redriver = redriver;

@@ -30,7 +30,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "schedule",
         synopsisSubcommandLabel = "COMMAND",
-        description = "Lists, creates, pauses, resumes, runs and deletes schedules, which send a message " + "periodically.")
+        description =
+                "Lists, creates, pauses, resumes, runs and deletes schedules, which send a message " + "periodically.")
 final class ScheduleCommands {
     private static final Duration INTERVAL_MIN = Duration.ofSeconds(1);
     private static final Duration INTERVAL_MAX = Duration.ofDays(366);
@@ -98,8 +99,7 @@ final class ScheduleCommands {
             @Parameters(paramLabel = "SCHEDULE", description = "schedule name") String name,
             @Option(names = "--topic", paramLabel = "TOPIC", required = true, description = "topic to send to")
                     String topic,
-            @Option(names = "--cron", paramLabel = "EXPRESSION", description = "cron expression") @Nullable
-                    String cron,
+            @Option(names = "--cron", paramLabel = "EXPRESSION", description = "cron expression") @Nullable String cron,
             @Option(
                             names = "--form",
                             paramLabel = "unix|quartz|spring",
@@ -117,11 +117,9 @@ final class ScheduleCommands {
                             defaultValue = "latest",
                             description = "which missed runs are sent after an outage (default: ${DEFAULT-VALUE})")
                     String missed,
-            @Option(names = "--body", paramLabel = "TEXT", defaultValue = "", description = "message body")
-                    String body,
+            @Option(names = "--body", paramLabel = "TEXT", defaultValue = "", description = "message body") String body,
             @Option(names = "--key", paramLabel = "KEY", description = "message key") @Nullable String key,
-            @Option(names = "--tag", paramLabel = "TAG", description = "message tag") @Nullable
-                    String tag) {
+            @Option(names = "--tag", paramLabel = "TAG", description = "message tag") @Nullable String tag) {
         NameArguments.checkTopic(topic);
         Message message = Message.to(topic).body(RawArguments.bytes(body));
         message = key == null ? message : message.key(key);

@@ -11,7 +11,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "schema",
         description = {
-            "Prints the DDL for the tables of a queue in a database, for a DBA. Applications create " + "the tables themselves if they have permission.",
+            "Prints the DDL for the tables of a queue in a database, for a DBA. Applications create "
+                    + "the tables themselves if they have permission.",
             "It does not connect to a database. Use mysql for MariaDB too."
         },
         footer = {"", "Examples:", "  tern schema postgresql > tern.sql", "  tern schema mysql --prefix shop_ --from 1"

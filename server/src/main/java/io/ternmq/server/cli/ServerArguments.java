@@ -1,7 +1,7 @@
 package io.ternmq.server.cli;
 
-import io.ternmq.server.SettingException;
 import io.ternmq.server.ServerConfig;
+import io.ternmq.server.SettingException;
 import io.ternmq.server.SettingsReader;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -3,8 +3,8 @@ package io.ternmq.server.cli;
 import io.ternmq.client.json.JsonText;
 import io.ternmq.log.RecoveryReport;
 import io.ternmq.server.PortList;
-import io.ternmq.server.ServerSetting;
 import io.ternmq.server.ServerConfig;
+import io.ternmq.server.ServerSetting;
 import io.ternmq.server.TernServer;
 import io.ternmq.server.Version;
 import java.nio.file.Path;
@@ -100,7 +100,9 @@ final class ServerBanner {
     }
 
     private Path dataDirectory() {
-        return Path.of(serverConfig.get(ServerSetting.DATA_DIR)).toAbsolutePath().normalize();
+        return Path.of(serverConfig.get(ServerSetting.DATA_DIR))
+                .toAbsolutePath()
+                .normalize();
     }
 
     private String flushMode() {
@@ -143,7 +145,8 @@ final class ServerBanner {
             text.append(" (--set log.accept-damage=true allows writes again)");
         }
         if (recovery.olderEntries()) {
-            text.append("\n            messages that an earlier version stored are all here, but are not found by" + " key, and scheduled ones among them cannot be recalled");
+            text.append("\n            messages that an earlier version stored are all here, but are not found by"
+                    + " key, and scheduled ones among them cannot be recalled");
         }
         return text.toString();
     }

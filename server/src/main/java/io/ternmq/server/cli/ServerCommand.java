@@ -51,7 +51,9 @@ final class ServerCommand {
     }
 
     private int serve(ServerArguments parsed) throws IOException {
-        return ServerSetting.isInCluster(parsed.settings()) ? NodeCommand.serve(parsed, console) : serveStandalone(parsed);
+        return ServerSetting.isInCluster(parsed.settings())
+                ? NodeCommand.serve(parsed, console)
+                : serveStandalone(parsed);
     }
 
     private int serveStandalone(ServerArguments parsed) throws IOException {

@@ -22,7 +22,8 @@ final class ServerHelp {
         for (ServerFlag flag : ServerFlag.values()) {
             lines.add(String.format("  %-18s %s", flag.flag() + " " + flag.valueName(), flag.doc()));
         }
-        lines.add(String.format("  %-18s %s", "--json", "print the addresses and recovery summary as one line of JSON"));
+        lines.add(
+                String.format("  %-18s %s", "--json", "print the addresses and recovery summary as one line of JSON"));
         lines.add(String.format("  %-18s %s", "--help, -h", "show this help"));
         lines.add("");
         lines.add("Sizes may be written as 64MiB, 64mb or 67108864, durations as 90s, 1500ms or '3 days'.");

@@ -10,10 +10,10 @@ import io.ternmq.jdbc.DatabaseTools;
 import io.ternmq.protocol.remoting.HostPort;
 import io.ternmq.server.ServiceRegistration;
 import io.ternmq.server.SettingsReader;
+import io.ternmq.server.client.AdminConnection;
 import io.ternmq.server.client.CredentialsFile;
 import io.ternmq.server.client.QueueAccess;
 import io.ternmq.server.client.ServerQueue;
-import io.ternmq.server.client.AdminConnection;
 import io.ternmq.server.database.DatabaseQueueAccess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,14 +35,17 @@ final class ServerOptions {
             names = "--connect",
             paramLabel = "ADDRESS",
             defaultValue = "${env:TERN_CONNECT:-127.0.0.1:9876}",
-            description = "the server, HOST:PORT or tern://HOST:PORT; a service registry, such as " + "tern+consul://HOST:PORT; or the JDBC URL of a database (default: $TERN_CONNECT, else " + "127.0.0.1:9876)")
+            description = "the server, HOST:PORT or tern://HOST:PORT; a service registry, such as "
+                    + "tern+consul://HOST:PORT; or the JDBC URL of a database (default: $TERN_CONNECT, else "
+                    + "127.0.0.1:9876)")
     private String connect = "";
 
     @Option(
             names = "--config",
             paramLabel = "FILE",
             defaultValue = "${env:TERN_CONFIG:-}",
-            description = "a server's configuration file, for its registry.* settings if --connect names a registry" + " (default: $TERN_CONFIG)")
+            description = "a server's configuration file, for its registry.* settings if --connect names a registry"
+                    + " (default: $TERN_CONFIG)")
     private String config = "";
 
     @Option(
@@ -63,14 +66,16 @@ final class ServerOptions {
             names = "--credentials",
             paramLabel = "FILE",
             defaultValue = "${env:TERN_CREDENTIALS}",
-            description = "credentials for a server with users: a file with the lines user=NAME and secret=SECRET " + "(default: $TERN_CREDENTIALS, else $TERN_USER and $TERN_SECRET)")
+            description = "credentials for a server with users: a file with the lines user=NAME and secret=SECRET "
+                    + "(default: $TERN_CREDENTIALS, else $TERN_USER and $TERN_SECRET)")
     private @Nullable String credentials;
 
     @Option(
             names = "--trust",
             paramLabel = "FILE",
             defaultValue = "${env:TERN_TRUST}",
-            description = "use TLS, and trust the server or CA certificates in this PEM file; 'java' for the JVM's " + "trust store (default: $TERN_TRUST, else plaintext)")
+            description = "use TLS, and trust the server or CA certificates in this PEM file; 'java' for the JVM's "
+                    + "trust store (default: $TERN_TRUST, else plaintext)")
     private @Nullable String trust;
 
     /** @throws UsageException when there is no such file */
@@ -113,7 +118,9 @@ final class ServerOptions {
     /** @throws UsageException if it is not a server address */
     private String address() {
         if (DatabaseUrl.isJdbc(connect)) {
-            throw new UsageException("only for a server, and --connect names a database (docs/databases.md lists the commands " + "for databases)");
+            throw new UsageException(
+                    "only for a server, and --connect names a database (docs/databases.md lists the commands "
+                            + "for databases)");
         }
         boolean hasScheme = connect.startsWith(ServerAddress.SCHEME + "://") || ServerAddress.isRegistry(connect);
         if (!hasScheme && HostPort.parse(connect).isEmpty()) {
@@ -171,7 +178,8 @@ final class ServerOptions {
     }
 
     AdminConnection.Options connectionOptions(CommandContext context) {
-        return new AdminConnection.Options(servers(), timeout(), context.clock(), context.nanoClock(), credentials(), tls());
+        return new AdminConnection.Options(
+                servers(), timeout(), context.clock(), context.nanoClock(), credentials(), tls());
     }
 
     /**

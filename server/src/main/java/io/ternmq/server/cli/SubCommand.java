@@ -4,8 +4,8 @@ import io.ternmq.Filter;
 import io.ternmq.StartAt;
 import io.ternmq.server.NearestWord;
 import io.ternmq.server.client.CliConsumer;
-import io.ternmq.server.client.QueueAccess;
 import io.ternmq.server.client.MessageDetails;
+import io.ternmq.server.client.QueueAccess;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -20,7 +20,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "sub",
         description = {
-            "Consumes a topic as a member of a consumer group, until Ctrl-C. A message counts as " + "consumed once it is printed and, in a pipe, once the next program has read it.",
+            "Consumes a topic as a member of a consumer group, until Ctrl-C. A message counts as "
+                    + "consumed once it is printed and, in a pipe, once the next program has read it.",
             "With --json it prints a line for each message: topic, queue, offset, id, offsetId, tag, keys, bornMs,"
                     + " storedMs, reconsumeTimes, properties, body (or bodyBase64 where it is not text)."
         },

@@ -16,7 +16,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "list",
         description = {
-            "Lists the delayed messages that are due next, from all producers. Messages that use one " + "of RocketMQ's 18 delay levels cannot be cancelled or moved; with --json their " + "recallHandle is empty.",
+            "Lists the delayed messages that are due next, from all producers. Messages that use one "
+                    + "of RocketMQ's 18 delay levels cannot be cancelled or moved; with --json their "
+                    + "recallHandle is empty.",
             "With --json it prints an array of objects: topic, id, dueMs, recallHandle."
         },
         footer = {"", "Examples:", "  tern timer list", "  tern timer list orders --max 100 --json"})
@@ -64,7 +66,8 @@ final class TimerListCommand implements Callable<Integer> {
             if (!listed.complete()) {
                 context.console()
                         .err()
-                        .println("tern timer list: too many messages are pending to scan them all; earlier ones may be missing");
+                        .println(
+                                "tern timer list: too many messages are pending to scan them all; earlier ones may be missing");
             }
         }
         return ExitStatus.OK;

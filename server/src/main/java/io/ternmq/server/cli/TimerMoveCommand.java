@@ -13,7 +13,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "move",
         description = {
-            "Reschedules a delayed message, or delivers it now. It keeps its id. Exits with 1 if it " + "was already delivered.",
+            "Reschedules a delayed message, or delivers it now. It keeps its id. Exits with 1 if it "
+                    + "was already delivered.",
             "With --json it prints an object: topic, id, dueMs."
         },
         footer = {
@@ -58,8 +59,10 @@ final class TimerMoveCommand implements Callable<Integer> {
             }
             context.console()
                     .out()
-                    .println(RescheduleOptions.text(topic, id, dueMs, context.clock().time(), common.json()));
-            CommandAudit.add(context, adminConnection, "timer move", topic, Map.of("id", id, "to", Instant.ofEpochMilli(dueMs)));
+                    .println(RescheduleOptions.text(
+                            topic, id, dueMs, context.clock().time(), common.json()));
+            CommandAudit.add(
+                    context, adminConnection, "timer move", topic, Map.of("id", id, "to", Instant.ofEpochMilli(dueMs)));
         }
         return ExitStatus.OK;
     }

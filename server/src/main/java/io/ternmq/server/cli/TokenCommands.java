@@ -56,8 +56,9 @@ final class TokenCommands {
                 new Column("CREATED", "created"),
                 new Column("EXPIRES", "expires"));
         try (AdminConnection adminConnection = server.open(context)) {
-            for (JsonObject token :
-                    new AccountAdminClient(adminConnection).request("list-tokens", user, Map.of()).objects("tokens")) {
+            for (JsonObject token : new AccountAdminClient(adminConnection)
+                    .request("list-tokens", user, Map.of())
+                    .objects("tokens")) {
                 listing.row(
                         token.text("id", ""),
                         token.text("user", ""),
@@ -91,9 +92,16 @@ final class TokenCommands {
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
             @Parameters(paramLabel = "USER", description = "the user that the token authenticates as") String user,
-            @Option(names = "--label", paramLabel = "TEXT", defaultValue = "", description = "description of its purpose")
+            @Option(
+                            names = "--label",
+                            paramLabel = "TEXT",
+                            defaultValue = "",
+                            description = "description of its purpose")
                     String label,
-            @Option(names = "--expires", paramLabel = "DURATION", description = "lifetime of the token (default: unlimited)")
+            @Option(
+                            names = "--expires",
+                            paramLabel = "DURATION",
+                            description = "lifetime of the token (default: unlimited)")
                     @Nullable
                     String expires) {
         Map<String, String> fields = new LinkedHashMap<>(label.isEmpty() ? Map.of() : Map.of("label", label));

@@ -2,8 +2,8 @@ package io.ternmq.server.cli;
 
 import io.ternmq.client.json.JsonText;
 import io.ternmq.server.client.AdminConnection;
-import io.ternmq.server.client.TopicSettings;
 import io.ternmq.server.client.TopicAdminClient;
+import io.ternmq.server.client.TopicSettings;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;

@@ -5,8 +5,8 @@ import io.ternmq.client.json.JsonText;
 import io.ternmq.client.route.TopicRoute;
 import io.ternmq.engine.OffsetRange;
 import io.ternmq.server.client.AdminConnection;
-import io.ternmq.server.client.TopicSettings;
 import io.ternmq.server.client.TopicAdminClient;
+import io.ternmq.server.client.TopicSettings;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,7 +20,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "describe",
         description = {
-            "Shows each queue's first retained offset, end offset and message count, and the topic's " + "number of pending delayed messages.",
+            "Shows each queue's first retained offset, end offset and message count, and the topic's "
+                    + "number of pending delayed messages.",
             "With --json it prints an object: topic, permission, waiting, type, cleanup, deduplicate,"
                     + " queues (objects: broker, queue, first, end, messages)."
         },
@@ -56,10 +57,15 @@ final class TopicDescribeCommand implements Callable<Integer> {
             TopicRoute route = topicAdminClient.get(topic);
             List<QueueExtent> queues = new ArrayList<>();
             for (Partition queue : route.readable()) {
-                OffsetRange range = adminConnection.await(adminConnection.offsets().range(queue));
+                OffsetRange range =
+                        adminConnection.await(adminConnection.offsets().range(queue));
                 queues.add(new QueueExtent(queue, range.begin(), range.end()));
             }
-            print(route, queues, topicAdminClient.waiting(topic), topicAdminClient.settings(topic).orElse(TopicSettings.NEW));
+            print(
+                    route,
+                    queues,
+                    topicAdminClient.waiting(topic),
+                    topicAdminClient.settings(topic).orElse(TopicSettings.NEW));
         }
         return ExitStatus.OK;
     }

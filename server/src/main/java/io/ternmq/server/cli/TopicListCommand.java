@@ -39,7 +39,8 @@ final class TopicListCommand implements Callable<Integer> {
                     new Column("QUEUES", "queues"),
                     new Column("PERMISSION", "permission"));
             for (String name : all ? topicAdminClient.allNames() : topicAdminClient.names()) {
-                topicAdminClient.find(name)
+                topicAdminClient
+                        .find(name)
                         .ifPresent(route -> listing.row(name, route.readable().size(), PermissionText.of(route)));
             }
             listing.print(common.json(), context.console().out());

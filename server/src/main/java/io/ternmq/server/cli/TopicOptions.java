@@ -25,14 +25,11 @@ final class TopicOptions {
     @Option(
             names = "--type",
             paramLabel = "TYPE",
-            description =
-                    "the only message type accepted: normal, fifo, delay, transaction or priority; any for " + "all. Enforced only for gRPC clients")
+            description = "the only message type accepted: normal, fifo, delay, transaction or priority; any for "
+                    + "all. Enforced only for gRPC clients")
     private @Nullable String type;
 
-    @Option(
-            names = "--permission",
-            paramLabel = "P",
-            description = "read-write, read-only or write-only")
+    @Option(names = "--permission", paramLabel = "P", description = "read-write, read-only or write-only")
     private @Nullable String permission;
 
     @Option(
@@ -44,8 +41,8 @@ final class TopicOptions {
     @Option(
             names = "--deduplicate",
             paramLabel = "TIME",
-            description =
-                    "deduplication window, such as 10m: a message id sent again within it is stored only " + "once; off disables it")
+            description = "deduplication window, such as 10m: a message id sent again within it is stored only "
+                    + "once; off disables it")
     private @Nullable String deduplicate;
 
     /** @throws UsageException if an option is invalid */

@@ -2,8 +2,8 @@ package io.ternmq.server.cli;
 
 import io.ternmq.client.json.JsonText;
 import io.ternmq.server.client.AdminConnection;
-import io.ternmq.server.client.TopicSettings;
 import io.ternmq.server.client.TopicAdminClient;
+import io.ternmq.server.client.TopicSettings;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -16,7 +16,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "set",
         description = {
-            "Updates an existing topic. Omitted options keep their values. If queues are removed, " + "they get no new messages but can still be consumed.",
+            "Updates an existing topic. Omitted options keep their values. If queues are removed, "
+                    + "they get no new messages but can still be consumed.",
             "With --json it prints an object: topic, queues, type, permission, cleanup, deduplicate."
         },
         footer = {

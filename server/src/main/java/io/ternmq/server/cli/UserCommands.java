@@ -7,8 +7,8 @@ import io.ternmq.client.json.JsonText;
 import io.ternmq.server.TextFile;
 import io.ternmq.server.cli.Listing.Column;
 import io.ternmq.server.client.AccountAdminClient;
-import io.ternmq.server.client.CredentialsFile;
 import io.ternmq.server.client.AdminConnection;
+import io.ternmq.server.client.CredentialsFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,8 +25,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "user",
         synopsisSubcommandLabel = "COMMAND",
-        description =
-                "Lists, creates, changes and deletes users. Once a user exists, the server requires " + "authentication.")
+        description = "Lists, creates, changes and deletes users. Once a user exists, the server requires "
+                + "authentication.")
 final class UserCommands {
     private static final String FIELDS = "user, role, enabled, hasPassword, hasSecret, grants.";
 
@@ -45,7 +45,9 @@ final class UserCommands {
 
     @Command(
             name = "list",
-            description = {"Lists the users with their permissions.", "With --json it prints an array of objects: " + FIELDS
+            description = {
+                "Lists the users with their permissions.",
+                "With --json it prints an array of objects: " + FIELDS
             },
             footer = {"", "Example:", "  tern user list"})
     int list(@Mixin ServerOptions server, @Mixin CommonOptions common) {
@@ -74,8 +76,11 @@ final class UserCommands {
     @Command(
             name = "create",
             description = {
-                "Creates a user. The first user must be an administrator; from then on the server " + "requires authentication on every port.",
-                "Unless a secret or password file is given, a random secret is generated and printed " + "once. Applications sign requests with it: in RocketMQ clients, the user name is the " + "access key and the secret is the secret key.",
+                "Creates a user. The first user must be an administrator; from then on the server "
+                        + "requires authentication on every port.",
+                "Unless a secret or password file is given, a random secret is generated and printed "
+                        + "once. Applications sign requests with it: in RocketMQ clients, the user name is the "
+                        + "access key and the secret is the secret key.",
                 "With --json it prints an object: " + FIELDS + " Also secret, if one was generated."
             },
             footer = {
@@ -97,7 +102,8 @@ final class UserCommands {
             @Option(
                             names = "--save",
                             paramLabel = "FILE",
-                            description = "write the name and secret to this file, for --credentials, instead of printing the secret")
+                            description =
+                                    "write the name and secret to this file, for --credentials, instead of printing the secret")
                     @Nullable
                     Path save) {
         Map<String, String> fields = options.fields(context.console());
@@ -114,7 +120,9 @@ final class UserCommands {
         }
         Map<String, Object> created;
         try (AdminConnection adminConnection = server.open(context)) {
-            created = fields(new AccountAdminClient(adminConnection).users("create", name, fields).get(0));
+            created = fields(new AccountAdminClient(adminConnection)
+                    .users("create", name, fields)
+                    .get(0));
         }
         boolean isSaved = save != null && secret != null && save(save, new Credentials(name, secret));
         if (isGenerated && !isSaved && secret != null) {
@@ -164,7 +172,9 @@ final class UserCommands {
         try (AdminConnection adminConnection = server.open(context)) {
             print(
                     common,
-                    fields(new AccountAdminClient(adminConnection).users("change", name, fields).get(0)),
+                    fields(new AccountAdminClient(adminConnection)
+                            .users("change", name, fields)
+                            .get(0)),
                     "user " + name + " is changed");
         }
         return ExitStatus.OK;
@@ -173,7 +183,8 @@ final class UserCommands {
     @Command(
             name = "delete",
             description = {
-                "Deletes a user and the user's tokens, without confirmation. The last administrator " + "cannot be deleted.",
+                "Deletes a user and the user's tokens, without confirmation. The last administrator "
+                        + "cannot be deleted.",
                 "With --json it prints an object: " + FIELDS
             },
             footer = {"", "Example:", "  tern user delete shop"})
@@ -184,7 +195,9 @@ final class UserCommands {
         try (AdminConnection adminConnection = server.open(context)) {
             print(
                     common,
-                    fields(new AccountAdminClient(adminConnection).users("delete", name, Map.of()).get(0)),
+                    fields(new AccountAdminClient(adminConnection)
+                            .users("delete", name, Map.of())
+                            .get(0)),
                     "user " + name + " is deleted");
         }
         return ExitStatus.OK;

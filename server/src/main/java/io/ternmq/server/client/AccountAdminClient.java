@@ -33,7 +33,8 @@ public final class AccountAdminClient {
      */
     public JsonObject request(String action, String name, Map<String, String> fields) {
         String what = action.replace('-', ' ') + (name.isEmpty() ? " users" : " " + name);
-        return adminConnection.requestMetadataBroker(broker -> adminConnection.call(RequestCode.TERN_ACCOUNTS, what)
+        return adminConnection.requestMetadataBroker(broker -> adminConnection
+                .call(RequestCode.TERN_ACCOUNTS, what)
                 .field("action", action)
                 .field("name", name)
                 .body(MessageProperties.format(fields))

@@ -69,15 +69,18 @@ final class AssignedQueues {
     List<QueueProgress> rebalance(String clientId, ClientRegistration.Membership membership) {
         Map<Partition, Filter> assigned = new TreeMap<>();
         for (Map.Entry<String, Filter> wanted : options.topics().entrySet()) {
-            List<Partition> queues =
-                    topicAdminClient.find(wanted.getKey()).map(TopicRoute::readable).orElse(List.of());
+            List<Partition> queues = topicAdminClient
+                    .find(wanted.getKey())
+                    .map(TopicRoute::readable)
+                    .orElse(List.of());
             if (wanted.getKey().equals(topic)) {
                 topicExists = !queues.isEmpty();
                 if (!hasBegun) {
                     initialQueues.addAll(queues);
                 }
             }
-            strategy.allocate(clientId, membership.clients(), queues).forEach(queue -> assigned.put(queue, wanted.getValue()));
+            strategy.allocate(clientId, membership.clients(), queues)
+                    .forEach(queue -> assigned.put(queue, wanted.getValue()));
         }
         hasBegun = true;
         List<QueueProgress> revoked = new ArrayList<>();

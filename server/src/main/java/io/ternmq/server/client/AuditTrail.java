@@ -53,7 +53,8 @@ public final class AuditTrail {
             new MessageSender(adminConnection, TOPIC).send(new CliMessage(TOPIC, properties, body));
             return Optional.empty();
         } catch (TernMQException failure) {
-            return Optional.of("the command succeeded, but was not recorded in topic " + TOPIC + ": " + failure.getMessage());
+            return Optional.of(
+                    "the command succeeded, but was not recorded in topic " + TOPIC + ": " + failure.getMessage());
         }
     }
 

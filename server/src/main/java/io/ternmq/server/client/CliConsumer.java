@@ -11,9 +11,9 @@ import io.ternmq.client.member.ClientRegistration;
 import io.ternmq.client.member.OffsetResetListeners;
 import io.ternmq.client.offset.PullClient;
 import io.ternmq.client.route.TopicRoute;
+import io.ternmq.client.wire.PushResponse;
 import io.ternmq.client.wire.ServerConnection;
 import io.ternmq.client.wire.WireErrors;
-import io.ternmq.client.wire.PushResponse;
 import io.ternmq.engine.MemberOptions;
 import io.ternmq.engine.ReadRequest;
 import io.ternmq.protocol.remoting.RemotingFrame;
@@ -89,7 +89,8 @@ public final class CliConsumer implements QueueAccess.Member {
         this.topic = subscription.topic();
         this.clock = adminConnection.options().clock();
         this.notices = notices;
-        this.outageReporter = new OutageReporter(notices, adminConnection.options().nanoClock());
+        this.outageReporter =
+                new OutageReporter(notices, adminConnection.options().nanoClock());
         String clientId = "tern@" + ProcessHandle.current().pid() + "#"
                 + Long.toHexString(ThreadLocalRandom.current().nextLong());
         this.clientRegistration = new ClientRegistration(new ClientRegistration.Parts(
@@ -126,7 +127,9 @@ public final class CliConsumer implements QueueAccess.Member {
     /** Returns whether the topic's first message would create it. */
     private boolean canAutoCreate() {
         try {
-            return !adminConnection.await(adminConnection.routes().writable(topic)).isEmpty();
+            return !adminConnection
+                    .await(adminConnection.routes().writable(topic))
+                    .isEmpty();
         } catch (InvalidRequestException noAutoCreate) {
             return false;
         }
@@ -227,7 +230,8 @@ public final class CliConsumer implements QueueAccess.Member {
         Object ticket = progress.beginPull();
         var request = new ReadRequest(
                 options.group(), progress.queue(), progress.pullOffset(), progress.filter(), PULL_COUNT_MAX, WAIT);
-        var unused = adminConnection.read(request)
+        var unused = adminConnection
+                .read(request)
                 .whenComplete((found, failure) -> events.add(() -> onPullResult(progress, ticket, found, failure)));
     }
 
@@ -244,7 +248,8 @@ public final class CliConsumer implements QueueAccess.Member {
             buffer(progress, found);
             return;
         }
-        String reason = failure == null ? "no response" : WireErrors.cause(failure).getMessage();
+        String reason =
+                failure == null ? "no response" : WireErrors.cause(failure).getMessage();
         outageReporter.onFailure(String.valueOf(reason));
         progress.retryAt(clock.time() + RETRY_AFTER_MS);
     }

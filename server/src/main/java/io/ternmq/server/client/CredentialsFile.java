@@ -63,6 +63,8 @@ public final class CredentialsFile {
      */
     public static void write(Path file, Credentials credentials) throws IOException {
         OwnerOnlyFile.create(
-                file, "user=" + credentials.accessKey() + "\nsecret=" + credentials.secretKey().replace("\\", "\\\\") + "\n");
+                file,
+                "user=" + credentials.accessKey() + "\nsecret="
+                        + credentials.secretKey().replace("\\", "\\\\") + "\n");
     }
 }

@@ -44,7 +44,8 @@ public final class DeadLetterAdminClient {
     }
 
     private TopicRoute route(String group) {
-        return topicAdminClient.find(topic(group))
+        return topicAdminClient
+                .find(topic(group))
                 .orElseThrow(() -> new InvalidRequestException(
                         "group '" + group + "' has no dead letters (expected: one that 'tern dlq list' shows)"));
     }
@@ -103,8 +104,8 @@ public final class DeadLetterAdminClient {
             return false;
         }
         return adminConnection.read(queue, marks.fenceOffset(), 1).messages().stream()
-                .anyMatch(message -> message.queueOffset() == marks.fenceOffset()
-                        && message.position() == marks.fencePosition());
+                .anyMatch(message ->
+                        message.queueOffset() == marks.fenceOffset() && message.position() == marks.fencePosition());
     }
 
     private String loadMarks(Partition queue) {

@@ -34,8 +34,8 @@ public final class GroupAdminClient {
 
     /** Returns the configuration of every group in the cluster, sorted by name. */
     public Map<String, JsonObject> configs() {
-        List<JsonObject> tables = adminConnection.requestBrokers(broker -> adminConnection.call(
-                        RequestCode.GET_ALL_SUBSCRIPTIONGROUP_CONFIG, "list the groups")
+        List<JsonObject> tables = adminConnection.requestBrokers(broker -> adminConnection
+                .call(RequestCode.GET_ALL_SUBSCRIPTIONGROUP_CONFIG, "list the groups")
                 .expect(broker, response -> JsonObject.read(response.body()).object("subscriptionGroupTable")));
         Map<String, JsonObject> configs = new TreeMap<>();
         tables.forEach(table -> table.names().forEach(name -> configs.put(name, table.object(name))));
@@ -49,15 +49,16 @@ public final class GroupAdminClient {
 
     /** Creates or updates a group on every broker. */
     public void put(String group, GroupSettings settings) {
-        adminConnection.requestBrokers(
-                broker -> adminConnection.call(RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP, "create group " + group)
-                        .body(settings.toBody())
-                        .expect(broker));
+        adminConnection.requestBrokers(broker -> adminConnection
+                .call(RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP, "create group " + group)
+                .body(settings.toBody())
+                .expect(broker));
     }
 
     /** Deletes a group and its offsets on every broker. */
     public void delete(String group) {
-        adminConnection.requestBrokers(broker -> adminConnection.call(RequestCode.DELETE_SUBSCRIPTIONGROUP, "delete group " + group)
+        adminConnection.requestBrokers(broker -> adminConnection
+                .call(RequestCode.DELETE_SUBSCRIPTIONGROUP, "delete group " + group)
                 .field("groupName", group)
                 .field("cleanOffset", true)
                 .expect(broker));
@@ -76,11 +77,12 @@ public final class GroupAdminClient {
     public List<GroupClient> clients(String group) {
         String what = "list the members of group " + group;
         Map<String, GroupClient> clients = new TreeMap<>();
-        List<List<JsonObject>> responses = adminConnection.requestBrokers(broker -> adminConnection.call(
-                        RequestCode.GET_CONSUMER_CONNECTION_LIST, what)
+        List<List<JsonObject>> responses = adminConnection.requestBrokers(broker -> adminConnection
+                .call(RequestCode.GET_CONSUMER_CONNECTION_LIST, what)
                 .field("consumerGroup", group)
                 .to(broker, response -> switch (response.code()) {
-                    case ResponseCode.SUCCESS -> JsonObject.read(response.body()).objects("connectionSet");
+                    case ResponseCode.SUCCESS ->
+                        JsonObject.read(response.body()).objects("connectionSet");
                     case ResponseCode.CONSUMER_NOT_ONLINE -> List.of();
                     default -> throw WireErrors.rejected(what, response);
                 }));
@@ -93,10 +95,10 @@ public final class GroupAdminClient {
 
     /** Returns the group's committed offsets, sorted by topic, broker and queue id. */
     public List<GroupProgress> progress(String group) {
-        List<List<GroupProgress>> responses = adminConnection.requestBrokers(
-                broker -> adminConnection.call(RequestCode.GET_CONSUME_STATS, "get the offsets of group " + group)
-                        .field("consumerGroup", group)
-                        .expect(broker, GroupAdminClient::rows));
+        List<List<GroupProgress>> responses = adminConnection.requestBrokers(broker -> adminConnection
+                .call(RequestCode.GET_CONSUME_STATS, "get the offsets of group " + group)
+                .field("consumerGroup", group)
+                .expect(broker, GroupAdminClient::rows));
         return adminConnection
                 .await(all(responses.stream()
                         .flatMap(Collection::stream)
@@ -162,7 +164,8 @@ public final class GroupAdminClient {
     /** Returns false if the broker leaves the reset to the members and none is online. */
     private CompletableFuture<Boolean> resetOnline(String group, String topic, Instant time, ServerConnection broker) {
         String what = "reset group " + group + " in topic " + topic;
-        return adminConnection.call(RequestCode.INVOKE_BROKER_TO_RESET_OFFSET, what)
+        return adminConnection
+                .call(RequestCode.INVOKE_BROKER_TO_RESET_OFFSET, what)
                 .field("topic", topic)
                 .field("group", group)
                 .field("timestamp", time.equals(Instant.MAX) ? END : time.toEpochMilli())

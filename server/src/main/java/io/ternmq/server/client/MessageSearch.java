@@ -59,7 +59,8 @@ public final class MessageSearch {
     private CompletableFuture<List<MessageDetails>> queryBroker(
             ServerConnection broker, String topic, String key, int countMax, boolean unique) {
         String what = "search topic " + topic;
-        return adminConnection.call(RequestCode.QUERY_MESSAGE, what)
+        return adminConnection
+                .call(RequestCode.QUERY_MESSAGE, what)
                 .field("topic", topic)
                 .field("key", key)
                 .field("maxNum", countMax)
@@ -82,8 +83,8 @@ public final class MessageSearch {
             return Optional.empty();
         }
         for (ServerConnection broker : adminConnection.brokersOf(topic)) {
-            CompletableFuture<List<MessageDetails>> found = adminConnection.call(
-                            RequestCode.VIEW_MESSAGE_BY_ID, "find message " + id)
+            CompletableFuture<List<MessageDetails>> found = adminConnection
+                    .call(RequestCode.VIEW_MESSAGE_BY_ID, "find message " + id)
                     .field("topic", topic)
                     .field("offset", offsetId.position())
                     .to(

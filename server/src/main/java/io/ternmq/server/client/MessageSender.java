@@ -3,10 +3,10 @@ package io.ternmq.server.client;
 import io.ternmq.Partition;
 import io.ternmq.SendReceipt;
 import io.ternmq.client.message.Bodies;
-import io.ternmq.client.send.WireMessage;
-import io.ternmq.client.send.SendContext;
-import io.ternmq.client.send.SendClient;
 import io.ternmq.client.send.RawSendResult;
+import io.ternmq.client.send.SendClient;
+import io.ternmq.client.send.SendContext;
+import io.ternmq.client.send.WireMessage;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.runtime.message.MessageIds;
@@ -79,7 +79,8 @@ public final class MessageSender {
     public CompletableFuture<RawSendResult> sendUnlessStored(WireMessage wireMessage) {
         Partition queue = wireMessage.partition();
         adminConnection.routes().invalidate(queue.topic());
-        return adminConnection.routes()
+        return adminConnection
+                .routes()
                 .writable(queue.topic())
                 .thenCompose(queues -> new MessageSearch(adminConnection).byUniqueKey(queue, wireMessage.id()))
                 .thenCompose(found -> found.isPresent()

@@ -102,7 +102,9 @@ public final class Redriver {
     private Optional<MessageSender> sender(String topic) {
         Optional<MessageSender> known = senderByTopic.get(topic);
         if (known == null) {
-            known = new TopicAdminClient(adminConnection).find(topic).map(route -> new MessageSender(adminConnection, topic));
+            known = new TopicAdminClient(adminConnection)
+                    .find(topic)
+                    .map(route -> new MessageSender(adminConnection, topic));
             senderByTopic.put(topic, known);
         }
         return known;

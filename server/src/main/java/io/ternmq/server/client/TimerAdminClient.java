@@ -5,8 +5,8 @@ import io.ternmq.RecallResult;
 import io.ternmq.SendReceipt;
 import io.ternmq.UnsupportedException;
 import io.ternmq.client.json.JsonObject;
-import io.ternmq.client.send.RecallClient;
 import io.ternmq.client.send.RawSendResult;
+import io.ternmq.client.send.RecallClient;
 import io.ternmq.client.wire.WireErrors;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.remoting.RequestCode;
@@ -57,14 +57,16 @@ public final class TimerAdminClient {
      */
     public Listed next(String topic, String id, int countMax) {
         String what = "list delayed messages";
-        List<JsonObject> responses = adminConnection.requestBrokers(broker -> adminConnection.call(RequestCode.TERN_LIST_TIMERS, what)
+        List<JsonObject> responses = adminConnection.requestBrokers(broker -> adminConnection
+                .call(RequestCode.TERN_LIST_TIMERS, what)
                 .field("topic", topic)
                 .field("id", id)
                 .field("count", countMax)
                 .to(broker, response -> switch (response.code()) {
                     case ResponseCode.SUCCESS -> JsonObject.read(response.body());
                     case ResponseCode.REQUEST_CODE_NOT_SUPPORTED ->
-                        throw new UnsupportedException("cannot " + what + ": the server is not TernMQ, or is an older version");
+                        throw new UnsupportedException(
+                                "cannot " + what + ": the server is not TernMQ, or is an older version");
                     default -> throw WireErrors.rejected(what, response);
                 }));
         List<PendingTimer> messages = responses.stream()
@@ -75,7 +77,8 @@ public final class TimerAdminClient {
                 .limit(countMax)
                 .toList();
         return new Listed(
-                messages, responses.stream().allMatch(response -> Boolean.parseBoolean(response.text("complete", "true"))));
+                messages,
+                responses.stream().allMatch(response -> Boolean.parseBoolean(response.text("complete", "true"))));
     }
 
     /**
@@ -89,8 +92,8 @@ public final class TimerAdminClient {
                 .orElseThrow(() -> new InvalidRequestException("no message with id '" + id + "' of topic " + topic
                         + " is pending (expected: one that 'tern timer list' shows)"));
         if (found.recallHandle().isEmpty()) {
-            throw new InvalidRequestException(
-                    "the message " + id + " has a delay level (expected: one with a delivery time; only those can be changed)");
+            throw new InvalidRequestException("the message " + id
+                    + " has a delay level (expected: one with a delivery time; only those can be changed)");
         }
         return found;
     }
@@ -101,9 +104,11 @@ public final class TimerAdminClient {
     }
 
     public RecallResult cancel(PendingTimer waiting) {
-        return adminConnection.await(
-                new RecallClient(adminConnection.routes(), GROUP, adminConnection.options().timeoutMs())
-                        .recall(waiting.topic(), waiting.recallHandle()));
+        return adminConnection.await(new RecallClient(
+                        adminConnection.routes(),
+                        GROUP,
+                        adminConnection.options().timeoutMs())
+                .recall(waiting.topic(), waiting.recallHandle()));
     }
 
     /**
@@ -124,7 +129,8 @@ public final class TimerAdminClient {
         Map<String, String> properties = new LinkedHashMap<>(message.properties());
         properties.keySet().removeAll(TIMER_PROPERTIES);
         properties.put(PropertyNames.TIMER_DELIVER_MS, Long.toString(dueMs));
-        properties.put(PropertyNames.REDRIVEN_FROM, waiting.offsetId()); // otherwise a deduplicating topic would drop the copy
+        properties.put(
+                PropertyNames.REDRIVEN_FROM, waiting.offsetId()); // otherwise a deduplicating topic would drop the copy
         RawSendResult copy = new MessageSender(adminConnection, waiting.topic())
                 .send(new CliMessage(
                         waiting.topic(),

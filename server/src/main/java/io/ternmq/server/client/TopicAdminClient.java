@@ -67,14 +67,14 @@ public final class TopicAdminClient {
     /** Returns a topic's settings; empty if it does not exist. */
     public Optional<TopicSettings> settings(String topic) {
         String what = "get the settings of topic " + topic;
-        List<Optional<TopicSettings>> responses =
-                adminConnection.requestBrokers(broker -> adminConnection.call(RequestCode.GET_TOPIC_CONFIG, what)
-                        .field("topic", topic)
-                        .to(broker, response -> switch (response.code()) {
-                            case ResponseCode.SUCCESS -> Optional.of(TopicSettings.read(response.body()));
-                            case ResponseCode.TOPIC_NOT_EXIST -> Optional.empty();
-                            default -> throw WireErrors.rejected(what, response);
-                        }));
+        List<Optional<TopicSettings>> responses = adminConnection.requestBrokers(broker -> adminConnection
+                .call(RequestCode.GET_TOPIC_CONFIG, what)
+                .field("topic", topic)
+                .to(broker, response -> switch (response.code()) {
+                    case ResponseCode.SUCCESS -> Optional.of(TopicSettings.read(response.body()));
+                    case ResponseCode.TOPIC_NOT_EXIST -> Optional.empty();
+                    default -> throw WireErrors.rejected(what, response);
+                }));
         return responses.stream().flatMap(Optional::stream).findFirst();
     }
 
@@ -90,7 +90,8 @@ public final class TopicAdminClient {
      * @param before its current settings; {@link TopicSettings#NEW} if it does not exist
      */
     public void put(String topic, TopicSettings before, TopicSettings after) {
-        adminConnection.requestBrokers(broker -> adminConnection.call(RequestCode.UPDATE_AND_CREATE_TOPIC, "create topic " + topic)
+        adminConnection.requestBrokers(broker -> adminConnection
+                .call(RequestCode.UPDATE_AND_CREATE_TOPIC, "create topic " + topic)
                 .field("topic", topic)
                 .field("defaultTopic", RouteCache.TEMPLATE_TOPIC)
                 .field("readQueueNums", after.readQueues())

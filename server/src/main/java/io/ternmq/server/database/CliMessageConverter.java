@@ -1,11 +1,11 @@
 package io.ternmq.server.database;
 
 import io.ternmq.Message;
-import io.ternmq.shard.delay.DelayLevels;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.server.client.CliMessage;
 import io.ternmq.server.client.MessageDetails;
+import io.ternmq.shard.delay.DelayLevels;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -57,7 +57,8 @@ final class CliMessageConverter {
     /** Returns a dead letter as a new message, without its retry state. */
     static Message toRedriveMessage(StoredMessage dead, String topic) {
         StoredMessage.SenderHeaders senderHeaders = dead.headers();
-        Message message = Message.to(topic).body(dead.body()).keys(senderHeaders.keys()).priority(senderHeaders.priority());
+        Message message =
+                Message.to(topic).body(dead.body()).keys(senderHeaders.keys()).priority(senderHeaders.priority());
         for (Map.Entry<String, String> each : dead.properties().entrySet()) {
             message = message.property(each.getKey(), each.getValue());
         }
@@ -67,6 +68,8 @@ final class CliMessageConverter {
         if (senderHeaders.orderingGroup().isPresent()) {
             message = message.orderingGroup(senderHeaders.orderingGroup().get());
         }
-        return senderHeaders.lane().isPresent() ? message.lane(senderHeaders.lane().get()) : message;
+        return senderHeaders.lane().isPresent()
+                ? message.lane(senderHeaders.lane().get())
+                : message;
     }
 }

@@ -157,8 +157,8 @@ public final class DatabaseDeadLetters {
         if (queue.find(topic).isEmpty()) {
             return "topic '" + topic + "' does not exist";
         }
-        Message again =
-                CliMessageConverter.toRedriveMessage(dead, topic).property(Redriver.REDRIVEN_FROM, partition + "/" + dead.offset());
+        Message again = CliMessageConverter.toRedriveMessage(dead, topic)
+                .property(Redriver.REDRIVEN_FROM, partition + "/" + dead.offset());
         return queue.await(queue.tools().redrive(dead, change.apply(again), onlyOnce)) ? "" : "it was redriven before";
     }
 }

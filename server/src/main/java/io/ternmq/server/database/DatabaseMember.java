@@ -8,9 +8,9 @@ import io.ternmq.TernMQException;
 import io.ternmq.UnavailableException;
 import io.ternmq.runtime.message.Received;
 import io.ternmq.server.client.CliConsumer;
+import io.ternmq.server.client.MessageDetails;
 import io.ternmq.server.client.OutageReporter;
 import io.ternmq.server.client.QueueAccess;
-import io.ternmq.server.client.MessageDetails;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
@@ -100,8 +100,8 @@ final class DatabaseMember implements QueueAccess.Member {
                 lease.nack(Duration.ZERO);
             }
         } catch (TernMQException failure) {
-            notices.accept(
-                    "a message will be redelivered after " + INVISIBLE.toMinutes() + " minutes: " + failure.getMessage());
+            notices.accept("a message will be redelivered after " + INVISIBLE.toMinutes() + " minutes: "
+                    + failure.getMessage());
         }
     }
 }

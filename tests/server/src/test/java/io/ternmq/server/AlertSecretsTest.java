@@ -4,15 +4,15 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
-import io.ternmq.shard.Shard;
-import io.ternmq.shard.ShardListener;
-import io.ternmq.broker.core.Broker;
-import io.ternmq.shard.catalog.SettingKey;
-import io.ternmq.shard.command.StateCommands;
 import io.ternmq.broker.admin.ShardAccess;
+import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.member.Membership;
 import io.ternmq.broker.request.CommittedReplies;
 import io.ternmq.log.storage.DiskDirectory;
+import io.ternmq.shard.Shard;
+import io.ternmq.shard.ShardListener;
+import io.ternmq.shard.catalog.SettingKey;
+import io.ternmq.shard.command.StateCommands;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -121,7 +121,8 @@ class AlertSecretsTest {
                     new CommittedReplies(),
                     SystemEpochClock.INSTANCE)) {
                 SettingKey key = new SettingKey(SettingKey.ALERTS + "_CHANNEL", "ops");
-                String unused = new ShardAccess(broker).execute(outcome -> StateCommands.putSetting(key, channel, outcome));
+                String unused =
+                        new ShardAccess(broker).execute(outcome -> StateCommands.putSetting(key, channel, outcome));
             }
         }
     }

@@ -25,8 +25,8 @@ import io.ternmq.protocol.remoting.HostPort;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.server.client.AccountAdminClient;
-import io.ternmq.server.client.CredentialsFile;
 import io.ternmq.server.client.AdminConnection;
+import io.ternmq.server.client.CredentialsFile;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.nio.charset.StandardCharsets;
@@ -85,7 +85,8 @@ class ClosedServerTest {
                 SystemNanoClock.INSTANCE,
                 Optional.of(admin),
                 Optional.empty()))) {
-            assertThat(new AccountAdminClient(adminConnection).users("create", "newcomer", Map.of("secret", "newcomers-secret")))
+            assertThat(new AccountAdminClient(adminConnection)
+                            .users("create", "newcomer", Map.of("secret", "newcomers-secret")))
                     .hasSize(1);
         }
     }

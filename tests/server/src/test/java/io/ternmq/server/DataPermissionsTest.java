@@ -42,7 +42,8 @@ class DataPermissionsTest {
     void clusterNode() throws IOException {
         Path data = directory.resolve("data");
         int port = NodePorts.find(1).get(0);
-        ServerConfig serverConfig = ServerFixture.settings(data, "broker.port=" + port, "cluster.nodes=127.0.0.1:" + port);
+        ServerConfig serverConfig =
+                ServerFixture.settings(data, "broker.port=" + port, "cluster.nodes=127.0.0.1:" + port);
         ClusteredServer.start(serverConfig, () -> false).close();
 
         Path cluster = DataDirectory.cluster(data);

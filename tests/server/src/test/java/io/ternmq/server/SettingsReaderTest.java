@@ -20,8 +20,8 @@ class SettingsReaderTest {
     void hasADefaultForEverything() {
         ServerConfig serverConfig = reader.settings();
         assertThat(ServerSetting.all())
-                .allSatisfy(
-                        setting -> assertThat((Object) serverConfig.get(setting)).isNotNull());
+                .allSatisfy(setting ->
+                        assertThat((Object) serverConfig.get(setting)).isNotNull());
         assertThat(serverConfig.get(ServerSetting.HOST)).isEqualTo("127.0.0.1");
         assertThat(serverConfig.get(ServerSetting.FLUSH)).isEqualTo(FlushMode.SYNC);
     }

@@ -42,7 +42,8 @@ class UserFilesTest {
         assertThat(new SecretKeyFile(write("\uFEFF" + Base64.getEncoder().encodeToString(key) + "\r\n", charset))
                         .find())
                 .isEqualTo(key);
-        assertThat(ServerToken.loadOrCreate(write("\uFEFF0123456789abcdef\r\n", charset)).matches("0123456789abcdef"))
+        assertThat(ServerToken.loadOrCreate(write("\uFEFF0123456789abcdef\r\n", charset))
+                        .matches("0123456789abcdef"))
                 .isTrue();
     }
 

@@ -260,7 +260,9 @@ public final class AccountRecords {
             throw new RejectedException(
                     ErrorCode.ILLEGAL,
                     "user: " + name
-                            + (updated == null ? ", deleted" : ", " + updated.role().label())
+                            + (updated == null
+                                    ? ", deleted"
+                                    : ", " + updated.role().label())
                             + " (expected: at least one administrator: role admin, enabled, with a secret or password)");
         }
     }
@@ -285,7 +287,10 @@ public final class AccountRecords {
     }
 
     public AccessToken deleteToken(Decision decision, AccessToken accessToken) {
-        decision.state().settings().decideDelete(AccessToken.key(accessToken.digest())).ifPresent(decision::append);
+        decision.state()
+                .settings()
+                .decideDelete(AccessToken.key(accessToken.digest()))
+                .ifPresent(decision::append);
         return accessToken;
     }
 
@@ -294,7 +299,8 @@ public final class AccountRecords {
         int[] count = {0};
         settings.forEach((key, text) -> count[0] += key.namespace().equals(namespace) ? 1 : 0);
         if (count[0] >= COUNT_MAX || settings.isFull()) {
-            throw new RejectedException(ErrorCode.BUSY, what + ": " + count[0] + " (expected: at most " + COUNT_MAX + ")");
+            throw new RejectedException(
+                    ErrorCode.BUSY, what + ": " + count[0] + " (expected: at most " + COUNT_MAX + ")");
         }
     }
 

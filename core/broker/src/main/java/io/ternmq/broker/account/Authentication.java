@@ -1,11 +1,11 @@
 package io.ternmq.broker.account;
 
+import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.SettingKey;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.record.SettingPut;
-import io.ternmq.protocol.message.HostAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.Map;
@@ -281,7 +281,8 @@ public final class Authentication {
             return new SecretBox(key).open(account.name(), account.sealedSecret());
         } catch (GeneralSecurityException | IllegalArgumentException e) {
             LOG.error(
-                    "Cannot decrypt the secret of user {}: it was encrypted with another key file than this " + "server's",
+                    "Cannot decrypt the secret of user {}: it was encrypted with another key file than this "
+                            + "server's",
                     account.name());
             return new byte[0];
         }

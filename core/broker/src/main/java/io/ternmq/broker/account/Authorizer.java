@@ -1,7 +1,5 @@
 package io.ternmq.broker.account;
 
-import io.ternmq.shard.command.RejectedException;
-
 /**
  * Authorizes outgoing messages at delivery time.
  *
@@ -32,7 +30,8 @@ public final class Authorizer {
     public boolean isDeleted(String identity) {
         String name = Principal.nameOf(identity);
         return !restore(identity).isAuthenticated()
-                && (!authentication.exists(name) || authentication.currentPrincipal(name).isAuthenticated());
+                && (!authentication.exists(name)
+                        || authentication.currentPrincipal(name).isAuthenticated());
     }
 
     public boolean mayDeliver(Principal login, String topic) {

@@ -1,8 +1,8 @@
 package io.ternmq.broker.account;
 
+import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
-import io.ternmq.protocol.message.HostAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -52,7 +52,8 @@ public final class LoginThrottle {
         long nowMs = clock.time();
         long backoffMs;
         synchronized (this) {
-            backoffMs = Math.max(remainingBackoffMs(address, name, nowMs), remainingBackoffMs(address, ANY_NAME, nowMs));
+            backoffMs =
+                    Math.max(remainingBackoffMs(address, name, nowMs), remainingBackoffMs(address, ANY_NAME, nowMs));
         }
         if (backoffMs > 0) {
             throw new RejectedException(

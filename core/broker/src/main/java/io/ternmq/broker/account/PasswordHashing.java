@@ -11,7 +11,8 @@ public interface PasswordHashing {
     PasswordHashing NONE = new PasswordHashing() {
         @Override
         public String hash(String password) {
-            throw new IllegalArgumentException("password: not supported by this broker (expected: a server with users)");
+            throw new IllegalArgumentException(
+                    "password: not supported by this broker (expected: a server with users)");
         }
 
         @Override

@@ -105,7 +105,6 @@ public final class Principal {
         return mayUseAll;
     }
 
-
     public void requireSend(String topic) {
         if (!maySend(topic)) {
             throw denied("send to the topic", topic);
@@ -170,7 +169,6 @@ public final class Principal {
         }
         return has(right, topicRights(topic));
     }
-
 
     /** Requires any right on the topic, or the reader role. */
     public void requireViewTopic(String topic) {

@@ -1,11 +1,11 @@
 package io.ternmq.broker.admin;
 
+import io.ternmq.broker.account.AccessToken;
 import io.ternmq.broker.account.Account;
 import io.ternmq.broker.account.AccountChange;
 import io.ternmq.broker.account.AccountRecords;
 import io.ternmq.broker.account.Grant;
 import io.ternmq.broker.account.Secrets;
-import io.ternmq.broker.account.AccessToken;
 import io.ternmq.shard.catalog.SettingKey;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.ErrorCode;
@@ -137,7 +137,8 @@ public final class Accounts {
     public NewToken createToken(String user, String label, @Nullable Instant expiresAt) {
         shard.principal().requireAdmin();
         String secret = AccessToken.PREFIX + Secrets.random();
-        AccessToken accessToken = records.token(secret, user, label, expiresAt == null ? Long.MAX_VALUE : expiresAt.toEpochMilli());
+        AccessToken accessToken =
+                records.token(secret, user, label, expiresAt == null ? Long.MAX_VALUE : expiresAt.toEpochMilli());
         AccessToken created = change(decision -> records.putToken(decision, accessToken));
         audit("token create", user, created.id());
         return new NewToken(secret, viewOf(created));
@@ -173,12 +174,22 @@ public final class Accounts {
 
     /** Writes the audit entry. The change is already committed, so a failure is only logged. */
     private void audit(String action, String subject, String detail) {
-        String principal = shard.principal().name().isEmpty() ? "owner" : shard.principal().name();
+        String principal =
+                shard.principal().name().isEmpty() ? "owner" : shard.principal().name();
         try {
             adminService.appendAudit(
-                    action, subject, principal + "@" + AuditText.address(adminService.client().address()), Map.of("what", detail));
+                    action,
+                    subject,
+                    principal + "@" + AuditText.address(adminService.client().address()),
+                    Map.of("what", detail));
         } catch (RejectedException rejected) {
-            LOG.warn("Failed to write the audit entry to {}: {} {} by {}: {}", Audit.TOPIC, action, subject, principal, rejected.detail());
+            LOG.warn(
+                    "Failed to write the audit entry to {}: {} {} by {}: {}",
+                    Audit.TOPIC,
+                    action,
+                    subject,
+                    principal,
+                    rejected.detail());
         }
     }
 

@@ -1,13 +1,13 @@
 package io.ternmq.broker.admin;
 
-import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.account.Principal;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
+import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.request.Callback;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.Completion;
 import io.ternmq.broker.send.ProduceOptions;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -63,8 +63,10 @@ public final class AdminExecutor implements AutoCloseable {
         if (threads.getQueue().size() >= WAITING_MAX || threads.isShutdown()) {
             callback.onRejected(RejectedException.busy());
         } else {
-            Principal principal = client.principal(); // captured now: the client's next request may have another principal
-            threads.execute(() -> client.replies().run(execute(new AdminService(client, principal, shared), request, callback)));
+            Principal principal =
+                    client.principal(); // captured now: the client's next request may have another principal
+            threads.execute(() ->
+                    client.replies().run(execute(new AdminService(client, principal, shared), request, callback)));
         }
     }
 
@@ -94,7 +96,10 @@ public final class AdminExecutor implements AutoCloseable {
                         work.accept(new AdminService(shared.producer(), Principal.OWNER, shared));
                     } catch (RuntimeException failure) { // otherwise the executor would cancel the task
                         if (!isStopped(failure)) {
-                            LOG.warn("A periodic admin task failed, retrying in {} ms: {}", periodMs, failure.toString());
+                            LOG.warn(
+                                    "A periodic admin task failed, retrying in {} ms: {}",
+                                    periodMs,
+                                    failure.toString());
                         }
                     }
                 },
@@ -108,15 +113,20 @@ public final class AdminExecutor implements AutoCloseable {
         return failure instanceof RejectedException rejected && rejected.errorCode() == ErrorCode.STOPPED;
     }
 
-    private <T> Completion execute(AdminService adminService, Function<AdminService, T> request, Callback<? super T> callback) {
+    private <T> Completion execute(
+            AdminService adminService, Function<AdminService, T> request, Callback<? super T> callback) {
         try {
             T result = request.apply(adminService);
             return guarded(() -> callback.onSuccess(result), callback);
         } catch (RejectedException rejection) {
             return guarded(() -> callback.onRejected(rejection), callback);
         } catch (IllegalArgumentException invalid) {
-            return guarded(() -> callback.onRejected(AdminErrors.illegal(String.valueOf(invalid.getMessage()))), callback);
-        } catch (Throwable failure) { // the caller must get a response even after an Error, such as running out of memory for a large response
+            return guarded(
+                    () -> callback.onRejected(AdminErrors.illegal(String.valueOf(invalid.getMessage()))), callback);
+        } catch (
+                Throwable
+                        failure) { // the caller must get a response even after an Error, such as running out of memory
+            // for a large response
             LOG.error("An admin request from '{}' failed", adminService.client().id(), failure);
             return () -> callback.onUnknown("see the server log");
         }

@@ -1,10 +1,10 @@
 package io.ternmq.broker.admin;
 
-import io.ternmq.broker.account.LoginThrottle;
 import io.ternmq.broker.account.Authentication;
+import io.ternmq.broker.account.LoginThrottle;
 import io.ternmq.broker.account.Principal;
-import io.ternmq.shard.command.StateCommand;
 import io.ternmq.broker.request.Client;
+import io.ternmq.shard.command.StateCommand;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.Lock;
@@ -25,7 +25,13 @@ public final class AdminService {
      * @param brokerName the name that clients see
      * @param redriveLock held while dead letters are redriven
      */
-    record Shared(ShardAccess shard, InternalProducer producer, String brokerName, Jobs jobs, Backlog backlog, Lock redriveLock) {}
+    record Shared(
+            ShardAccess shard,
+            InternalProducer producer,
+            String brokerName,
+            Jobs jobs,
+            Backlog backlog,
+            Lock redriveLock) {}
 
     /** @param principal the caller's principal at the time of the request; every operation is authorized against it */
     AdminService(Client client, Principal principal, Shared shared) {
@@ -57,8 +63,8 @@ public final class AdminService {
     /** Returns the operations on users. Throws unless this is the metadata shard. */
     public Accounts accounts() {
         shard.broker().metadataShard().ifPresent(first -> {
-            throw AdminErrors.illegal("users: not stored in this shard (expected: a request to " + first.brokerName() + " at "
-                    + first.address() + ", which holds the users of all shards)");
+            throw AdminErrors.illegal("users: not stored in this shard (expected: a request to " + first.brokerName()
+                    + " at " + first.address() + ", which holds the users of all shards)");
         });
         return new Accounts(shard, this);
     }

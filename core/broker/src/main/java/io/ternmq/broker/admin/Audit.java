@@ -1,9 +1,9 @@
 package io.ternmq.broker.admin;
 
+import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.command.StateCommands;
-import io.ternmq.protocol.message.PropertyNames;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +41,8 @@ public final class Audit {
      */
     public void append(String action, String subject, byte[] line) {
         if (shard.catalog().topic(TOPIC) == null) {
-            Topic unused = shard.execute(outcome -> StateCommands.putInternalTopicIfAbsent(TopicConfig.of(TOPIC, 1), outcome));
+            Topic unused =
+                    shard.execute(outcome -> StateCommands.putInternalTopicIfAbsent(TopicConfig.of(TOPIC, 1), outcome));
         }
         Map<String, String> properties = new HashMap<>(Map.of(PropertyNames.TAGS, action.replace(' ', '-')));
         if (!subject.isEmpty()) {

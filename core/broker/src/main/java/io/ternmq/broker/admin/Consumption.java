@@ -1,13 +1,13 @@
 package io.ternmq.broker.admin;
 
 import io.ternmq.broker.core.StoreTimes;
+import io.ternmq.broker.member.ConsumerGroupView;
+import io.ternmq.broker.member.TopicSubscription;
+import io.ternmq.log.index.QueueIndex;
 import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.StateCommands;
-import io.ternmq.broker.member.ConsumerGroupView;
-import io.ternmq.broker.member.TopicSubscription;
 import io.ternmq.shard.state.PendingProgress;
-import io.ternmq.log.index.QueueIndex;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -101,7 +101,8 @@ public final class Consumption {
         Set<String> groups = new TreeSet<>(
                 shard.<Set<String>>execute(outcome -> StateCommands.readProgress(all -> all.groups(topic), outcome)));
         for (ConsumerGroupView group : shard.broker().membership().consumerGroups()) {
-            if (group.subscriptions().stream().anyMatch(subscription -> subscription.topic().equals(topic))) {
+            if (group.subscriptions().stream()
+                    .anyMatch(subscription -> subscription.topic().equals(topic))) {
                 groups.add(group.name());
             }
         }

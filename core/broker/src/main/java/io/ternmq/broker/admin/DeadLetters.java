@@ -1,11 +1,5 @@
 package io.ternmq.broker.admin;
 
-import io.ternmq.shard.catalog.Names;
-import io.ternmq.shard.catalog.SettingKey;
-import io.ternmq.shard.catalog.Topic;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
-import io.ternmq.shard.command.StateCommands;
 import io.ternmq.log.ReadLimits;
 import io.ternmq.log.ReadResult;
 import io.ternmq.log.TagFilter;
@@ -13,6 +7,12 @@ import io.ternmq.log.index.IndexEntries;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.OffsetMessageId;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.shard.catalog.Names;
+import io.ternmq.shard.catalog.SettingKey;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.command.StateCommands;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -167,8 +167,8 @@ public final class DeadLetters {
             if (!redrive(topic, dead.message.offset(), marks, edit)) {
                 throw new RejectedException(
                         ErrorCode.BUSY,
-                        "individually redriven dead letters: " + marks.aheadCount() + " after offset "
-                                + marks.floor() + " (expected: fewer; redrive the one at that offset, or all)");
+                        "individually redriven dead letters: " + marks.aheadCount() + " after offset " + marks.floor()
+                                + " (expected: fewer; redrive the one at that offset, or all)");
             }
             saveMarks(topic, marks);
         } finally {
@@ -283,7 +283,8 @@ public final class DeadLetters {
                     private void sendNext(long at) {
                         if (!redrive(topic, at, marks, Edit.NONE)) {
                             throw new RejectedException(
-                                    ErrorCode.BUSY, "offset " + at + ": too many earlier dead letters could not be redriven");
+                                    ErrorCode.BUSY,
+                                    "offset " + at + ": too many earlier dead letters could not be redriven");
                         }
                         if (++unsaved >= SAVE_EVERY) {
                             unsaved = 0;

@@ -1,5 +1,10 @@
 package io.ternmq.broker.admin;
 
+import io.ternmq.broker.admin.GroupView.PartitionProgress;
+import io.ternmq.broker.admin.GroupView.TopicProgress;
+import io.ternmq.broker.member.ConsumerGroupView;
+import io.ternmq.broker.member.TopicSubscription;
+import io.ternmq.broker.traffic.Traffic;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.catalog.RetryPolicy;
@@ -9,11 +14,6 @@ import io.ternmq.shard.catalog.TopicTemplate;
 import io.ternmq.shard.claim.Connection;
 import io.ternmq.shard.claim.QueueClaim;
 import io.ternmq.shard.command.StateCommands;
-import io.ternmq.broker.admin.GroupView.PartitionProgress;
-import io.ternmq.broker.admin.GroupView.TopicProgress;
-import io.ternmq.broker.member.ConsumerGroupView;
-import io.ternmq.broker.member.TopicSubscription;
-import io.ternmq.broker.traffic.Traffic;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
@@ -258,8 +258,9 @@ public final class Groups {
             List<Consumption.PartitionOffsets> partitionOffsets,
             @Nullable String filter,
             boolean withPartitions) {
-        List<PartitionProgress> partitions =
-                partitionOffsets.stream().map(offsets -> progress(group, offsets)).toList();
+        List<PartitionProgress> partitions = partitionOffsets.stream()
+                .map(offsets -> progress(group, offsets))
+                .toList();
         return new TopicProgress(
                 topic,
                 partitions.stream().mapToLong(PartitionProgress::lagMessages).sum(),

@@ -2,9 +2,9 @@ package io.ternmq.broker.admin;
 
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.StateCommands;
-import io.ternmq.shard.lease.LeaseStatus;
 import io.ternmq.shard.lease.LeaseHandle;
 import io.ternmq.shard.lease.LeaseSnapshot;
+import io.ternmq.shard.lease.LeaseStatus;
 import io.ternmq.shard.lease.QueueRef;
 import io.ternmq.shard.record.CommittedOffset;
 import java.time.Instant;
@@ -58,14 +58,16 @@ public final class InFlight {
     /** Returns the group's leased messages, oldest first, or throws if the group does not exist. */
     public List<Given> list(String group, int countMax) {
         String name = shard.group(group).name();
-        List<LeaseSnapshot> open = shard.execute(outcome -> shard.shard().leases().list(name, countMax, outcome));
+        List<LeaseSnapshot> open =
+                shard.execute(outcome -> shard.shard().leases().list(name, countMax, outcome));
         return open.stream().map(Given::of).toList();
     }
 
     /** Returns the lease state of a message; null if it is not in flight. */
     @Nullable
     Given find(QueueRef queue, long offset) {
-        Optional<LeaseSnapshot> open = shard.execute(outcome -> shard.shard().leases().find(queue, offset, outcome));
+        Optional<LeaseSnapshot> open =
+                shard.execute(outcome -> shard.shard().leases().find(queue, offset, outcome));
         return open.map(Given::of).orElse(null);
     }
 
@@ -79,7 +81,8 @@ public final class InFlight {
             throw AdminErrors.illegal("partition: " + partition + " (expected: 0.." + (topic.queueCount() - 1) + ")");
         }
         QueueRef queue = new QueueRef(shard.group(group).name(), topic.name(), partition);
-        Optional<LeaseSnapshot> open = shard.execute(outcome -> shard.shard().leases().find(queue, offset, outcome));
+        Optional<LeaseSnapshot> open =
+                shard.execute(outcome -> shard.shard().leases().find(queue, offset, outcome));
         if (open.isPresent()) {
             LeaseHandle handle =
                     new LeaseHandle(queue, new long[] {offset}, open.get().sinceMs());
@@ -93,6 +96,7 @@ public final class InFlight {
             throw AdminErrors.illegal("offset: " + offset + " (expected: " + first
                     + ", the group's next offset, or that of an unacknowledged message)");
         }
-        offsetResets.seek(queue.group(), List.of(new CommittedOffset(queue.group(), topic.name(), partition, offset + 1)));
+        offsetResets.seek(
+                queue.group(), List.of(new CommittedOffset(queue.group(), topic.name(), partition, offset + 1)));
     }
 }

@@ -1,24 +1,24 @@
 package io.ternmq.broker.admin;
 
-import io.ternmq.shard.Shard;
-import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.account.Principal;
-import io.ternmq.shard.command.Command;
-import io.ternmq.shard.command.EncodedMessage;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
+import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.Completion;
 import io.ternmq.broker.request.LoopReplies;
 import io.ternmq.broker.request.MemoryLimit;
-import io.ternmq.broker.send.ProduceRequest;
 import io.ternmq.broker.send.ProduceCallback;
 import io.ternmq.broker.send.ProduceOptions;
+import io.ternmq.broker.send.ProduceRequest;
 import io.ternmq.broker.send.ProduceService;
 import io.ternmq.broker.send.StoredMessages;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.shard.Shard;
+import io.ternmq.shard.command.Command;
+import io.ternmq.shard.command.EncodedMessage;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
@@ -37,7 +37,8 @@ public final class InternalProducer implements Client {
     public InternalProducer(Broker broker, ProduceOptions options) {
         this.shard = broker.shard();
         this.address = options.storeHost();
-        this.produceService = new ProduceService(shard, options, broker.membership().locks()::isHeldBy, broker.traffic()::stored);
+        this.produceService =
+                new ProduceService(shard, options, broker.membership().locks()::isHeldBy, broker.traffic()::stored);
         this.replies = new LoopReplies(broker.replies(), Runnable::run, () -> {});
         this.principal = Principal.OWNER;
     }

@@ -200,7 +200,8 @@ public final class Jobs {
 
         private State steps() {
             tick++;
-            long stepCount = (long) perSecond * tick / TICKS_PER_SECOND - (long) perSecond * (tick - 1) / TICKS_PER_SECOND;
+            long stepCount =
+                    (long) perSecond * tick / TICKS_PER_SECOND - (long) perSecond * (tick - 1) / TICKS_PER_SECOND;
             for (long i = 0; i < stepCount; i++) {
                 if (stopRequested) {
                     return State.STOPPED;

@@ -1,9 +1,5 @@
 package io.ternmq.broker.admin;
 
-import io.ternmq.shard.catalog.Topic;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
-import io.ternmq.shard.command.StateCommands;
 import io.ternmq.log.ReadLimits;
 import io.ternmq.log.ReadResult;
 import io.ternmq.log.RecordSink;
@@ -14,6 +10,10 @@ import io.ternmq.protocol.message.KeyHash;
 import io.ternmq.protocol.message.MalformedMessageException;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.OffsetMessageId;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.command.StateCommands;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Instant;
@@ -322,7 +322,13 @@ public final class Messages {
                 ReadLimits limits = new ReadLimits(countMax - count, bytesMax, countMax);
                 ReadResult result = shard.shard()
                         .reader()
-                        .read(topic.queueNo(partitionOffsets.partition()), next, limits, TagFilter.ALL, sink, shard.scratch());
+                        .read(
+                                topic.queueNo(partitionOffsets.partition()),
+                                next,
+                                limits,
+                                TagFilter.ALL,
+                                sink,
+                                shard.scratch());
                 count += result.count();
                 next = result.nextOffset();
             }

@@ -48,7 +48,11 @@ public final class MetadataReplicator {
         long sourceVersion = source.version();
         long targetVersion = target.version();
         boolean isSeen = sourceVersion == seenSourceVersion && targetVersion == seenTargetVersion;
-        if (isSeen || position <= Math.max(replicatedPosition(target, TOPICS_DELETED), replicatedPosition(target, GROUPS_DELETED))) {
+        if (isSeen
+                || position
+                        <= Math.max(
+                                replicatedPosition(target, TOPICS_DELETED),
+                                replicatedPosition(target, GROUPS_DELETED))) {
             return;
         }
         delete(shard, TOPICS_DELETED, source.deletedTopics(), MetadataReplicator::deleteTopic);

@@ -1,9 +1,9 @@
 package io.ternmq.broker.admin;
 
-import io.ternmq.shard.catalog.Topic;
-import io.ternmq.shard.command.StateCommands;
 import io.ternmq.broker.member.ConsumerGroupView;
 import io.ternmq.broker.member.ConsumerKind;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.record.CommittedOffset;
 import java.time.Instant;
 import java.util.ArrayList;

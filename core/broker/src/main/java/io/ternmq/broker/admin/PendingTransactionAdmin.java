@@ -1,11 +1,11 @@
 package io.ternmq.broker.admin;
 
+import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.record.HalfMessage;
 import io.ternmq.shard.transaction.TransactionEnd;
-import io.ternmq.protocol.message.PropertyNames;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

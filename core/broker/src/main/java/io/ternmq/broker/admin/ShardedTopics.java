@@ -2,10 +2,10 @@ package io.ternmq.broker.admin;
 
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.PeerShard;
+import io.ternmq.broker.request.Completion;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
-import io.ternmq.broker.request.Completion;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,11 +1,11 @@
 package io.ternmq.broker.admin;
 
-import io.ternmq.shard.catalog.Topic;
 import io.ternmq.log.LogReader;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.log.index.IndexEntries;
 import io.ternmq.log.index.QueueIndex;
 import io.ternmq.protocol.message.TagHash;
+import io.ternmq.shard.catalog.Topic;
 import java.util.Arrays;
 import org.agrona.collections.LongArrayList;
 

@@ -1,5 +1,8 @@
 package io.ternmq.broker.admin;
 
+import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.message.OffsetMessageId;
+import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.command.StateCommands;
@@ -7,9 +10,6 @@ import io.ternmq.shard.timer.NextTimers;
 import io.ternmq.shard.timer.RecallHandle;
 import io.ternmq.shard.timer.RecallTimer;
 import io.ternmq.shard.timer.TimerKey;
-import io.ternmq.protocol.message.MessageRecord;
-import io.ternmq.protocol.message.OffsetMessageId;
-import io.ternmq.protocol.message.PropertyNames;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -131,7 +131,9 @@ public final class TimedMessages {
             if (copy[0] == null && timer.isTimer() && timer.key().equals(key)) {
                 boolean unused = messages.read(position(timer), (buffer, index, length, offset) -> {
                     copy[0] = ResendRequest.of(new MessageRecord().wrap(buffer, index, length), key.topic())
-                            .with(null, Map.of(ResendRequest.REDRIVEN_FROM, timer.offsetId())); // an intentional duplicate
+                            .with(
+                                    null,
+                                    Map.of(ResendRequest.REDRIVEN_FROM, timer.offsetId())); // an intentional duplicate
                     return true;
                 });
             }
@@ -142,7 +144,8 @@ public final class TimedMessages {
     private static TimerKey key(String handle) {
         RecallHandle decoded = RecallHandle.decode(handle);
         if (decoded == null) {
-            throw AdminErrors.illegal("handle: " + handle + " (expected: the handle returned when the timed message was sent)");
+            throw AdminErrors.illegal(
+                    "handle: " + handle + " (expected: the handle returned when the timed message was sent)");
         }
         return decoded.key();
     }

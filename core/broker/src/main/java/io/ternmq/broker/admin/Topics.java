@@ -1,6 +1,10 @@
 package io.ternmq.broker.admin;
 
 import io.ternmq.broker.core.StoreTimes;
+import io.ternmq.broker.traffic.Meter;
+import io.ternmq.broker.traffic.Traffic;
+import io.ternmq.log.index.IndexEntries;
+import io.ternmq.log.index.QueueIndex;
 import io.ternmq.shard.catalog.CleanupPolicy;
 import io.ternmq.shard.catalog.MessageType;
 import io.ternmq.shard.catalog.Names;
@@ -11,10 +15,6 @@ import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.command.StateCommands;
-import io.ternmq.broker.traffic.Meter;
-import io.ternmq.broker.traffic.Traffic;
-import io.ternmq.log.index.IndexEntries;
-import io.ternmq.log.index.QueueIndex;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -189,7 +189,8 @@ public final class Topics {
     public TopicView put(String name, Change change, Mode mode) {
         Topic existing = shard.find(name);
         if (existing != null && mode == Mode.CREATE) {
-            throw new RejectedException(ErrorCode.ILLEGAL, "name: " + name + " (expected: one that does not exist yet)");
+            throw new RejectedException(
+                    ErrorCode.ILLEGAL, "name: " + name + " (expected: one that does not exist yet)");
         }
         if (existing == null && mode == Mode.CHANGE) {
             throw AdminErrors.unknownTopic(name);
@@ -222,7 +223,8 @@ public final class Topics {
             put(attributes, CleanupPolicy.ATTRIBUTE, change.compacted ? CleanupPolicy.COMPACTION.name() : "");
         }
         if (change.partitions != null && (change.partitions < 1 || change.partitions > TopicConfig.QUEUES_MAX)) {
-            throw AdminErrors.illegal("partitions: " + change.partitions + " (expected: 1.." + TopicConfig.QUEUES_MAX + ")");
+            throw AdminErrors.illegal(
+                    "partitions: " + change.partitions + " (expected: 1.." + TopicConfig.QUEUES_MAX + ")");
         }
         int permission = with(base.permission(), Permission.READ, change.readable);
         return new TopicConfig(

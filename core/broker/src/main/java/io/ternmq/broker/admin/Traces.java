@@ -1,15 +1,15 @@
 package io.ternmq.broker.admin;
 
-import io.ternmq.shard.catalog.Names;
-import io.ternmq.shard.catalog.Topic;
-import io.ternmq.shard.command.StateCommands;
-import io.ternmq.shard.lease.LeaseSnapshot;
-import io.ternmq.shard.lease.QueueRef;
 import io.ternmq.broker.admin.MessageTrace.Failure;
 import io.ternmq.broker.admin.MessageTrace.GroupTrace;
 import io.ternmq.broker.admin.MessageTrace.Report;
 import io.ternmq.broker.admin.MessageTrace.Standing;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.shard.catalog.Names;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.command.StateCommands;
+import io.ternmq.shard.lease.LeaseSnapshot;
+import io.ternmq.shard.lease.QueueRef;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -81,7 +81,8 @@ public final class Traces {
         if (delivered != null) {
             return new GroupTrace(group, Standing.RETRYING, attempts, failures, null, delivered.until());
         }
-        return new GroupTrace(group, stateOf(group, nextOffset, message, retries, dead), attempts, failures, null, null);
+        return new GroupTrace(
+                group, stateOf(group, nextOffset, message, retries, dead), attempts, failures, null, null);
     }
 
     private Standing stateOf(
@@ -134,7 +135,9 @@ public final class Traces {
         String failedMs = copy.properties().get(PropertyNames.FAILURE_MS);
         return new Failure(
                 failedMs == null ? copy.stored() : Instant.ofEpochMilli(Long.parseLong(failedMs)),
-                isLast ? copy.attempts() + 1 : Math.max(1, copy.attempts()), // a dead letter's count excludes the first attempt
+                isLast
+                        ? copy.attempts() + 1
+                        : Math.max(1, copy.attempts()), // a dead letter's count excludes the first attempt
                 copy.sender(),
                 copy.properties().get(PropertyNames.FAILURE),
                 isLast);

@@ -2,12 +2,6 @@ package io.ternmq.broker.assignment;
 
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.ConsumerRules;
-import io.ternmq.shard.catalog.Names;
-import io.ternmq.shard.catalog.Topic;
-import io.ternmq.shard.command.Outcome;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
-import io.ternmq.shard.command.StateCommands;
 import io.ternmq.broker.member.ConsumerGroupView;
 import io.ternmq.broker.member.ConsumerKind;
 import io.ternmq.broker.member.Member;
@@ -16,6 +10,12 @@ import io.ternmq.broker.receive.LeaseRequest;
 import io.ternmq.broker.request.Callback;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.LoopCallback;
+import io.ternmq.shard.catalog.Names;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.Outcome;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.command.StateCommands;
 import java.util.List;
 import java.util.Optional;
 
@@ -35,7 +35,8 @@ public final class Assignments {
      * @param strategy the allocation strategy: AVG or AVG_BY_CIRCLE
      * @param isBroadcasting whether every member of the group receives every message
      */
-    public record AssignmentRequest(String topic, String group, String clientId, String strategy, boolean isBroadcasting) {}
+    public record AssignmentRequest(
+            String topic, String group, String clientId, String strategy, boolean isBroadcasting) {}
 
     /**
      * A queue of the topic.
@@ -76,7 +77,8 @@ public final class Assignments {
         return Optional.of(new Assignment(queues.at(allocate(request, group, mode, queues.count())), mode.wireName()));
     }
 
-    private static List<Integer> allocate(AssignmentRequest request, ConsumerGroupView group, RequestMode mode, int queueCount) {
+    private static List<Integer> allocate(
+            AssignmentRequest request, ConsumerGroupView group, RequestMode mode, int queueCount) {
         List<String> members = group.members().stream()
                 .map(Member::clientId)
                 .distinct()
@@ -105,7 +107,8 @@ public final class Assignments {
      * @param sharedCount for POP, the number of other members that a member shares its queues with; 0 for all
      * @param callback called once the setting is durable
      */
-    public void set(Client client, String topic, String group, String mode, int sharedCount, Callback<String> callback) {
+    public void set(
+            Client client, String topic, String group, String mode, int sharedCount, Callback<String> callback) {
         client.principal().requireManageGroup(group);
         if (Names.isRetryTopic(topic)) {
             throw new RejectedException(ErrorCode.NOT_PERMITTED, "topic: " + topic + " (expected: no retry topic)");

@@ -2,8 +2,8 @@ package io.ternmq.broker.assignment;
 
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.PeerShard;
-import io.ternmq.shard.catalog.Topic;
 import io.ternmq.broker.receive.LeaseRequest;
+import io.ternmq.shard.catalog.Topic;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;

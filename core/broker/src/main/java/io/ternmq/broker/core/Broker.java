@@ -1,26 +1,26 @@
 package io.ternmq.broker.core;
 
-import io.ternmq.shard.Shard;
-import io.ternmq.shard.ShardStats;
 import io.ternmq.broker.account.Authentication;
 import io.ternmq.broker.account.Authorizer;
-import io.ternmq.shard.catalog.Catalog;
-import io.ternmq.shard.catalog.Topic;
-import io.ternmq.shard.command.Command;
-import io.ternmq.shard.command.FormerPosition;
-import io.ternmq.shard.command.Outcome;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.delivery.ReadableQueues;
 import io.ternmq.broker.member.Membership;
-import io.ternmq.shard.memory.MemoryAccount;
 import io.ternmq.broker.request.ClientLoop;
 import io.ternmq.broker.request.CommittedReplies;
-import io.ternmq.shard.tail.QueueWatch;
 import io.ternmq.broker.traffic.GroupThrottles;
 import io.ternmq.broker.traffic.Traffic;
 import io.ternmq.log.DiskSpace;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.log.RecordSink;
+import io.ternmq.shard.Shard;
+import io.ternmq.shard.ShardStats;
+import io.ternmq.shard.catalog.Catalog;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.command.Command;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.FormerPosition;
+import io.ternmq.shard.command.Outcome;
+import io.ternmq.shard.delivery.ReadableQueues;
+import io.ternmq.shard.memory.MemoryAccount;
+import io.ternmq.shard.tail.QueueWatch;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
@@ -80,8 +80,8 @@ public final class Broker implements AutoCloseable {
         this.authentication = new Authentication(shard.catalog(), clock);
         this.traffic = new Traffic(shard::timeMs);
         this.throttles = new GroupThrottles(shard::timeMs);
-        this.transactionChecks =
-                new TransactionCheckRouter(shard.reader(), membership, authentication.authorizer(), readers, shard::timeMs);
+        this.transactionChecks = new TransactionCheckRouter(
+                shard.reader(), membership, authentication.authorizer(), readers, shard::timeMs);
         shard.transactions().setCheckHook(transactionChecks);
         this.consumerInspector = new ConsumerInspector(membership, authentication.authorizer());
         this.queueOwnership = new QueueOwnership(shard, membership);
@@ -292,7 +292,9 @@ public final class Broker implements AutoCloseable {
      * before closing connections: messages in a lost response would stay invisible for the whole lease.
      */
     public void stopDelivery() {
-        for (int round = 0; round < 2; round++) { // responses are dispatched at the end of a round, so all are out by the second round
+        for (int round = 0;
+                round < 2;
+                round++) { // responses are dispatched at the end of a round, so all are out by the second round
             var stopped = new CountDownLatch(1);
             boolean submitted = shard.submit(shard.leases().stopDelivery(new Outcome<>() {
                 @Override

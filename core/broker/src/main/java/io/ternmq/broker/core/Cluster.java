@@ -26,8 +26,8 @@ public interface Cluster {
         }
 
         private static CompletableFuture<Void> refused() {
-            return CompletableFuture.failedFuture(
-                    new RejectedException(ErrorCode.ILLEGAL, "cluster: none (expected: a server that is a cluster node)"));
+            return CompletableFuture.failedFuture(new RejectedException(
+                    ErrorCode.ILLEGAL, "cluster: none (expected: a server that is a cluster node)"));
         }
     };
 

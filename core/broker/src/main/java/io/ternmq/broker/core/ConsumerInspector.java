@@ -1,14 +1,14 @@
 package io.ternmq.broker.core;
 
-import io.ternmq.broker.core.ConsumerRequestSender.Target;
 import io.ternmq.broker.account.Authorizer;
-import io.ternmq.shard.claim.Connection;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
+import io.ternmq.broker.core.ConsumerRequestSender.Target;
 import io.ternmq.broker.member.ConsumerGroupView;
 import io.ternmq.broker.member.Member;
 import io.ternmq.broker.member.Membership;
 import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.shard.claim.Connection;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

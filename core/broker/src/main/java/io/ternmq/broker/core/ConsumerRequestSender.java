@@ -1,7 +1,7 @@
 package io.ternmq.broker.core;
 
-import io.ternmq.shard.claim.Connection;
 import io.ternmq.broker.member.Member;
+import io.ternmq.shard.claim.Connection;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

@@ -48,8 +48,8 @@ public final class GenericRequests {
         }
         Handler handler = handlers.get(subject);
         return handler == null
-                ? CompletableFuture.failedFuture(
-                        new RejectedException(ErrorCode.STOPPED, subject + ": not available yet (expected: a retry shortly)"))
+                ? CompletableFuture.failedFuture(new RejectedException(
+                        ErrorCode.STOPPED, subject + ": not available yet (expected: a retry shortly)"))
                 : handler.handle(action, name, fields);
     }
 }

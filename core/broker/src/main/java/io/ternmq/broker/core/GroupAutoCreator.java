@@ -1,17 +1,17 @@
 package io.ternmq.broker.core;
 
+import io.ternmq.broker.request.Completion;
+import io.ternmq.broker.request.LoopReplies;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.command.Command;
-import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.memory.MemoryUse;
-import io.ternmq.broker.request.Completion;
-import io.ternmq.broker.request.LoopReplies;
 import io.ternmq.shard.state.HeapBytes;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,7 +1,7 @@
 package io.ternmq.broker.core;
 
-import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.Outcome;
 
 /** A no-op outcome for fire-and-forget commands. */
 public final class IgnoredOutcome<T> implements Outcome<T> {

@@ -48,7 +48,8 @@ final class OfflineProducers {
                 && nowMs - known.untilMs <= 2 * intervalMs; // otherwise it may have been online in between
         long sinceMs = known != null && wasOffline ? known.sinceMs : nowMs;
         offline.put(key, new OfflinePeriod(sinceMs, nowMs));
-        return wasOffline && nowMs - sinceMs >= intervalMs / 2; // checks of its other messages may be due slightly later
+        return wasOffline
+                && nowMs - sinceMs >= intervalMs / 2; // checks of its other messages may be due slightly later
     }
 
     private static String key(String clientId, String address) {

@@ -1,9 +1,9 @@
 package io.ternmq.broker.core;
 
-import io.ternmq.shard.tail.FoundRecord;
-import io.ternmq.shard.tail.LogTail;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.shard.tail.FoundRecord;
+import io.ternmq.shard.tail.LogTail;
 import java.util.function.Consumer;
 
 /**

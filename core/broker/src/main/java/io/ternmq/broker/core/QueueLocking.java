@@ -1,5 +1,12 @@
 package io.ternmq.broker.core;
 
+import io.ternmq.broker.member.QueueLocks;
+import io.ternmq.broker.member.QueueLocks.GroupQueue;
+import io.ternmq.broker.member.QueueLocks.Locked;
+import io.ternmq.broker.member.QueueLocks.LockedQueue;
+import io.ternmq.broker.request.Callback;
+import io.ternmq.broker.request.Client;
+import io.ternmq.broker.request.LoopCallback;
 import io.ternmq.shard.catalog.SettingKey;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
@@ -7,15 +14,8 @@ import io.ternmq.shard.command.InternalCommand;
 import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.command.StateCommand;
-import io.ternmq.broker.member.QueueLocks;
-import io.ternmq.broker.member.QueueLocks.GroupQueue;
-import io.ternmq.broker.member.QueueLocks.Locked;
-import io.ternmq.broker.member.QueueLocks.LockedQueue;
 import io.ternmq.shard.memory.MemoryUse;
 import io.ternmq.shard.record.SettingPut;
-import io.ternmq.broker.request.Callback;
-import io.ternmq.broker.request.Client;
-import io.ternmq.broker.request.LoopCallback;
 import io.ternmq.shard.state.Settings;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,13 +47,15 @@ public final class QueueLocking {
     }
 
     /** Authorizes the client and submits the lock command. */
-    public void lock(Client client, String group, String clientId, List<LockedQueue> queues, Callback<Locked> callback) {
+    public void lock(
+            Client client, String group, String clientId, List<LockedQueue> queues, Callback<Locked> callback) {
         client.principal().requireReceive(group);
         submit(client, lock(group, clientId, queues, new LoopCallback<>(client, callback)), callback);
     }
 
     /** Releases those of the queues that the client holds. The result is their count. */
-    public void unlock(Client client, String group, String clientId, List<LockedQueue> queues, Callback<Integer> callback) {
+    public void unlock(
+            Client client, String group, String clientId, List<LockedQueue> queues, Callback<Integer> callback) {
         client.principal().requireReceive(group);
         submit(client, unlock(group, clientId, queues, new LoopCallback<>(client, callback)), callback);
     }

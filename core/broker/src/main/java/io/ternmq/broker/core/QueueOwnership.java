@@ -1,5 +1,6 @@
 package io.ternmq.broker.core;
 
+import io.ternmq.broker.member.Membership;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.claim.Connection;
@@ -8,7 +9,6 @@ import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.lease.QueueRef;
-import io.ternmq.broker.member.Membership;
 import io.ternmq.shard.record.CommittedOffset;
 import org.jspecify.annotations.Nullable;
 

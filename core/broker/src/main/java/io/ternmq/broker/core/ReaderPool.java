@@ -74,7 +74,10 @@ public final class ReaderPool implements Readers {
     private static void run(ReadTask task, ReadScratch scratch) {
         try {
             task.run(scratch);
-        } catch (Throwable e) { // even after an Error, such as running out of memory for a large response, the thread must serve other reads
+        } catch (
+                Throwable
+                        e) { // even after an Error, such as running out of memory for a large response, the thread must
+            // serve other reads
             LOG.error("A read failed", e);
         }
     }

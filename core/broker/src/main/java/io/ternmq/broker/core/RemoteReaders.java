@@ -41,7 +41,10 @@ public final class RemoteReaders implements Readers {
     private static void run(ReadTask task) {
         try (ReadScratch scratch = new ReadScratch()) {
             task.run(scratch);
-        } catch (Throwable e) { // even after an Error, such as running out of memory for a large response, the thread must serve other reads
+        } catch (
+                Throwable
+                        e) { // even after an Error, such as running out of memory for a large response, the thread must
+            // serve other reads
             LOG.error("A read from another node failed", e);
         }
     }

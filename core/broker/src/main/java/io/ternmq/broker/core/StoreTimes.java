@@ -1,10 +1,10 @@
 package io.ternmq.broker.core;
 
-import io.ternmq.shard.Shard;
 import io.ternmq.log.ReadLimits;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.log.TagFilter;
 import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.shard.Shard;
 
 /** Looks up the store timestamps of messages. Reads the log, so use it only on reader threads. */
 public final class StoreTimes {

@@ -1,14 +1,14 @@
 package io.ternmq.broker.core;
 
 import io.ternmq.broker.account.Authorizer;
-import io.ternmq.shard.claim.Connection;
 import io.ternmq.broker.member.Member;
 import io.ternmq.broker.member.Membership;
+import io.ternmq.log.LogReader;
+import io.ternmq.log.ReadScratch;
+import io.ternmq.shard.claim.Connection;
 import io.ternmq.shard.record.HalfMessage;
 import io.ternmq.shard.transaction.HalfMessageCopier;
 import io.ternmq.shard.transaction.TransactionCheckHook;
-import io.ternmq.log.LogReader;
-import io.ternmq.log.ReadScratch;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
@@ -45,7 +45,8 @@ public final class TransactionCheckRouter implements TransactionCheckHook {
         }
     }
 
-    TransactionCheckRouter(LogReader log, Membership membership, Authorizer authorizer, Readers readers, EpochClock clock) {
+    TransactionCheckRouter(
+            LogReader log, Membership membership, Authorizer authorizer, Readers readers, EpochClock clock) {
         this.authorizer = authorizer;
         this.log = log;
         this.membership = membership;
@@ -95,8 +96,7 @@ public final class TransactionCheckRouter implements TransactionCheckHook {
     }
 
     /** Returns the producer to check, or null to skip this check. */
-    private @Nullable Target choose(
-            List<Target> producers, HalfMessage half, HalfMessageCopier.CheckRequest check) {
+    private @Nullable Target choose(List<Target> producers, HalfMessage half, HalfMessageCopier.CheckRequest check) {
         String address = check.message().bornHost().toString();
         for (Target producer : producers) {
             if (producer.member().clientId().equals(check.preparedBy())
@@ -137,7 +137,6 @@ public final class TransactionCheckRouter implements TransactionCheckHook {
     private void logSkipped(HalfMessage half, String reason) {
         warnings.warn(
                 "transaction check",
-                "Skipped a transaction check for the producer group '" + half.producerGroup()
-                        + "': " + reason);
+                "Skipped a transaction check for the producer group '" + half.producerGroup() + "': " + reason);
     }
 }

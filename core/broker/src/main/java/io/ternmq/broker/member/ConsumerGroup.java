@@ -64,7 +64,8 @@ final class ConsumerGroup {
     void renew(Collection<TopicSubscription> requested) {
         for (TopicSubscription topicSubscription : requested) {
             subscriptions.computeIfPresent(
-                    topicSubscription.topic(), (topic, old) -> topicSubscription.version() > old.version() ? topicSubscription : old);
+                    topicSubscription.topic(),
+                    (topic, old) -> topicSubscription.version() > old.version() ? topicSubscription : old);
         }
         heldBytes = MemberMemory.of(subscriptions.values());
     }

@@ -111,7 +111,8 @@ public final class Membership {
             for (Map.Entry<String, List<TopicSubscription>> consumer : consumers.entrySet()) {
                 Integer before = known.consumers().get(consumer.getKey());
                 newCount += before == null ? 1 : 0;
-                newBytes += MemberMemory.ofMembership(clientId, consumer.getKey()) + MemberMemory.of(consumer.getValue());
+                newBytes +=
+                        MemberMemory.ofMembership(clientId, consumer.getKey()) + MemberMemory.of(consumer.getValue());
                 newBytes -= before == null ? 0 : before;
             }
             for (String group : Set.copyOf(producerGroups)) {
@@ -156,8 +157,8 @@ public final class Membership {
                 addBytes(group.heldBytes() - before);
             }
             if (!join.abridged() || !own.consumers().containsKey(join.group())) {
-                long bytes =
-                        MemberMemory.ofMembership(member.clientId(), join.group()) + MemberMemory.of(join.subscriptions());
+                long bytes = MemberMemory.ofMembership(member.clientId(), join.group())
+                        + MemberMemory.of(join.subscriptions());
                 own.put(own.consumers(), join.group(), (int) Math.min(bytes, Integer.MAX_VALUE));
             }
             result = new JoinResult(changed, wantsSubscriptions);

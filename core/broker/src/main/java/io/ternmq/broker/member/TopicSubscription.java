@@ -54,7 +54,8 @@ public final class TopicSubscription {
      */
     public static TopicSubscription withFilter(
             String topic, String expressionType, String expression, Supplier<RecordFilter> matcher) {
-        return new TopicSubscription(topic, expressionType, expression, 0, new Compiled(NO_HASHES, null, null, matcher));
+        return new TopicSubscription(
+                topic, expressionType, expression, 0, new Compiled(NO_HASHES, null, null, matcher));
     }
 
     /** A compiled expression: tag hashes, a filter, or a parse error. */
@@ -106,7 +107,8 @@ public final class TopicSubscription {
             return new TopicSubscription(topic, TYPE_SQL, expression, version, Compiled.ofSql(expression));
         }
         if (!expressionType.isEmpty() && !expressionType.equals(TYPE_TAG)) {
-            return new TopicSubscription(topic, expressionType, expression, version, Compiled.ofUnknownType(expressionType));
+            return new TopicSubscription(
+                    topic, expressionType, expression, version, Compiled.ofUnknownType(expressionType));
         }
         if (expression.isEmpty() || expression.equals(EVERYTHING)) {
             return new TopicSubscription(topic, TYPE_TAG, EVERYTHING, version, Compiled.ofTags(Set.of()));

@@ -1,12 +1,12 @@
 package io.ternmq.broker.receive;
 
+import io.ternmq.broker.request.Callback;
+import io.ternmq.broker.request.Client;
+import io.ternmq.broker.request.Completion;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.lease.AwaitLeasable;
 import io.ternmq.shard.lease.Leases;
-import io.ternmq.broker.request.Callback;
-import io.ternmq.broker.request.Client;
-import io.ternmq.broker.request.Completion;
 import org.jspecify.annotations.Nullable;
 
 /** A long poll that completes when messages are available, without receiving them. */

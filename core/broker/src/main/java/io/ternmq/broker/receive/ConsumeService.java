@@ -1,9 +1,16 @@
 package io.ternmq.broker.receive;
 
+import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.ConsumerRules;
 import io.ternmq.broker.core.IgnoredOutcome;
-import io.ternmq.broker.account.Principal;
+import io.ternmq.broker.request.Callback;
+import io.ternmq.broker.request.Client;
+import io.ternmq.broker.request.Completion;
+import io.ternmq.broker.request.LoopCallback;
+import io.ternmq.log.ReadScratch;
+import io.ternmq.log.RecordSink;
+import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.claim.Connection;
@@ -13,14 +20,7 @@ import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.lease.LaneMember;
 import io.ternmq.shard.memory.MemoryUse;
 import io.ternmq.shard.record.CommittedOffset;
-import io.ternmq.broker.request.Callback;
-import io.ternmq.broker.request.Client;
-import io.ternmq.broker.request.Completion;
-import io.ternmq.broker.request.LoopCallback;
 import io.ternmq.shard.tail.FoundRecord;
-import io.ternmq.log.ReadScratch;
-import io.ternmq.log.RecordSink;
-import io.ternmq.protocol.message.MessageRecord;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -53,7 +53,10 @@ public final class ConsumeService {
      *
      * @param callback rejected if the group may not read the queue or the broker is overloaded
      */
-    public void read(Client client, OffsetReadRequest request, ResponseCollector<? extends RecordSink, OffsetReadResult> callback) {
+    public void read(
+            Client client,
+            OffsetReadRequest request,
+            ResponseCollector<? extends RecordSink, OffsetReadResult> callback) {
         ReadJob job;
         try {
             client.principal().requireReceive(request.topic(), request.group());
@@ -83,8 +86,8 @@ public final class ConsumeService {
         if (request.committed() != OffsetReadRequest.NOTHING_COMMITTED) {
             CommittedOffset offset =
                     new CommittedOffset(request.group(), request.topic(), request.queueId(), request.committed());
-            boolean unused =
-                    client.submit(broker.queueOwnership().commit(offset, claim, new IgnoredOutcome<>())); // a lost commit is repeated soon
+            boolean unused = client.submit(broker.queueOwnership()
+                    .commit(offset, claim, new IgnoredOutcome<>())); // a lost commit is repeated soon
         }
     }
 
@@ -153,7 +156,8 @@ public final class ConsumeService {
             broker.authorizer().requireDeliver(principal, request.topic(), request.group());
             callback.onSuccess(kind);
         });
-        if (!client.submit(new AvailabilityLongPoll(broker.shard().leases(), request.toWaitRequest(deadlineMs), client, authorized))) {
+        if (!client.submit(new AvailabilityLongPoll(
+                broker.shard().leases(), request.toWaitRequest(deadlineMs), client, authorized))) {
             client.endWaiting();
             callback.onRejected(RejectedException.busy());
         }
@@ -162,7 +166,10 @@ public final class ConsumeService {
     /** Queries the number of a group's pending long polls over all queues of a topic. */
     public void countWaiting(Client client, String group, String topic, Callback<Integer> callback) {
         client.principal().requireViewGroup(group);
-        submit(client, broker.shard().leases().countWaiting(group, topic, new LoopCallback<>(client, callback)), callback);
+        submit(
+                client,
+                broker.shard().leases().countWaiting(group, topic, new LoopCallback<>(client, callback)),
+                callback);
     }
 
     /**

@@ -1,6 +1,5 @@
 package io.ternmq.broker.receive;
 
-import io.ternmq.shard.claim.AcknowledgedOffsets;
 import io.ternmq.log.LogReader;
 import io.ternmq.log.ReadLimits;
 import io.ternmq.log.ReadResult;
@@ -8,6 +7,7 @@ import io.ternmq.log.ReadScratch;
 import io.ternmq.log.RecordSink;
 import io.ternmq.log.TagFilter;
 import io.ternmq.protocol.filter.RecordFilter;
+import io.ternmq.shard.claim.AcknowledgedOffsets;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 

@@ -1,12 +1,12 @@
 package io.ternmq.broker.receive;
 
-import io.ternmq.shard.lease.LaneMember;
-import io.ternmq.shard.lease.LeasePoll;
-import io.ternmq.shard.lease.Renewal;
-import io.ternmq.shard.lease.AcquireLeases;
 import io.ternmq.broker.member.TopicSubscription;
 import io.ternmq.broker.traffic.ConsumeLimiter;
 import io.ternmq.protocol.message.HostAddress;
+import io.ternmq.shard.lease.AcquireLeases;
+import io.ternmq.shard.lease.LaneMember;
+import io.ternmq.shard.lease.LeasePoll;
+import io.ternmq.shard.lease.Renewal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,7 +61,8 @@ public record LeaseRequest(
      * @param consumeLimiter the rate limits to apply
      * @param availableBytes the response memory available to the client, in bytes
      */
-    AcquireLeases.Options toOptions(ConsumeLimiter consumeLimiter, long availableBytes, long nowMs, HostAddress client) {
+    AcquireLeases.Options toOptions(
+            ConsumeLimiter consumeLimiter, long availableBytes, long nowMs, HostAddress client) {
         return new AcquireLeases.Options(
                 consumeLimiter.messagesMax(countMax, nowMs),
                 consumeLimiter.bytesMax((int) Math.min(bytesMax, availableBytes), nowMs),

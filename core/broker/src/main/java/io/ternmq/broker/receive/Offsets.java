@@ -1,22 +1,22 @@
 package io.ternmq.broker.receive;
 
-import io.ternmq.shard.Shard;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.StoreTimes;
-import io.ternmq.shard.catalog.Topic;
-import io.ternmq.shard.claim.Connection;
-import io.ternmq.shard.command.Outcome;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
-import io.ternmq.shard.command.StateCommands;
-import io.ternmq.shard.record.CommittedOffset;
 import io.ternmq.broker.request.Callback;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.LoopCallback;
-import io.ternmq.shard.state.PendingProgress;
-import io.ternmq.shard.state.Progress;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.log.index.IndexEntries;
+import io.ternmq.shard.Shard;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.claim.Connection;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.Outcome;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.command.StateCommands;
+import io.ternmq.shard.record.CommittedOffset;
+import io.ternmq.shard.state.PendingProgress;
+import io.ternmq.shard.state.Progress;
 import java.util.function.Function;
 
 /** Commits and queries consumer offsets. Thread-safe. */

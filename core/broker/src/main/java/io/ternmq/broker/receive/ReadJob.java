@@ -1,20 +1,11 @@
 package io.ternmq.broker.receive;
 
-import io.ternmq.shard.Shard;
+import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.QueueOwnership;
-import io.ternmq.broker.account.Principal;
-import io.ternmq.shard.claim.Connection;
-import io.ternmq.shard.claim.AcknowledgedOffsets;
-import io.ternmq.shard.claim.QueueClaim;
-import io.ternmq.shard.command.RejectedException;
-import io.ternmq.shard.command.StateCommands;
-import io.ternmq.shard.lease.QueueRef;
-import io.ternmq.shard.memory.MemoryUse;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.Completion;
 import io.ternmq.broker.request.LoopCallback;
-import io.ternmq.shard.state.Progress;
 import io.ternmq.broker.traffic.ConsumeLimiter;
 import io.ternmq.log.ReadLimits;
 import io.ternmq.log.ReadResult;
@@ -22,6 +13,15 @@ import io.ternmq.log.ReadScratch;
 import io.ternmq.log.RecordSink;
 import io.ternmq.log.index.QueueIndex;
 import io.ternmq.protocol.filter.RecordFilter;
+import io.ternmq.shard.Shard;
+import io.ternmq.shard.claim.AcknowledgedOffsets;
+import io.ternmq.shard.claim.Connection;
+import io.ternmq.shard.claim.QueueClaim;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.command.StateCommands;
+import io.ternmq.shard.lease.QueueRef;
+import io.ternmq.shard.memory.MemoryUse;
+import io.ternmq.shard.state.Progress;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -142,13 +142,14 @@ final class ReadJob {
         Connection connection = member;
         ConsumeService.submit(
                 client,
-                ownership().acquire(
+                ownership()
+                        .acquire(
                                 queue,
                                 connection,
                                 new LoopCallback<>(
                                         client,
-                                        response.after(
-                                                (Boolean acquired) -> onAcquireResult(ownership().claimAfterAcquire(queue, connection), acquired)))),
+                                        response.after((Boolean acquired) -> onAcquireResult(
+                                                ownership().claimAfterAcquire(queue, connection), acquired)))),
                 response);
     }
 
@@ -215,7 +216,9 @@ final class ReadJob {
             return false;
         }
         limits = new ReadLimits(
-                consumeLimiter.messagesMax(request.countMax(), nowMs), consumeLimiter.bytesMax(limits.bytesMax(), nowMs), SCAN_COUNT_MAX);
+                consumeLimiter.messagesMax(request.countMax(), nowMs),
+                consumeLimiter.bytesMax(limits.bytesMax(), nowMs),
+                SCAN_COUNT_MAX);
         return true;
     }
 
@@ -256,7 +259,8 @@ final class ReadJob {
     }
 
     private void readOnReaderThread() {
-        boolean unused = consumeService.readOnReaderThread(client, scratch -> read(scratch, false), this::failed, response);
+        boolean unused =
+                consumeService.readOnReaderThread(client, scratch -> read(scratch, false), this::failed, response);
     }
 
     private Completion read(ReadScratch scratch, boolean onEventLoop) {
@@ -326,8 +330,8 @@ final class ReadJob {
                         progress -> progress.get(request.group(), request.topic(), request.queueId()),
                         new LoopCallback<>(
                                 client,
-                                response.after((Long known) ->
-                                        end(OffsetReadResult.Kind.OUT_OF_RANGE, known == Progress.NONE ? 0 : maxOffset)))),
+                                response.after((Long known) -> end(
+                                        OffsetReadResult.Kind.OUT_OF_RANGE, known == Progress.NONE ? 0 : maxOffset)))),
                 response);
     }
 
@@ -370,7 +374,8 @@ final class ReadJob {
     }
 
     private void end(OffsetReadResult.Kind kind, long nextOffset) {
-        response.onSuccess(new OffsetReadResult(kind, nextOffset, queues().minOffset(queueNo), queues().maxOffset(queueNo)));
+        response.onSuccess(
+                new OffsetReadResult(kind, nextOffset, queues().minOffset(queueNo), queues().maxOffset(queueNo)));
     }
 
     private long nowMs() {

@@ -1,10 +1,10 @@
 package io.ternmq.broker.receive;
 
+import io.ternmq.broker.member.TopicSubscription;
+import io.ternmq.broker.request.Completion;
 import io.ternmq.shard.command.AwaitMessages;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
-import io.ternmq.broker.member.TopicSubscription;
-import io.ternmq.broker.request.Completion;
 import org.jspecify.annotations.Nullable;
 
 /** The long poll of a {@link ReadJob}, parked in the shard until a message arrives. */
@@ -13,7 +13,11 @@ final class ReadLongPoll extends AwaitMessages implements Completion {
     private @Nullable RejectedException rejection;
 
     ReadLongPoll(ReadJob job, int queueNo, long offset, TopicSubscription topicSubscription, long deadlineMs) {
-        super(queueNo, offset, topicSubscription.tagHashes().length == 0 ? null : topicSubscription.tagHashes(), deadlineMs);
+        super(
+                queueNo,
+                offset,
+                topicSubscription.tagHashes().length == 0 ? null : topicSubscription.tagHashes(),
+                deadlineMs);
         this.job = job;
     }
 

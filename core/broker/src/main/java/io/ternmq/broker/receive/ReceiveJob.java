@@ -1,20 +1,20 @@
 package io.ternmq.broker.receive;
 
-import io.ternmq.shard.Shard;
-import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.account.Principal;
-import io.ternmq.shard.command.RejectedException;
-import io.ternmq.shard.lease.DeliveryPlan;
-import io.ternmq.shard.lease.UnsentLeases;
-import io.ternmq.shard.lease.LeasedMessages;
-import io.ternmq.shard.lease.LeasedMessageReader;
-import io.ternmq.shard.lease.LeasedMessageSink;
-import io.ternmq.shard.memory.MemoryUse;
+import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.Completion;
 import io.ternmq.broker.traffic.ConsumeLimiter;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.protocol.filter.RecordFilter;
+import io.ternmq.shard.Shard;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.lease.DeliveryPlan;
+import io.ternmq.shard.lease.LeasedMessageReader;
+import io.ternmq.shard.lease.LeasedMessageSink;
+import io.ternmq.shard.lease.LeasedMessages;
+import io.ternmq.shard.lease.UnsentLeases;
+import io.ternmq.shard.memory.MemoryUse;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -50,7 +50,13 @@ final class ReceiveJob {
     private long oldestMs;
 
     /** @param retryMax the group's retry limit */
-    ReceiveJob(ConsumeService consumeService, Client client, LeaseRequest request, ReceiveCollector response, int retryMax, ConsumeLimiter consumeLimiter) {
+    ReceiveJob(
+            ConsumeService consumeService,
+            Client client,
+            LeaseRequest request,
+            ReceiveCollector response,
+            int retryMax,
+            ConsumeLimiter consumeLimiter) {
         this.consumeService = consumeService;
         this.client = client;
         this.principal = client.principal();
@@ -109,7 +115,8 @@ final class ReceiveJob {
         if (nowMs >= heldUntilMs) {
             end(ReceiveOutcome.Kind.NOTHING);
         } else if (client.beginWaiting()) {
-            if (!consumeService.delay(client, Math.min(holdMs, heldUntilMs - nowMs), subscriptionBytes(), this::onDelayElapsed)) {
+            if (!consumeService.delay(
+                    client, Math.min(holdMs, heldUntilMs - nowMs), subscriptionBytes(), this::onDelayElapsed)) {
                 onRejected(RejectedException.overBudget(broker().memory(), MemoryUse.WAITING));
             }
         } else {
@@ -178,7 +185,8 @@ final class ReceiveJob {
     }
 
     private void readOnReaderThread(ReceiveLongPoll poll) {
-        if (!consumeService.readOnReaderThread(client, scratch -> read(poll, scratch, false), () -> failed(poll), response)) {
+        if (!consumeService.readOnReaderThread(
+                client, scratch -> read(poll, scratch, false), () -> failed(poll), response)) {
             returned(poll).releaseAll(RELEASE_DELAY_MS);
         }
     }
@@ -250,7 +258,8 @@ final class ReceiveJob {
             consumeLimiter.charge(count, response.bytes(), nowMs());
             broker().traffic().recordDelivered(request.topic(), request.group(), count, response.bytes());
             broker().traffic().recordDeliveryLatency(oldestMs);
-            response.onSuccess(new ReceiveOutcome(ReceiveOutcome.Kind.FOUND, poll.popTimeMs(), poll.remainingCount(), deliveries));
+            response.onSuccess(
+                    new ReceiveOutcome(ReceiveOutcome.Kind.FOUND, poll.popTimeMs(), poll.remainingCount(), deliveries));
         }
     }
 

@@ -1,10 +1,10 @@
 package io.ternmq.broker.receive;
 
+import io.ternmq.broker.request.Completion;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
-import io.ternmq.shard.lease.Leases;
 import io.ternmq.shard.lease.AcquireLeases;
-import io.ternmq.broker.request.Completion;
+import io.ternmq.shard.lease.Leases;
 import org.jspecify.annotations.Nullable;
 
 /** One attempt of a {@link ReceiveJob} to lease messages, parked in the shard as a long poll. */

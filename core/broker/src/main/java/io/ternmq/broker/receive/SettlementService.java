@@ -1,15 +1,15 @@
 package io.ternmq.broker.receive;
 
+import io.ternmq.broker.request.Callback;
+import io.ternmq.broker.request.Client;
+import io.ternmq.broker.request.LoopCallback;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.lease.ChangedLease;
-import io.ternmq.shard.lease.LeaseStatus;
 import io.ternmq.shard.lease.LeaseHandle;
+import io.ternmq.shard.lease.LeaseStatus;
 import io.ternmq.shard.lease.Leases;
-import io.ternmq.broker.request.Callback;
-import io.ternmq.broker.request.Client;
-import io.ternmq.broker.request.LoopCallback;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -63,8 +63,8 @@ public final class SettlementService {
         if (settlement instanceof Settlement.Retried retried) {
             return leases.nack(lease, retried.delayMs(), retried.retryMax(), changed(client, callback));
         }
-        Outcome<LeaseStatus> ended =
-                new LoopCallback<>(client, callback.after((LeaseStatus each) -> callback.onSuccess(new ChangedLease(each, 0))));
+        Outcome<LeaseStatus> ended = new LoopCallback<>(
+                client, callback.after((LeaseStatus each) -> callback.onSuccess(new ChangedLease(each, 0))));
         if (settlement instanceof Settlement.Released released) {
             return leases.revertDelivery(lease, released.delayMs(), ended);
         }
@@ -122,7 +122,8 @@ public final class SettlementService {
         void countDown() {
             remaining--;
             if (remaining == 0) {
-                callback.onSuccess(Arrays.stream(settled).map(Objects::requireNonNull).toList());
+                callback.onSuccess(
+                        Arrays.stream(settled).map(Objects::requireNonNull).toList());
             }
         }
     }

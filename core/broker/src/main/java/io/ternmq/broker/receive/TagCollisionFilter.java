@@ -24,7 +24,9 @@ final class TagCollisionFilter implements RecordFilter {
         if (matcher != null) {
             return matcher.get();
         }
-        return isExact && topicSubscription.tagHashes().length > 0 ? new TagCollisionFilter(topicSubscription.tags()) : null;
+        return isExact && topicSubscription.tagHashes().length > 0
+                ? new TagCollisionFilter(topicSubscription.tags())
+                : null;
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.ternmq.broker.request;
 
-import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.command.RejectedException;
 import org.jspecify.annotations.Nullable;
 

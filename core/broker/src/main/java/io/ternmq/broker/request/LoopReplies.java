@@ -64,7 +64,8 @@ public final class LoopReplies {
     private static void finish(Completion completion) {
         try {
             completion.finish();
-        } catch (Throwable e) { // even after an Error, such as running out of memory for a large response, the other requests need their responses
+        } catch (Throwable e) { // even after an Error, such as running out of memory for a large response, the other
+            // requests need their responses
             LOG.error("Failed to send a response", e);
             notifyFailure(completion);
         }

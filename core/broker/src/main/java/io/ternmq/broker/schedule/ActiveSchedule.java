@@ -73,7 +73,8 @@ final class ActiveSchedule {
         long recent = ticks.after(nowMs - LATE_MS - 1);
         return switch (scheduleDefinition.missed()) {
             case NONE -> recent;
-            case LATEST -> recent <= nowMs ? recent : PastTicks.firstOfLatest(ticks, scheduleProgress.doneMs(), nowMs, 1);
+            case LATEST ->
+                recent <= nowMs ? recent : PastTicks.firstOfLatest(ticks, scheduleProgress.doneMs(), nowMs, 1);
             case ALL -> {
                 catchingUp = true;
                 yield PastTicks.firstOfLatest(ticks, scheduleProgress.doneMs(), nowMs, CATCH_UP_MAX);
@@ -100,8 +101,9 @@ final class ActiveSchedule {
     }
 
     ScheduleView view(long nowMs) {
-        List<Instant> next =
-                scheduleDefinition.paused() ? List.of() : next(ticks, Math.max(nowMs, scheduleProgress.doneMs()), NEXT_SHOWN);
+        List<Instant> next = scheduleDefinition.paused()
+                ? List.of()
+                : next(ticks, Math.max(nowMs, scheduleProgress.doneMs()), NEXT_SHOWN);
         return new ScheduleView(scheduleDefinition, next, scheduleProgress.sent(), scheduleProgress.last(), waiting);
     }
 

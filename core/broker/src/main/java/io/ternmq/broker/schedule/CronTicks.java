@@ -36,8 +36,8 @@ final class CronTicks implements Ticks {
         } catch (IllegalArgumentException invalid) {
             throw new RejectedException(
                     ErrorCode.ILLEGAL,
-                    "cron: " + timing.expression() + " (expected: " + syntaxHint(timing.form()) + "; " + invalid.getMessage()
-                            + ")");
+                    "cron: " + timing.expression() + " (expected: " + syntaxHint(timing.form()) + "; "
+                            + invalid.getMessage() + ")");
         }
     }
 
@@ -80,8 +80,7 @@ final class CronTicks implements Ticks {
         LocalDateTime from = LocalDateTime.ofInstant(instant, rules.getOffset(instant));
         ZoneOffsetTransition last = rules.previousTransition(instant.plusMillis(1));
         if (last != null && last.isOverlap() && from.isBefore(last.getDateTimeBefore())) {
-            from = last.getDateTimeBefore()
-                    .minusSeconds(1); // the repeated hour already fired the first time
+            from = last.getDateTimeBefore().minusSeconds(1); // the repeated hour already fired the first time
         }
         while (true) {
             LocalDateTime local = after(from);

@@ -1,10 +1,10 @@
 package io.ternmq.broker.schedule;
 
+import io.ternmq.protocol.message.MessageProperties;
+import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
-import io.ternmq.protocol.message.MessageProperties;
-import io.ternmq.protocol.message.PropertyNames;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;

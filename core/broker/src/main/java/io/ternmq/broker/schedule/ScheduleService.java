@@ -1,14 +1,14 @@
 package io.ternmq.broker.schedule;
 
-import io.ternmq.broker.core.Broker;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
 import io.ternmq.broker.admin.InternalProducer;
 import io.ternmq.broker.admin.SentMessage;
 import io.ternmq.broker.admin.ShardAccess;
+import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.schedule.Timing.Cron;
 import io.ternmq.broker.schedule.Timing.Interval;
 import io.ternmq.broker.send.ProduceOptions;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -130,7 +130,10 @@ public final class ScheduleService implements AutoCloseable {
             checkLimits(scheduleDefinition, before);
             boolean staysPaused =
                     !mayResume && before != null && before.schedule().paused();
-            return store(withStartTime(staysPaused ? scheduleDefinition.with(true) : scheduleDefinition, before, nowMs), before, nowMs);
+            return store(
+                    withStartTime(staysPaused ? scheduleDefinition.with(true) : scheduleDefinition, before, nowMs),
+                    before,
+                    nowMs);
         });
     }
 
@@ -151,7 +154,8 @@ public final class ScheduleService implements AutoCloseable {
         }
     }
 
-    private static ScheduleDefinition withStartTime(ScheduleDefinition scheduleDefinition, @Nullable ActiveSchedule before, long nowMs) {
+    private static ScheduleDefinition withStartTime(
+            ScheduleDefinition scheduleDefinition, @Nullable ActiveSchedule before, long nowMs) {
         if (!(scheduleDefinition.timing() instanceof Interval interval) || interval.startMs() != 0) {
             return scheduleDefinition;
         }
@@ -282,7 +286,8 @@ public final class ScheduleService implements AutoCloseable {
         try {
             return new ActiveSchedule(scheduleDefinition, scheduleDefinition.ticks(), progress, nowMs);
         } catch (RejectedException invalid) {
-            LOG.error("Schedule {} sends nothing until it is replaced: {}", scheduleDefinition.name(), invalid.detail());
+            LOG.error(
+                    "Schedule {} sends nothing until it is replaced: {}", scheduleDefinition.name(), invalid.detail());
             ActiveSchedule stopped = new ActiveSchedule(scheduleDefinition, timeMs -> Ticks.NEVER, progress, nowMs);
             stopped.retryAt(Ticks.NEVER, invalid.detail());
             return stopped;

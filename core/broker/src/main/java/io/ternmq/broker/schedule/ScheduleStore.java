@@ -1,9 +1,9 @@
 package io.ternmq.broker.schedule;
 
+import io.ternmq.broker.admin.ShardAccess;
 import io.ternmq.shard.catalog.SettingKey;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.StateCommand;
-import io.ternmq.broker.admin.ShardAccess;
 import io.ternmq.shard.memory.MemoryUse;
 import io.ternmq.shard.record.SettingDeleted;
 import io.ternmq.shard.record.SettingPut;

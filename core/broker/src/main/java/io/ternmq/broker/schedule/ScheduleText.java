@@ -1,10 +1,10 @@
 package io.ternmq.broker.schedule;
 
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
 import io.ternmq.broker.schedule.Timing.Cron;
 import io.ternmq.broker.schedule.Timing.Interval;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
 import java.time.DateTimeException;
 import java.time.ZoneId;
 import java.util.Base64;

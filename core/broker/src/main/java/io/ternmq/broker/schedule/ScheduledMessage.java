@@ -1,11 +1,11 @@
 package io.ternmq.broker.schedule;
 
-import io.ternmq.shard.catalog.Names;
-import io.ternmq.shard.command.AppendRule;
 import io.ternmq.broker.send.ProduceRequest;
 import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.shard.catalog.Names;
+import io.ternmq.shard.command.AppendRule;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -18,7 +18,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * @param nowMs the creation time
  * @param alongside records the tick as done, atomically with the message
  */
-record ScheduledMessage(ScheduleDefinition schedule, String id, long tickMs, long nowMs, AppendRule alongside) implements ProduceRequest {
+record ScheduledMessage(ScheduleDefinition schedule, String id, long tickMs, long nowMs, AppendRule alongside)
+        implements ProduceRequest {
     /** The property that holds the schedule's name. */
     static final String SCHEDULE = "SCHEDULE";
     /** The property that holds the fire time in ISO 8601. */

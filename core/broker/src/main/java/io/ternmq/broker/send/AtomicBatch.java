@@ -1,5 +1,11 @@
 package io.ternmq.broker.send;
 
+import io.ternmq.log.CommandLimits;
+import io.ternmq.protocol.message.HostAddress;
+import io.ternmq.protocol.message.MessageFields;
+import io.ternmq.protocol.message.MessageProperties;
+import io.ternmq.protocol.message.MessageRecordEncoder;
+import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.SettingKey;
 import io.ternmq.shard.catalog.Topic;
@@ -15,12 +21,6 @@ import io.ternmq.shard.record.OffsetsCommitted;
 import io.ternmq.shard.retry.SendBackCopier;
 import io.ternmq.shard.state.Progress;
 import io.ternmq.shard.state.Settings;
-import io.ternmq.log.CommandLimits;
-import io.ternmq.protocol.message.HostAddress;
-import io.ternmq.protocol.message.MessageFields;
-import io.ternmq.protocol.message.MessageProperties;
-import io.ternmq.protocol.message.MessageRecordEncoder;
-import io.ternmq.protocol.message.PropertyNames;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

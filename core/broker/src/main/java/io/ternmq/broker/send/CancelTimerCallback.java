@@ -1,8 +1,8 @@
 package io.ternmq.broker.send;
 
+import io.ternmq.broker.request.Callback;
 import io.ternmq.shard.command.EncodedMessage;
 import io.ternmq.shard.command.RejectedException;
-import io.ternmq.broker.request.Callback;
 import io.ternmq.shard.timer.TimerKey;
 import org.jspecify.annotations.Nullable;
 

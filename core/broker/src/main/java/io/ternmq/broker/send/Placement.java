@@ -1,23 +1,23 @@
 package io.ternmq.broker.send;
 
+import io.ternmq.broker.send.SendCommand.Request;
+import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.AppendRule;
-import io.ternmq.shard.command.EncodedMessage;
 import io.ternmq.shard.command.DeduplicationRule;
+import io.ternmq.shard.command.EncodedMessage;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.dedup.RetriedSends;
 import io.ternmq.shard.delay.DelayLevels;
 import io.ternmq.shard.delay.DelayRule;
 import io.ternmq.shard.record.MessageId;
-import io.ternmq.shard.dedup.RetriedSends;
-import io.ternmq.broker.send.SendCommand.Request;
 import io.ternmq.shard.timer.PlaceTimer;
 import io.ternmq.shard.timer.TimerKey;
 import io.ternmq.shard.timer.TimerRule;
 import io.ternmq.shard.transaction.HalfRule;
-import io.ternmq.protocol.message.PropertyNames;
 import java.util.Map;
 import java.util.Objects;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -58,8 +58,8 @@ final class Placement {
             return atTime(request, writer, dueMs);
         }
         if (properties.isRequest() && !options.clusterName().isEmpty()) {
-            writer.change(
-                    updated -> updated.put(PropertyNames.CLUSTER, options.clusterName())); // lets the responder route its reply
+            writer.change(updated ->
+                    updated.put(PropertyNames.CLUSTER, options.clusterName())); // lets the responder route its reply
         }
         return immediate(request, writer);
     }
@@ -71,7 +71,8 @@ final class Placement {
             message.findKeyIn(request.queueNo());
         }
         AppendRule alongside = writer.alongside(); // schedules deduplicate their own messages
-        AppendRule rule = alongside == AppendRule.NONE ? deduplicated(request, writer, message, AppendRule.NONE, 0) : alongside;
+        AppendRule rule =
+                alongside == AppendRule.NONE ? deduplicated(request, writer, message, AppendRule.NONE, 0) : alongside;
         return command(request, writer, rule, request.queueNo(), null, message);
     }
 
@@ -81,7 +82,8 @@ final class Placement {
      *
      * @param message the last message that the writer encoded
      */
-    private AppendRule deduplicated(Request request, RecordWriter writer, EncodedMessage message, AppendRule rule, long dueMs) {
+    private AppendRule deduplicated(
+            Request request, RecordWriter writer, EncodedMessage message, AppendRule rule, long dueMs) {
         Topic topic = request.topic();
         return topic.deduplicationMs() == 0
                 ? idempotent(request, writer, message, rule)
@@ -90,7 +92,9 @@ final class Placement {
 
     private AppendRule idempotent(Request request, RecordWriter writer, EncodedMessage message, AppendRule rule) {
         RetriedSends retriedSends = shard.retriedSends();
-        return retriedSends == null ? rule : retriedSends.deduplicate(rule, request.client().member(), sendHash(writer, message));
+        return retriedSends == null
+                ? rule
+                : retriedSends.deduplicate(rule, request.client().member(), sendHash(writer, message));
     }
 
     /** Returns the hash by which a cluster detects a repeated send; {@link RetriedSends#ALWAYS_STORE} if duplicates are allowed. */
@@ -146,7 +150,8 @@ final class Placement {
         int queueId = DelayLevels.queueId(level);
         EncodedMessage message = write(request, writer, Names.SCHEDULE_TOPIC, queueId);
         int queueNo = systemTopic(Names.SCHEDULE_TOPIC).queueNo(queueId);
-        return command(request, writer, deduplicated(request, writer, message, AppendRule.NONE, 0), queueNo, null, message);
+        return command(
+                request, writer, deduplicated(request, writer, message, AppendRule.NONE, 0), queueNo, null, message);
     }
 
     private SendCommand atTime(Request request, RecordWriter writer, long dueMs) {

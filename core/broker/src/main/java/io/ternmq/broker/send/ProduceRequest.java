@@ -1,7 +1,7 @@
 package io.ternmq.broker.send;
 
-import io.ternmq.shard.command.AppendRule;
 import io.ternmq.protocol.message.MessageFields;
+import io.ternmq.shard.command.AppendRule;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,8 +1,16 @@
 package io.ternmq.broker.send;
 
-import io.ternmq.shard.Shard;
-import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.account.Principal;
+import io.ternmq.broker.core.Broker;
+import io.ternmq.broker.request.Callback;
+import io.ternmq.broker.request.Client;
+import io.ternmq.broker.request.LoopCallback;
+import io.ternmq.broker.send.SendCommand.Request;
+import io.ternmq.log.CommandLimits;
+import io.ternmq.protocol.message.MalformedMessageException;
+import io.ternmq.protocol.message.MessageRecordLayout;
+import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.shard.Shard;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.KeyedQueue;
 import io.ternmq.shard.catalog.MessageType;
@@ -17,18 +25,10 @@ import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.record.MessageId;
-import io.ternmq.broker.request.Callback;
-import io.ternmq.broker.request.Client;
-import io.ternmq.broker.request.LoopCallback;
 import io.ternmq.shard.retry.ResendRule;
-import io.ternmq.broker.send.SendCommand.Request;
 import io.ternmq.shard.timer.RecallTimer;
 import io.ternmq.shard.timer.TimerKey;
 import io.ternmq.shard.transaction.TransactionEnd;
-import io.ternmq.log.CommandLimits;
-import io.ternmq.protocol.message.MalformedMessageException;
-import io.ternmq.protocol.message.MessageRecordLayout;
-import io.ternmq.protocol.message.PropertyNames;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -60,7 +60,8 @@ public final class ProduceService {
      * @param consumesInOrder tests whether a group is currently consuming in order
      * @param listener notified of stored messages
      */
-    public ProduceService(Shard shard, ProduceOptions options, Predicate<String> consumesInOrder, StoredListener listener) {
+    public ProduceService(
+            Shard shard, ProduceOptions options, Predicate<String> consumesInOrder, StoredListener listener) {
         this.shard = shard;
         this.options = options;
         this.consumesInOrder = consumesInOrder;
@@ -145,7 +146,8 @@ public final class ProduceService {
     }
 
     /** Retains the request until its topic has been created, then sends it. */
-    private void createTopicAndSend(TopicConfig config, Client client, ProduceRequest produceRequest, ProduceCallback answer) {
+    private void createTopicAndSend(
+            TopicConfig config, Client client, ProduceRequest produceRequest, ProduceCallback answer) {
         SendAfterTopicCreation pending = new SendAfterTopicCreation(this, client, produceRequest.retain(), answer);
         if (!client.submit(StateCommands.putTopicIfAbsent(config, new LoopCallback<>(client, pending)))) {
             pending.onRejected(RejectedException.busy());
@@ -157,7 +159,8 @@ public final class ProduceService {
         long nowMs = shard.timeMs();
         SentProperties properties = writer.next(produceRequest, topic.name(), nowMs);
         check(produceRequest, topic, properties);
-        Request request = new Request(client, answer, topic, queueId(produceRequest, topic, writer), properties.kind(), nowMs);
+        Request request =
+                new Request(client, answer, topic, queueId(produceRequest, topic, writer), properties.kind(), nowMs);
         if (isExhausted(produceRequest, topic.name(), writer.reconsumeTimes())) {
             deadLetter(produceRequest, request, writer, nowMs);
         } else if (properties.isCancelling() && properties.isTimed()) {
@@ -172,7 +175,8 @@ public final class ProduceService {
         String group = Names.groupOfRetryTopic(request.topic().name());
         Topic deadLetters = shard.catalog().topic(Names.deadLetterTopic(group));
         if (deadLetters == null) {
-            createTopicAndSend(TopicTemplate.deadLetterTopic(group), request.client(), produceRequest, request.callback());
+            createTopicAndSend(
+                    TopicTemplate.deadLetterTopic(group), request.client(), produceRequest, request.callback());
         } else {
             writer.redirectTo(deadLetters.name());
             submit(
@@ -217,7 +221,8 @@ public final class ProduceService {
                         ErrorCode.WRONG_KIND, "a " + properties.kind() + " message cannot be sent with others");
             }
             if (request == null) {
-                request = new Request(client, answer, topic, queueId(produceRequest, topic, writer), properties.kind(), nowMs);
+                request = new Request(
+                        client, answer, topic, queueId(produceRequest, topic, writer), properties.kind(), nowMs);
             } else if (topic.isPrioritized() && queueId(produceRequest, topic, writer) != request.queueId()) {
                 throw new RejectedException(
                         ErrorCode.WRONG_KIND, "messages of different priorities cannot be sent together");
@@ -245,7 +250,8 @@ public final class ProduceService {
         }
         if (count > produceRequest.countMax()) {
             throw new RejectedException(
-                    ErrorCode.TOO_LARGE, "messages: " + count + " (expected: at most " + produceRequest.countMax() + " at once)");
+                    ErrorCode.TOO_LARGE,
+                    "messages: " + count + " (expected: at most " + produceRequest.countMax() + " at once)");
         }
         if (Names.isRetryTopic(topic.name())) {
             throw new RejectedException(ErrorCode.BAD_MESSAGE, "a batch cannot be sent to a retry topic");
@@ -280,7 +286,8 @@ public final class ProduceService {
         }
         if (properties.isLite()) {
             throw new RejectedException(
-                    ErrorCode.WRONG_KIND, PropertyNames.LITE_TOPIC + ": set (expected: none, there are no lite topics)");
+                    ErrorCode.WRONG_KIND,
+                    PropertyNames.LITE_TOPIC + ": set (expected: none, there are no lite topics)");
         }
         if (produceRequest.enforcesMessageType()) {
             Set<MessageType> accepted = MessageType.acceptedBy(topic.config());
@@ -323,7 +330,8 @@ public final class ProduceService {
             return false;
         }
         String group = Names.groupOfRetryTopic(topic);
-        return ResendRule.isExhausted(group(group), reconsumeTimes, produceRequest.retryMax(), consumesInOrder.test(group));
+        return ResendRule.isExhausted(
+                group(group), reconsumeTimes, produceRequest.retryMax(), consumesInOrder.test(group));
     }
 
     private GroupConfig group(String name) {

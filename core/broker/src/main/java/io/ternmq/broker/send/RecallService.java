@@ -1,12 +1,12 @@
 package io.ternmq.broker.send;
 
-import io.ternmq.shard.Shard;
 import io.ternmq.broker.core.Broker;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
 import io.ternmq.broker.request.Callback;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.LoopCallback;
+import io.ternmq.shard.Shard;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.timer.DeliveredTimers;
 import io.ternmq.shard.timer.RecallHandle;
 import io.ternmq.shard.timer.RecallTimer;
@@ -62,10 +62,12 @@ public final class RecallService {
             throw notRecallable("recallHandle: '" + text + "' (expected: one from a send response)");
         }
         if (!handle.key().topic().equals(topic)) {
-            throw notRecallable("topic: " + topic + " (expected: " + handle.key().topic() + ", as the handle says)");
+            throw notRecallable(
+                    "topic: " + topic + " (expected: " + handle.key().topic() + ", as the handle says)");
         }
         if (!handle.brokerName().equals(brokerName)) {
-            throw notRecallable("recallHandle: of the broker " + handle.brokerName() + " (expected: " + brokerName + ")");
+            throw notRecallable(
+                    "recallHandle: of the broker " + handle.brokerName() + " (expected: " + brokerName + ")");
         }
         return handle.key();
     }

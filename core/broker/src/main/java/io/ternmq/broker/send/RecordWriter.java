@@ -1,11 +1,5 @@
 package io.ternmq.broker.send;
 
-import io.ternmq.shard.command.AppendRule;
-import io.ternmq.shard.command.EncodedMessage;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
-import io.ternmq.shard.delay.DelayRule;
-import io.ternmq.shard.record.MessageId;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.message.MalformedMessageException;
 import io.ternmq.protocol.message.MessageFields;
@@ -13,6 +7,12 @@ import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.MessageRecordEncoder;
 import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.shard.command.AppendRule;
+import io.ternmq.shard.command.EncodedMessage;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.delay.DelayRule;
+import io.ternmq.shard.record.MessageId;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
@@ -138,9 +138,7 @@ final class RecordWriter {
                 .region(!properties.hasRegion());
         try {
             return encoder.encodedLength(fields);
-        } catch (
-                MalformedMessageException
-                        e) { // the encoder checks only the sizes of topic, properties and body
+        } catch (MalformedMessageException e) { // the encoder checks only the sizes of topic, properties and body
             throw new RejectedException(ErrorCode.TOO_LARGE, String.valueOf(e.getMessage()));
         }
     }

@@ -1,9 +1,9 @@
 package io.ternmq.broker.send;
 
-import io.ternmq.shard.catalog.Topic;
-import io.ternmq.shard.command.RejectedException;
 import io.ternmq.broker.request.Callback;
 import io.ternmq.broker.request.Client;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.command.RejectedException;
 
 /** Resumes a send once its topic has been auto-created. */
 final class SendAfterTopicCreation implements Callback<Topic> {
@@ -13,7 +13,8 @@ final class SendAfterTopicCreation implements Callback<Topic> {
     private final ProduceCallback answer;
     private boolean released;
 
-    SendAfterTopicCreation(ProduceService produceService, Client client, ProduceRequest retained, ProduceCallback answer) {
+    SendAfterTopicCreation(
+            ProduceService produceService, Client client, ProduceRequest retained, ProduceCallback answer) {
         this.produceService = produceService;
         this.client = client;
         this.retained = retained;

@@ -1,23 +1,23 @@
 package io.ternmq.broker.send;
 
-import io.ternmq.shard.Shard;
-import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.account.Principal;
-import io.ternmq.shard.catalog.GroupConfig;
-import io.ternmq.shard.catalog.Topic;
-import io.ternmq.shard.command.AppendCommand;
-import io.ternmq.shard.command.Command;
-import io.ternmq.shard.command.Outcome;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
-import io.ternmq.shard.command.StateCommands;
+import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.request.Callback;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.Completion;
 import io.ternmq.broker.request.LoopCallback;
-import io.ternmq.shard.retry.SendBackCopier;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.shard.Shard;
+import io.ternmq.shard.catalog.GroupConfig;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.command.AppendCommand;
+import io.ternmq.shard.command.Command;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.Outcome;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.command.StateCommands;
+import io.ternmq.shard.retry.SendBackCopier;
 
 /**
  * Handles messages that a pull consumer sends back after a failure: they are redelivered later or dead-lettered.
@@ -46,8 +46,8 @@ public final class SendBackService {
         principal.requireReceive(request.group());
         GroupConfig group = shard.catalog().group(request.group());
         if (group == null) {
-            callback.onRejected(
-                    new RejectedException(ErrorCode.UNKNOWN_GROUP, "the group '" + request.group() + "' does not exist"));
+            callback.onRejected(new RejectedException(
+                    ErrorCode.UNKNOWN_GROUP, "the group '" + request.group() + "' does not exist"));
         } else if (!broker.readers()
                 .submit(
                         client.replies(),
@@ -84,8 +84,8 @@ public final class SendBackService {
         }
         return found
                 ? () -> store(client, copy[0], callback)
-                : () -> callback.onRejected(
-                        new RejectedException(ErrorCode.UNKNOWN_MESSAGE, "no message at position " + request.position()));
+                : () -> callback.onRejected(new RejectedException(
+                        ErrorCode.UNKNOWN_MESSAGE, "no message at position " + request.position()));
     }
 
     /** Stores the copy, first creating its topic if necessary. */
@@ -95,7 +95,8 @@ public final class SendBackService {
             Command command = topicExists
                     ? append(copy, new LoopCallback<>(client, callback))
                     : StateCommands.putTopicIfAbsent(
-                            copy.destination(), new LoopCallback<>(client, callback.after(home -> store(client, copy, callback))));
+                            copy.destination(),
+                            new LoopCallback<>(client, callback.after(home -> store(client, copy, callback))));
             if (!client.submit(command)) {
                 throw RejectedException.busy();
             }

@@ -1,16 +1,16 @@
 package io.ternmq.broker.send;
 
+import io.ternmq.broker.request.Client;
+import io.ternmq.broker.request.Completion;
 import io.ternmq.shard.catalog.MessageType;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.AppendCommand;
 import io.ternmq.shard.command.AppendRule;
+import io.ternmq.shard.command.DuplicateDetectingRule;
 import io.ternmq.shard.command.EncodedMessage;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
-import io.ternmq.shard.command.DuplicateDetectingRule;
 import io.ternmq.shard.record.DeduplicationEntry;
-import io.ternmq.broker.request.Client;
-import io.ternmq.broker.request.Completion;
 import io.ternmq.shard.timer.TimerKey;
 import org.jspecify.annotations.Nullable;
 

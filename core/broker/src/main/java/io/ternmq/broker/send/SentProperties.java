@@ -1,10 +1,10 @@
 package io.ternmq.broker.send;
 
-import io.ternmq.shard.catalog.MessageType;
-import io.ternmq.shard.command.KeyHashes;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.PropertyScanner;
 import io.ternmq.protocol.message.TagHash;
+import io.ternmq.shard.catalog.MessageType;
+import io.ternmq.shard.command.KeyHashes;
 import org.agrona.DirectBuffer;
 
 /** The message properties that the broker interprets, parsed in one pass. Reusable; not thread-safe. */

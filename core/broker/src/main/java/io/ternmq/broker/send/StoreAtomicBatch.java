@@ -2,8 +2,8 @@ package io.ternmq.broker.send;
 
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
-import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.Outcome;
 
 /** Stores an atomic batch without an accompanying message. */
 final class StoreAtomicBatch extends Command {

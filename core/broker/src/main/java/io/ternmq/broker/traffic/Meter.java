@@ -55,7 +55,10 @@ public final class Meter {
         flush();
         return firstMs < 0
                 ? Windows.NONE
-                : new Windows(minute.throughput(firstMs, nowMs), hour.throughput(firstMs, nowMs), day.throughput(firstMs, nowMs));
+                : new Windows(
+                        minute.throughput(firstMs, nowMs),
+                        hour.throughput(firstMs, nowMs),
+                        day.throughput(firstMs, nowMs));
     }
 
     private synchronized void startPeriod(long nowMs) {

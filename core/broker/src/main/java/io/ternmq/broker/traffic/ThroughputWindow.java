@@ -31,7 +31,8 @@ final class ThroughputWindow {
         slotAt(nowMs);
         long count = Arrays.stream(messages).sum();
         double seconds = Math.max(1, Math.min(slotMs * messages.length, nowMs - firstMs) / SECOND_MS);
-        return new Throughput(count, Arrays.stream(bytes).sum(), Arrays.stream(calls).sum(), count / seconds);
+        return new Throughput(
+                count, Arrays.stream(bytes).sum(), Arrays.stream(calls).sum(), count / seconds);
     }
 
     /** Clears expired slots and returns the current one. If the clock went back, that is the newest slot. */

@@ -91,7 +91,8 @@ public final class Traffic {
 
     /** Reports the totals of all message types except normal. */
     public void forEachKind(KindSink sink) {
-        byType.forEach((key, counters) -> sink.accept(key.topic, key.kind, counters.messages.sum(), counters.bytes.sum()));
+        byType.forEach(
+                (key, counters) -> sink.accept(key.topic, key.kind, counters.messages.sum(), counters.bytes.sum()));
     }
 
     public void sent(String topic, int messages, long bytes) {
@@ -163,8 +164,8 @@ public final class Traffic {
 
     /** Reports the totals of each meter. Streams beyond {@link #METERS_MAX} appear only in the overall sums. */
     public void forEachTotal(TotalSink sink) {
-        meters.forEach((meterKey, meter) ->
-                sink.accept(meterKey.direction, meterKey.topic, meterKey.group, meter.messageCount(), meter.byteCount()));
+        meters.forEach((meterKey, meter) -> sink.accept(
+                meterKey.direction, meterKey.topic, meterKey.group, meter.messageCount(), meter.byteCount()));
     }
 
     public long sentBytes() {

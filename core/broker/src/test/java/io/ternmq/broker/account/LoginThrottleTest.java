@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ternmq.shard.command.RejectedException;
 import io.ternmq.log.TurnedClock;
 import io.ternmq.protocol.message.HostAddress;
+import io.ternmq.shard.command.RejectedException;
 import org.junit.jupiter.api.Test;
 
 class LoginThrottleTest {

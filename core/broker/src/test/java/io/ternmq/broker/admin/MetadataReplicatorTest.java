@@ -2,20 +2,20 @@ package io.ternmq.broker.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ternmq.shard.Shard;
-import io.ternmq.shard.ShardListener;
-import io.ternmq.shard.ShardSettings;
-import io.ternmq.shard.ShardSettings.Flush;
 import io.ternmq.broker.core.Broker;
-import io.ternmq.shard.catalog.Catalog;
-import io.ternmq.shard.catalog.GroupConfig;
-import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.broker.member.Membership;
 import io.ternmq.broker.request.CommittedReplies;
 import io.ternmq.broker.send.ProduceOptions;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.DiskDirectory;
 import io.ternmq.protocol.message.HostAddress;
+import io.ternmq.shard.Shard;
+import io.ternmq.shard.ShardListener;
+import io.ternmq.shard.ShardSettings;
+import io.ternmq.shard.ShardSettings.Flush;
+import io.ternmq.shard.catalog.Catalog;
+import io.ternmq.shard.catalog.GroupConfig;
+import io.ternmq.shard.catalog.TopicConfig;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

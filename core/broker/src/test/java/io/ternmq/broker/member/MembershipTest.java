@@ -3,8 +3,8 @@ package io.ternmq.broker.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.broker.account.Principal;
-import io.ternmq.shard.claim.Connection;
 import io.ternmq.log.TurnedClock;
+import io.ternmq.shard.claim.Connection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -216,7 +216,8 @@ class MembershipTest {
             Fake client = new Fake("c" + i);
             assertThat(small.checkJoinLimits(client, client.clientId, Map.of("g" + i, List.of(large)), List.of()))
                     .isNull();
-            assertThat(small.checkJoinLimits(client, client.clientId, Map.of("g", List.of(large, large, large)), List.of()))
+            assertThat(small.checkJoinLimits(
+                            client, client.clientId, Map.of("g", List.of(large, large, large)), List.of()))
                     .contains("for one connection (expected: at most 20000)");
             small.joinConsumers(
                     client.member(), new ConsumerJoin("g" + i, ConsumerKind.DEFAULT, List.of(large), false, 0, true));
@@ -273,7 +274,8 @@ class MembershipTest {
     }
 
     private void join(Fake client, long version, String expression) {
-        TopicSubscription topicSubscription = TopicSubscription.parse("orders", TopicSubscription.TYPE_TAG, expression, version);
+        TopicSubscription topicSubscription =
+                TopicSubscription.parse("orders", TopicSubscription.TYPE_TAG, expression, version);
         membership.joinConsumers(
                 client.member(),
                 new ConsumerJoin("billing", ConsumerKind.DEFAULT, List.of(topicSubscription), false, 0, true));

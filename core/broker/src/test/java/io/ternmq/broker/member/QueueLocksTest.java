@@ -94,7 +94,8 @@ class QueueLocksTest {
     @Test
     void whoHasAQueueDoesNotTakeItAnew() {
         assertThat(locks.lock("billing", "a", List.of(FIRST)).acquired()).containsExactly(FIRST);
-        assertThat(locks.lock("billing", "a", List.of(FIRST, SECOND)).acquired()).containsExactly(SECOND);
+        assertThat(locks.lock("billing", "a", List.of(FIRST, SECOND)).acquired())
+                .containsExactly(SECOND);
     }
 
     @Test

@@ -3,8 +3,8 @@ package io.ternmq.broker.schedule;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ternmq.shard.command.RejectedException;
 import io.ternmq.broker.schedule.Timing.Cron;
+import io.ternmq.shard.command.RejectedException;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;

@@ -2,18 +2,18 @@ package io.ternmq.broker.schedule;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ternmq.shard.Shard;
-import io.ternmq.shard.ShardListener;
-import io.ternmq.shard.ShardSettings;
-import io.ternmq.shard.ShardSettings.Flush;
-import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.admin.ShardAccess;
+import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.member.Membership;
 import io.ternmq.broker.request.CommittedReplies;
 import io.ternmq.broker.send.ProduceOptions;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.DiskDirectory;
 import io.ternmq.protocol.message.HostAddress;
+import io.ternmq.shard.Shard;
+import io.ternmq.shard.ShardListener;
+import io.ternmq.shard.ShardSettings;
+import io.ternmq.shard.ShardSettings.Flush;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -56,8 +56,9 @@ class StoredSchedulesTest {
                 assertThat(all.get(0).waiting()).contains("day '3L' is not");
                 assertThat(all.get(1).next())
                         .startsWith(Instant.parse("2027-01-29T08:00:00Z"), Instant.parse("2027-03-30T08:00:00Z"));
-                ScheduleView replaced =
-                        scheduleService.put(schedule("malformed", "0 0 8 L-3 * ?")).join();
+                ScheduleView replaced = scheduleService
+                        .put(schedule("malformed", "0 0 8 L-3 * ?"))
+                        .join();
                 assertThat(replaced.waiting()).isNull();
                 assertThat(replaced.next()).startsWith(Instant.parse("2027-01-28T08:00:00Z"));
             }

@@ -2,9 +2,9 @@ package io.ternmq.broker.send;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ternmq.shard.command.KeyHashes;
 import io.ternmq.protocol.message.KeyHash;
 import io.ternmq.protocol.message.MessageProperties;
+import io.ternmq.shard.command.KeyHashes;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.agrona.concurrent.UnsafeBuffer;

@@ -100,7 +100,8 @@ class ThrottleTest {
         ConsumeLimiter limited = groups.limiter(group(Map.of(GroupRates.MESSAGES, "1")), client);
         limited.charge(100, 0, START_MS);
         assertThat(limited.delayMs(START_MS)).isPositive();
-        assertThat(groups.limiter(group(Map.of(GroupRates.MESSAGES, "5")), client).delayMs(START_MS))
+        assertThat(groups.limiter(group(Map.of(GroupRates.MESSAGES, "5")), client)
+                        .delayMs(START_MS))
                 .isZero();
         assertThat(groups.limiter(group(Map.of("team", "billing")), client).isUnlimited())
                 .isTrue();

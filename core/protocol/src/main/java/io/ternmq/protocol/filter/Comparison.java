@@ -2,9 +2,9 @@ package io.ternmq.protocol.filter;
 
 import io.ternmq.protocol.filter.Operand.Condition;
 import io.ternmq.protocol.filter.Operand.Decimal;
+import io.ternmq.protocol.filter.Operand.IntegerLiteral;
 import io.ternmq.protocol.filter.Operand.Property;
 import io.ternmq.protocol.filter.Operand.Text;
-import io.ternmq.protocol.filter.Operand.IntegerLiteral;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 

@@ -57,6 +57,7 @@ public final class MessageRecordLayout {
 
     /** Minimum record size: two IPv4 hosts, and empty body, topic and properties. */
     public static final int RECORD_BYTES_MIN = FIXED_BYTES + 2 * HOST_BYTES_IPV4;
+
     public static final int RECORD_BYTES_MAX =
             FIXED_BYTES + Byte.BYTES + 2 * HOST_BYTES_IPV6 + BODY_BYTES_MAX + TOPIC_BYTES_MAX + PROPERTIES_BYTES_MAX;
 

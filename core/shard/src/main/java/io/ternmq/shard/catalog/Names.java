@@ -49,7 +49,13 @@ public final class Names {
     private static final Set<String> WRITTEN_BY_BROKER =
             Set.of(SCHEDULE_TOPIC, TIMER_TOPIC, HALF_TOPIC, DISCARDED_HALF_TOPIC, UNDELIVERED_TOPIC);
     private static final Set<String> SYSTEM_TOPICS = Set.of(
-            TEMPLATE_TOPIC, SCHEDULE_TOPIC, TIMER_TOPIC, TRACE_TOPIC, HALF_TOPIC, DISCARDED_HALF_TOPIC, UNDELIVERED_TOPIC);
+            TEMPLATE_TOPIC,
+            SCHEDULE_TOPIC,
+            TIMER_TOPIC,
+            TRACE_TOPIC,
+            HALF_TOPIC,
+            DISCARDED_HALF_TOPIC,
+            UNDELIVERED_TOPIC);
 
     private Names() {}
 

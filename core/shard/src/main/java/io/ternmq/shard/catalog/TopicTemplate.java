@@ -20,7 +20,8 @@ public final class TopicTemplate {
         if (templateTopic == null || (templateTopic.config().permission() & Permission.INHERIT) == 0) {
             return null;
         }
-        int queues = Math.max(1, Math.min(requestedQueues, templateTopic.config().writeQueues()));
+        int queues =
+                Math.max(1, Math.min(requestedQueues, templateTopic.config().writeQueues()));
         int permission = templateTopic.config().permission() & ~Permission.INHERIT;
         return new TopicConfig(name, queues, queues, permission, false, Map.of());
     }

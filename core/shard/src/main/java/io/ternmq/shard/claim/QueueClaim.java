@@ -35,7 +35,6 @@ public final class QueueClaim {
         this.lockMs = lockMs;
     }
 
-
     /** Returns whether the member was the last owner. */
     public boolean wasOwnedBy(Connection member) {
         return owner().puller == member;
@@ -106,7 +105,6 @@ public final class QueueClaim {
     private Owner owner() {
         return Objects.requireNonNull(owner.get());
     }
-
 
     /** Assigns the queue to the member. */
     public void assign(Connection member, long nowMs) {

@@ -1,11 +1,11 @@
 package io.ternmq.shard.command;
 
+import io.ternmq.log.CommandLimits;
 import io.ternmq.shard.memory.MemoryAccount;
 import io.ternmq.shard.memory.MemoryUse;
 import io.ternmq.shard.record.ControlRecord;
 import io.ternmq.shard.state.PendingProgress;
 import io.ternmq.shard.state.ShardState;
-import io.ternmq.log.CommandLimits;
 
 /** The execution context of a command: the state it reads and the sink for its records. Shard thread only. */
 public interface Decision {
@@ -60,7 +60,8 @@ public interface Decision {
     /** @throws RejectedException if there is no {@link #hasSpace space} for that many bytes */
     default void requireSpace(long bytes) {
         if (!hasSpace(bytes)) {
-            throw new RejectedException(ErrorCode.DISK_FULL, storageName() + ": full (expected: free space for " + bytes + " bytes)");
+            throw new RejectedException(
+                    ErrorCode.DISK_FULL, storageName() + ": full (expected: free space for " + bytes + " bytes)");
         }
     }
 

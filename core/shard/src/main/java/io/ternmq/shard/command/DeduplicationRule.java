@@ -1,5 +1,7 @@
 package io.ternmq.shard.command;
 
+import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.shard.catalog.Deduplication;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.memory.MemoryUse;
@@ -8,8 +10,6 @@ import io.ternmq.shard.record.FirstSendNoted;
 import io.ternmq.shard.record.MessageId;
 import io.ternmq.shard.state.DeduplicationTable;
 import io.ternmq.shard.state.HeapBytes;
-import io.ternmq.protocol.message.MessageRecord;
-import io.ternmq.protocol.message.PropertyNames;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * position of the original. One instance per command.
  */
 public final class DeduplicationRule implements DuplicateDetectingRule {
-    private static final int IDS_MAX = DeduplicationTable.countMax(Runtime.getRuntime().maxMemory());
+    private static final int IDS_MAX =
+            DeduplicationTable.countMax(Runtime.getRuntime().maxMemory());
 
     private final AppendRule rule;
     private final Topic topic;
@@ -95,8 +96,8 @@ public final class DeduplicationRule implements DuplicateDetectingRule {
         }
         rule.append(message, queueNo, decision);
         if (id != null) {
-            DeduplicationEntry stored =
-                    new DeduplicationEntry(id, queueId, message.queueOffset(), message.position(), decision.nowMs(), dueMs);
+            DeduplicationEntry stored = new DeduplicationEntry(
+                    id, queueId, message.queueOffset(), message.position(), decision.nowMs(), dueMs);
             inThisCommand.put(id, stored);
             decision.append(new FirstSendNoted(topic.name(), stored));
         }

@@ -250,7 +250,8 @@ public final class StateCommands {
                 ? Names.groupOfRetryTopic(name)
                 : Names.isDeadLetterTopic(name) ? name.substring(Names.DEAD_LETTER_PREFIX.length()) : "";
         requireMemory(decision, group, bytes);
-        String problem = decision.memory().partitionsProblem(queueCount - (existing == null ? 0 : existing.queueCount()));
+        String problem =
+                decision.memory().partitionsProblem(queueCount - (existing == null ? 0 : existing.queueCount()));
         if (problem != null && decision.state().groups().get(group) == null) {
             throw new RejectedException(ErrorCode.BUSY, problem);
         }

@@ -1,12 +1,12 @@
 package io.ternmq.shard.compaction;
 
-import io.ternmq.shard.command.CompactionKey;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.LogReader.ReadStatus;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.log.index.IndexEntries;
 import io.ternmq.log.index.KeyBatch;
 import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.shard.command.CompactionKey;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -136,7 +136,9 @@ final class CompactionScan {
         boolean known = findNewest();
         for (Candidate candidate : candidates) {
             if (candidate.key() == null
-                    || (known ? isRetained(candidate, versionScratch) : isRetainedByAllVersions(candidate, versionScratch))) {
+                    || (known
+                            ? isRetained(candidate, versionScratch)
+                            : isRetainedByAllVersions(candidate, versionScratch))) {
                 liveBytes += candidate.size();
                 complete &= retained.add(candidate.queueNo(), candidate.offset());
             }
@@ -187,7 +189,8 @@ final class CompactionScan {
         if (position == candidate.position()) {
             return !candidate.isTombstone() || mayHideUnread(candidate);
         }
-        return offsetOfVersion(candidate, position, scratch) <= candidate.offset() && isRetainedByAllVersions(candidate, scratch);
+        return offsetOfVersion(candidate, position, scratch) <= candidate.offset()
+                && isRetainedByAllVersions(candidate, scratch);
     }
 
     private boolean isRetainedByAllVersions(Candidate candidate, ReadScratch scratch) {

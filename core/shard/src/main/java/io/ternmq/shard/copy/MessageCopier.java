@@ -1,7 +1,5 @@
 package io.ternmq.shard.copy;
 
-import io.ternmq.shard.command.EncodedMessage;
-import io.ternmq.shard.command.KeyHashes;
 import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.MessageRecord;
@@ -10,6 +8,8 @@ import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.SysFlag;
 import io.ternmq.protocol.message.TagHash;
+import io.ternmq.shard.command.EncodedMessage;
+import io.ternmq.shard.command.KeyHashes;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.agrona.concurrent.UnsafeBuffer;

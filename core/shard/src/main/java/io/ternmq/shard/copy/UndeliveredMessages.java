@@ -1,13 +1,13 @@
 package io.ternmq.shard.copy;
 
+import io.ternmq.log.LogFailedException;
+import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.catalog.Permission;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.command.Decision;
-import io.ternmq.log.LogFailedException;
-import io.ternmq.protocol.message.MessageRecord;
-import io.ternmq.protocol.message.PropertyNames;
 import java.io.UncheckedIOException;
 import java.util.LinkedHashMap;
 import java.util.Map;

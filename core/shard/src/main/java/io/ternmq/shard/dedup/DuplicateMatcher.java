@@ -1,11 +1,11 @@
 package io.ternmq.shard.dedup;
 
-import io.ternmq.shard.command.EncodedMessage;
-import io.ternmq.shard.record.DeduplicationEntry;
-import io.ternmq.shard.record.MessageId;
 import io.ternmq.log.RecordSink;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.shard.command.EncodedMessage;
+import io.ternmq.shard.record.DeduplicationEntry;
+import io.ternmq.shard.record.MessageId;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;

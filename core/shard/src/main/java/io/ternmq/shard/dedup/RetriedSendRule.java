@@ -4,8 +4,8 @@ import io.ternmq.shard.claim.Connection;
 import io.ternmq.shard.command.AppendRule;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
-import io.ternmq.shard.command.EncodedMessage;
 import io.ternmq.shard.command.DuplicateDetectingRule;
+import io.ternmq.shard.command.EncodedMessage;
 import io.ternmq.shard.record.DeduplicationEntry;
 import org.jspecify.annotations.Nullable;
 

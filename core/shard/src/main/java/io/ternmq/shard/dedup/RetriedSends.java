@@ -1,13 +1,13 @@
 package io.ternmq.shard.dedup;
 
+import io.ternmq.log.CommitLog;
+import io.ternmq.log.ReadScratch;
+import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.shard.claim.Connection;
 import io.ternmq.shard.command.AppendRule;
 import io.ternmq.shard.command.EncodedMessage;
 import io.ternmq.shard.record.DeduplicationEntry;
 import io.ternmq.shard.record.MessageId;
-import io.ternmq.log.CommitLog;
-import io.ternmq.log.ReadScratch;
-import io.ternmq.protocol.message.MessageRecordLayout;
 import java.nio.ByteOrder;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;

@@ -1,13 +1,13 @@
 package io.ternmq.shard.delay;
 
+import io.ternmq.log.CommitLog;
+import io.ternmq.log.index.IndexEntries;
 import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.copy.UndeliveredMessages;
 import io.ternmq.shard.state.ShardState;
-import io.ternmq.log.CommitLog;
-import io.ternmq.log.index.IndexEntries;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -32,7 +32,8 @@ public final class DelayedDelivery {
      * @param dropped notified of messages whose topic or queue no longer exists
      * @param undelivered keeps messages whose delivery fails
      */
-    public DelayedDelivery(CommitLog log, ShardState state, DroppedMessageListener dropped, UndeliveredMessages undelivered) {
+    public DelayedDelivery(
+            CommitLog log, ShardState state, DroppedMessageListener dropped, UndeliveredMessages undelivered) {
         this.log = log;
         this.state = state;
         this.undelivered = undelivered;

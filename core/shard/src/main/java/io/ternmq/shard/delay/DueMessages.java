@@ -1,9 +1,5 @@
 package io.ternmq.shard.delay;
 
-import io.ternmq.shard.catalog.Topic;
-import io.ternmq.shard.command.Decision;
-import io.ternmq.shard.copy.MessageCopier;
-import io.ternmq.shard.copy.UndeliveredMessages;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.ReadLimits;
 import io.ternmq.log.ReadResult;
@@ -11,6 +7,10 @@ import io.ternmq.log.ReadScratch;
 import io.ternmq.log.TagFilter;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.command.Decision;
+import io.ternmq.shard.copy.MessageCopier;
+import io.ternmq.shard.copy.UndeliveredMessages;
 import java.util.Map;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.ternmq.shard.delivery;
 
-import io.ternmq.shard.catalog.Topic;
 import io.ternmq.log.index.QueueIndex;
+import io.ternmq.shard.catalog.Topic;
 
 /**
  * Computes how many queues of a topic consumers must read: the configured count, extended to the last queue that still

@@ -1,7 +1,7 @@
 package io.ternmq.shard.lease;
 
-import io.ternmq.shard.command.Decision;
 import io.ternmq.protocol.message.HostAddress;
+import io.ternmq.shard.command.Decision;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -100,7 +100,9 @@ final class AudienceRules {
         Audience audience = messageLease.audience();
         if (!audience.isRead() && topic.usesLanes()) {
             int unused = routingReader.readAll(queueNo, messageLease.offset(), 1);
-            Audience read = routingReader.isKnown(0) ? audience(routingReader.lane(0), routingReader.originalTopic(0)) : Audience.BASE;
+            Audience read = routingReader.isKnown(0)
+                    ? audience(routingReader.lane(0), routingReader.originalTopic(0))
+                    : Audience.BASE;
             String reservingTopic = audience.topic();
             assign(messageLease, reservingTopic == null ? read : read.ofTopic(reservingTopic));
         }

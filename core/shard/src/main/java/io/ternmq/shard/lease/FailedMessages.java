@@ -1,5 +1,6 @@
 package io.ternmq.shard.lease;
 
+import io.ternmq.log.CommitLog;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
@@ -8,7 +9,6 @@ import io.ternmq.shard.delivery.Deadlines;
 import io.ternmq.shard.record.CommittedOffset;
 import io.ternmq.shard.record.OffsetsCommitted;
 import io.ternmq.shard.state.ShardState;
-import io.ternmq.log.CommitLog;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -101,14 +101,19 @@ final class FailedMessages {
         long recordBytesMax = decision.limits().commandBytesMax() / LEASE_RECORDS_DIVISOR;
         long recordBytes = 0;
         long bytesMax = copier.copiedBytes() + BYTES_MAX;
-        for (int count = 0; count < COUNT_MAX && copier.copiedBytes() < bytesMax && recordBytes < recordBytesMax; count++) {
+        for (int count = 0;
+                count < COUNT_MAX && copier.copiedBytes() < bytesMax && recordBytes < recordBytesMax;
+                count++) {
             MessageLease messageLease = failed.poll();
             if (messageLease == null) {
                 break;
             }
             polled.add(messageLease);
-            recordBytes += visited.add(messageLease.queue()) ? messageLease.queue().recordBytes() : 0;
-            if (shouldMove(messageLease, decision.nowMs()) && !moved.contains(messageLease) && move(messageLease, decision)) {
+            recordBytes +=
+                    visited.add(messageLease.queue()) ? messageLease.queue().recordBytes() : 0;
+            if (shouldMove(messageLease, decision.nowMs())
+                    && !moved.contains(messageLease)
+                    && move(messageLease, decision)) {
                 moved.add(messageLease);
             }
         }
@@ -143,11 +148,16 @@ final class FailedMessages {
     }
 
     private RetryCopier.Result copy(MessageLease messageLease, GroupConfig group, Decision decision) {
-        RetryCopier.Failed message =
-                new RetryCopier.Failed(messageLease.queue().queueNo(), messageLease.offset(), messageLease.attempts(), messageLease.failure());
+        RetryCopier.Failed message = new RetryCopier.Failed(
+                messageLease.queue().queueNo(), messageLease.offset(), messageLease.attempts(), messageLease.failure());
         return messageLease.state() == MessageLease.State.EXHAUSTED
                 ? copier.copyToDeadLetters(message, group, decision)
-                : copier.retry(message, group, messageLease.retryMax(), messageLease.deadlineMs() - decision.nowMs(), decision);
+                : copier.retry(
+                        message,
+                        group,
+                        messageLease.retryMax(),
+                        messageLease.deadlineMs() - decision.nowMs(),
+                        decision);
     }
 
     /** Schedules another dead-lettering attempt. A delayed message just stays in its queue until its retry. */

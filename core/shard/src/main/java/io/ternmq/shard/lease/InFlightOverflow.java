@@ -1,17 +1,17 @@
 package io.ternmq.shard.lease;
 
+import io.ternmq.log.CommitLog;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.InternalCommand;
 import io.ternmq.shard.record.CommittedOffset;
+import io.ternmq.shard.record.InFlightMessage;
 import io.ternmq.shard.record.LeasesChanged;
 import io.ternmq.shard.record.OffsetsCommitted;
-import io.ternmq.shard.record.InFlightMessage;
 import io.ternmq.shard.record.QueueLeaseState;
 import io.ternmq.shard.state.ShardState;
-import io.ternmq.log.CommitLog;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;

@@ -1,8 +1,8 @@
 package io.ternmq.shard.lease;
 
 import io.ternmq.shard.command.Decision;
-import io.ternmq.shard.record.LeasesChanged;
 import io.ternmq.shard.record.InFlightMessage;
+import io.ternmq.shard.record.LeasesChanged;
 import io.ternmq.shard.record.QueueLeaseState;
 import java.util.Collection;
 import java.util.Comparator;
@@ -128,7 +128,9 @@ final class LeaseJournal {
     LeasesChanged toPartialRecord(List<MessageLease> leases, long persistedNextOffset) {
         return changes(
                 persistedNextOffset,
-                toRecords(leases.stream().filter(messageLease -> messageLease.state() == MessageLease.State.DELAYED), Long.MAX_VALUE));
+                toRecords(
+                        leases.stream().filter(messageLease -> messageLease.state() == MessageLease.State.DELAYED),
+                        Long.MAX_VALUE));
     }
 
     private LeasesChanged changes(long nextOffset, List<InFlightMessage> changed) {
@@ -140,7 +142,8 @@ final class LeaseJournal {
 
     private QueueLeaseState queueState(long nextOffset, List<InFlightMessage> open) {
         TopicLeases topic = queue.topic();
-        return new QueueLeaseState(topic.group(), topic.name(), queue.queueId(), nextOffset, markOffset, invisibleMs, open);
+        return new QueueLeaseState(
+                topic.group(), topic.name(), queue.queueId(), nextOffset, markOffset, invisibleMs, open);
     }
 
     private InFlightMessage toRecord(MessageLease messageLease, long nowMs) {

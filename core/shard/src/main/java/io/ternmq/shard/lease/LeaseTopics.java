@@ -1,5 +1,7 @@
 package io.ternmq.shard.lease;
 
+import io.ternmq.log.CommitLog;
+import io.ternmq.log.index.IndexEntries;
 import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.claim.QueueClaim;
@@ -18,8 +20,6 @@ import io.ternmq.shard.record.TopicPut;
 import io.ternmq.shard.state.PendingProgress;
 import io.ternmq.shard.state.Progress;
 import io.ternmq.shard.state.ShardState;
-import io.ternmq.log.CommitLog;
-import io.ternmq.log.index.IndexEntries;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -51,8 +51,7 @@ final class LeaseTopics {
     private final Int2ObjectHashMap<List<TopicLeases>> byQueueNo = new Int2ObjectHashMap<>();
     private int queueCount;
 
-    LeaseTopics(
-            Leases leases, CommitLog log, PendingProgress progress, QueueClaims claims, InFlightLimit inFlight) {
+    LeaseTopics(Leases leases, CommitLog log, PendingProgress progress, QueueClaims claims, InFlightLimit inFlight) {
         this.inFlight = inFlight;
         this.claims = claims;
         this.leases = leases;

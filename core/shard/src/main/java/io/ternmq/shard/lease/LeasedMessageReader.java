@@ -1,6 +1,5 @@
 package io.ternmq.shard.lease;
 
-import io.ternmq.shard.retry.EarlierAttempts;
 import io.ternmq.log.LogReader;
 import io.ternmq.log.ReadLimits;
 import io.ternmq.log.ReadResult;
@@ -10,6 +9,7 @@ import io.ternmq.log.TagFilter;
 import io.ternmq.protocol.filter.RecordFilter;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.shard.retry.EarlierAttempts;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -111,8 +111,8 @@ public final class LeasedMessageReader implements RecordSink {
             deliveryPlan.skipped().addLong(offsets[next]);
             return true;
         }
-        LeasedMessageSink.Entry lease =
-                new LeasedMessageSink.Entry(deliveryPlan.leased(), offsets[next], index, length, attempts(), reconsumeTimes);
+        LeasedMessageSink.Entry lease = new LeasedMessageSink.Entry(
+                deliveryPlan.leased(), offsets[next], index, length, attempts(), reconsumeTimes);
         return switch (sink.accept(message, lease)) {
             case TAKEN -> {
                 delivered();

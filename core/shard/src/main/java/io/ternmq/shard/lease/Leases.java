@@ -1,5 +1,6 @@
 package io.ternmq.shard.lease;
 
+import io.ternmq.log.CommitLog;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.claim.Connection;
@@ -15,7 +16,6 @@ import io.ternmq.shard.record.ControlRecord;
 import io.ternmq.shard.record.LeasesChanged;
 import io.ternmq.shard.state.PendingProgress;
 import io.ternmq.shard.state.ShardState;
-import io.ternmq.log.CommitLog;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -75,7 +75,6 @@ public final class Leases {
         this.overflow = new InFlightOverflow(log, state, inFlight);
     }
 
-
     /**
      * Sets the test of whether a log position is recent. A group starting from the latest offset reads the whole queue
      * if its first message is recent.
@@ -117,7 +116,10 @@ public final class Leases {
      */
     public Command revertDelivery(LeaseHandle handle, long delayMs, Outcome<LeaseStatus> outcome) {
         return new StateCommand<>(
-                true, d -> settle(handle, d, (queue, messageLease) -> queue.revertDelivery(messageLease, d.nowMs() + delayMs)), outcome);
+                true,
+                d -> settle(
+                        handle, d, (queue, messageLease) -> queue.revertDelivery(messageLease, d.nowMs() + delayMs)),
+                outcome);
     }
 
     /**
@@ -126,13 +128,17 @@ public final class Leases {
      */
     public Command reserveForTopic(LeaseHandle handle, String topic, Outcome<LeaseStatus> outcome) {
         return new StateCommand<>(
-                true, d -> settle(handle, d, (queue, messageLease) -> queue.reserveForTopic(messageLease, topic, d.nowMs())), outcome);
+                true,
+                d -> settle(handle, d, (queue, messageLease) -> queue.reserveForTopic(messageLease, topic, d.nowMs())),
+                outcome);
     }
 
     /** Dead-letters leased messages without counting this delivery as an attempt. */
     public Command deadLetterUndelivered(LeaseHandle handle, Outcome<LeaseStatus> outcome) {
         return new StateCommand<>(
-                true, d -> settle(handle, d, (queue, messageLease) -> queue.deadLetterUndelivered(messageLease, d.nowMs())), outcome);
+                true,
+                d -> settle(handle, d, (queue, messageLease) -> queue.deadLetterUndelivered(messageLease, d.nowMs())),
+                outcome);
     }
 
     /**
@@ -141,7 +147,10 @@ public final class Leases {
      * @param failure a one-line reason, or empty
      */
     public Command deadLetter(LeaseHandle handle, String failure, Outcome<LeaseStatus> outcome) {
-        return new StateCommand<>(true, d -> settle(handle, d, (queue, messageLease) -> queue.deadLetter(messageLease, failure)), outcome);
+        return new StateCommand<>(
+                true,
+                d -> settle(handle, d, (queue, messageLease) -> queue.deadLetter(messageLease, failure)),
+                outcome);
     }
 
     /**
@@ -272,7 +281,6 @@ public final class Leases {
                 },
                 outcome);
     }
-
 
     /**
      * Moves in-flight messages to retry topics if the log has more than fit the heap. Call before {@link #begin}.

@@ -1,8 +1,8 @@
 package io.ternmq.shard.lease;
 
+import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.shard.delivery.Deadlines;
 import io.ternmq.shard.record.InFlightMessage;
-import io.ternmq.protocol.message.HostAddress;
 import org.jspecify.annotations.Nullable;
 
 /** The state of an in-flight message: delivered to a group and not yet acknowledged. Shard thread only. */
@@ -129,14 +129,7 @@ final class MessageLease implements Deadlines.Timed {
             case ACKNOWLEDGED, EXHAUSTED, CLOSED -> LeaseSnapshot.Status.ENDING;
         };
         return new LeaseSnapshot(
-                queue.topic().name(),
-                queue.queueId(),
-                offset,
-                attempts,
-                status,
-                popTimeMs,
-                deadlineMs,
-                holderAddress);
+                queue.topic().name(), queue.queueId(), offset, attempts, status, popTimeMs, deadlineMs, holderAddress);
     }
 
     /** Sets a new deadline and invalidates earlier handles. */

@@ -1,5 +1,7 @@
 package io.ternmq.shard.lease;
 
+import io.ternmq.log.CommitLog;
+import io.ternmq.log.index.IndexEntries;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.catalog.Priority;
@@ -8,8 +10,6 @@ import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.lease.ReceiveAttemptCache.Attempt;
 import io.ternmq.shard.record.HandOutMarked;
 import io.ternmq.shard.record.QueueLeaseState;
-import io.ternmq.log.CommitLog;
-import io.ternmq.log.index.IndexEntries;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -222,7 +222,8 @@ final class MessageSelector {
         long deadlineMs = decision.nowMs() + command.options().invisibleMs();
         Map<QueueLeases, List<MessageLease>> byQueue = new LinkedHashMap<>();
         for (MessageLease messageLease : batch.leases()) {
-            byQueue.computeIfAbsent(messageLease.queue(), queue -> new ArrayList<>()).add(messageLease);
+            byQueue.computeIfAbsent(messageLease.queue(), queue -> new ArrayList<>())
+                    .add(messageLease);
             messageLease.deliver(
                     batch.popTimeMs(),
                     deadlineMs,

@@ -1,11 +1,11 @@
 package io.ternmq.shard.lease;
 
+import io.ternmq.log.index.QueueIndex;
 import io.ternmq.shard.claim.AcknowledgedOffsets;
-import io.ternmq.shard.record.LeasesChanged;
 import io.ternmq.shard.record.InFlightMessage;
+import io.ternmq.shard.record.LeasesChanged;
 import io.ternmq.shard.record.QueueLeaseState;
 import io.ternmq.shard.state.LeasedQueue;
-import io.ternmq.log.index.QueueIndex;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -82,7 +82,8 @@ final class QueueLeases implements LeasedQueue {
 
     /** Returns whether a message was delivered since the given time, or is delayed. */
     boolean isActiveSince(long sinceMs) {
-        return lastDeliveryMs > sinceMs || open.values().stream().anyMatch(messageLease -> messageLease.state() == MessageLease.State.DELAYED);
+        return lastDeliveryMs > sinceMs
+                || open.values().stream().anyMatch(messageLease -> messageLease.state() == MessageLease.State.DELAYED);
     }
 
     @Override
@@ -110,7 +111,10 @@ final class QueueLeases implements LeasedQueue {
     /** Also closes the in-flight messages before the offset. */
     @Override
     public void advanceTo(long offset) {
-        open.values().stream().filter(messageLease -> messageLease.offset() < offset).toList().forEach(this::close);
+        open.values().stream()
+                .filter(messageLease -> messageLease.offset() < offset)
+                .toList()
+                .forEach(this::close);
         if (offset > nextOffset) {
             skipTo(offset);
         }
@@ -135,7 +139,6 @@ final class QueueLeases implements LeasedQueue {
         return open.get(offset);
     }
 
-
     /**
      * Restores the persisted state. Messages that consumers may still be processing stay invisible until their leases
      * expire.
@@ -159,7 +162,8 @@ final class QueueLeases implements LeasedQueue {
         if (message.offset() >= floorOffset) {
             MessageLease messageLease = new MessageLease(this, message.offset());
             long heldUntilMs = message.heldUntilMs() == 0 ? nowMs + journal.invisibleMs() : message.heldUntilMs();
-            messageLease.restore(message, isPersisted, message.isHeld() ? heldUntilMs : message.visibleMs(), topic.deadlines());
+            messageLease.restore(
+                    message, isPersisted, message.isHeld() ? heldUntilMs : message.visibleMs(), topic.deadlines());
             put(messageLease);
         } else if (isPersisted) {
             journal.closed(message.offset());
@@ -170,7 +174,6 @@ final class QueueLeases implements LeasedQueue {
     void releaseHeld() {
         open.values().stream().filter(MessageLease::isHeldSinceRestart).toList().forEach(this::expired);
     }
-
 
     /** Returns whether one more message may be in flight. */
     boolean hasCapacity() {
@@ -378,7 +381,6 @@ final class QueueLeases implements LeasedQueue {
         ready.purge();
     }
 
-
     /** Returns the in-flight messages by ordering key; null until the first ordered request. */
     @Nullable
     KeyChains chains() {
@@ -389,10 +391,12 @@ final class QueueLeases implements LeasedQueue {
     KeyChains beginOrder(RoutingReader routingReader) {
         KeyChains ordered = new KeyChains();
         chains = ordered;
-        open.values().stream().sorted(Comparator.comparingLong(MessageLease::offset)).forEach(messageLease -> {
-            int unused = routingReader.readKeys(queueNo, messageLease.offset(), 1);
-            ordered.add(messageLease, routingReader.isKnown(0) ? routingReader.key(0) : 0);
-        });
+        open.values().stream()
+                .sorted(Comparator.comparingLong(MessageLease::offset))
+                .forEach(messageLease -> {
+                    int unused = routingReader.readKeys(queueNo, messageLease.offset(), 1);
+                    ordered.add(messageLease, routingReader.isKnown(0) ? routingReader.key(0) : 0);
+                });
         return ordered;
     }
 

@@ -148,7 +148,6 @@ final class QueueSelection {
         return ready.poll(audience -> audiences.isFor(audience, search));
     }
 
-
     /**
      * Selects new messages of the consumer's lane, leaving the others for their lanes.
      *

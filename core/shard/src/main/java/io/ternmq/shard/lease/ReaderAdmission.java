@@ -45,7 +45,8 @@ final class ReaderAdmission {
     }
 
     private boolean isInUse(QueueLeases queue, long nowMs) {
-        return queue.isBeingProcessed(nowMs) || (isRequested(queue, nowMs) && queue.isActiveSince(nowMs - claims.lockMs()));
+        return queue.isBeingProcessed(nowMs)
+                || (isRequested(queue, nowMs) && queue.isActiveSince(nowMs - claims.lockMs()));
     }
 
     /**

@@ -1,5 +1,13 @@
 package io.ternmq.shard.lease;
 
+import io.ternmq.log.CommitLog;
+import io.ternmq.log.ReadLimits;
+import io.ternmq.log.ReadResult;
+import io.ternmq.log.ReadScratch;
+import io.ternmq.log.TagFilter;
+import io.ternmq.protocol.message.MalformedMessageException;
+import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
@@ -9,14 +17,6 @@ import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.EncodedMessage;
 import io.ternmq.shard.retry.EarlierAttempts;
 import io.ternmq.shard.retry.SendBackCopier;
-import io.ternmq.log.CommitLog;
-import io.ternmq.log.ReadLimits;
-import io.ternmq.log.ReadResult;
-import io.ternmq.log.ReadScratch;
-import io.ternmq.log.TagFilter;
-import io.ternmq.protocol.message.MalformedMessageException;
-import io.ternmq.protocol.message.MessageRecord;
-import io.ternmq.protocol.message.PropertyNames;
 import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;

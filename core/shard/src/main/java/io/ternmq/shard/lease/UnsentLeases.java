@@ -1,8 +1,8 @@
 package io.ternmq.shard.lease;
 
 import io.ternmq.shard.command.Command;
-import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.Outcome;
 import java.util.List;
 import java.util.function.Consumer;
 import org.agrona.collections.LongArrayList;
@@ -47,10 +47,12 @@ public final class UnsentLeases {
         LeasedMessages leased = deliveryPlan.leased();
         release(leased, deliveryPlan.overflow());
         if (!deliveryPlan.skipped().isEmpty()) {
-            submit.accept(leases.acknowledge(handle(leased, deliveryPlan.skipped().toLongArray()), new NoOpOutcome<>()));
+            submit.accept(
+                    leases.acknowledge(handle(leased, deliveryPlan.skipped().toLongArray()), new NoOpOutcome<>()));
         }
         if (!deliveryPlan.exhausted().isEmpty()) {
-            submit.accept(leases.deadLetterUndelivered(handle(leased, deliveryPlan.exhausted().toLongArray()), new NoOpOutcome<>()));
+            submit.accept(leases.deadLetterUndelivered(
+                    handle(leased, deliveryPlan.exhausted().toLongArray()), new NoOpOutcome<>()));
         }
         for (DeliveryPlan.Foreign foreign : deliveryPlan.foreign()) {
             LeaseHandle handle = handle(leased, new long[] {foreign.offset()});

@@ -1,5 +1,11 @@
 package io.ternmq.shard.retry;
 
+import io.ternmq.protocol.message.MalformedMessageException;
+import io.ternmq.protocol.message.MessageProperties;
+import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.message.MessageRecordLayout;
+import io.ternmq.protocol.message.OffsetMessageId;
+import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.catalog.TopicConfig;
@@ -12,12 +18,6 @@ import io.ternmq.shard.delay.DelayRule;
 import io.ternmq.shard.timer.PlaceTimer;
 import io.ternmq.shard.timer.TimerKey;
 import io.ternmq.shard.timer.TimerRule;
-import io.ternmq.protocol.message.MalformedMessageException;
-import io.ternmq.protocol.message.MessageProperties;
-import io.ternmq.protocol.message.MessageRecord;
-import io.ternmq.protocol.message.MessageRecordLayout;
-import io.ternmq.protocol.message.OffsetMessageId;
-import io.ternmq.protocol.message.PropertyNames;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 
@@ -79,9 +79,10 @@ public final class SendBackCopier {
         } catch (MalformedMessageException e) {
             TopicConfig destination =
                     to.isDeadLetter() ? TopicTemplate.deadLetterTopic(group.name()) : TopicTemplate.retryTopic(group);
-            MessageCopier.Changes changes =
-                    new MessageCopier.Changes(destination.name(), 0, to.reconsumeTimes(), MessageCopier.properties(record));
-            return new Copy(destination, destination.name(), 0, copier.copyWithFallback(record, changes), AppendRule.NONE);
+            MessageCopier.Changes changes = new MessageCopier.Changes(
+                    destination.name(), 0, to.reconsumeTimes(), MessageCopier.properties(record));
+            return new Copy(
+                    destination, destination.name(), 0, copier.copyWithFallback(record, changes), AppendRule.NONE);
         }
     }
 
@@ -144,7 +145,8 @@ public final class SendBackCopier {
         } catch (MalformedMessageException e) {
             TopicConfig destination = TopicTemplate.deadLetterTopic(group.name());
             String failure = "its properties are too long for the group's retry topic";
-            return new Copy(destination, destination.name(), 0, deadLetter(record, group, 0, failure, nowMs), AppendRule.NONE);
+            return new Copy(
+                    destination, destination.name(), 0, deadLetter(record, group, 0, failure, nowMs), AppendRule.NONE);
         }
     }
 
@@ -198,7 +200,11 @@ public final class SendBackCopier {
             RetryRule.Destination to,
             Map<String, String> properties) {
         return new Copy(
-                destination, destination.name(), queueId, copy(record, destination.name(), queueId, to, properties), AppendRule.NONE);
+                destination,
+                destination.name(),
+                queueId,
+                copy(record, destination.name(), queueId, to, properties),
+                AppendRule.NONE);
     }
 
     private Copy afterLevel(
@@ -225,7 +231,11 @@ public final class SendBackCopier {
         String uniqueKey = properties.getOrDefault(PropertyNames.UNIQUE_KEY, "");
         EncodedMessage message = copy(record, Names.TIMER_TOPIC, 0, to, properties);
         return new Copy(
-                destination, destination.name(), queueId, message, new PlaceTimer(new TimerKey(destination.name(), uniqueKey, dueMs)));
+                destination,
+                destination.name(),
+                queueId,
+                message,
+                new PlaceTimer(new TimerKey(destination.name(), uniqueKey, dueMs)));
     }
 
     private EncodedMessage copy(

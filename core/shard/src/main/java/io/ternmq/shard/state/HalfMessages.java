@@ -32,8 +32,9 @@ public final class HalfMessages {
                     Long2ObjectHashMap<HalfMessage>::new)
             .limit(Partitions.COUNT)
             .toList();
-    private final List<RecentTransactionOutcomes> decided =
-            Stream.generate(RecentTransactionOutcomes::new).limit(Partitions.COUNT).toList();
+    private final List<RecentTransactionOutcomes> decided = Stream.generate(RecentTransactionOutcomes::new)
+            .limit(Partitions.COUNT)
+            .toList();
     private final TreeSet<HalfMessage> byNextCheck =
             new TreeSet<>(Comparator.comparingLong(HalfMessage::nextCheckMs).thenComparingLong(HalfMessage::id));
     /** Interns group names, which many half messages share. */

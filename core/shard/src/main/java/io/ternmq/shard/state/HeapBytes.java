@@ -57,7 +57,9 @@ public final class HeapBytes {
                 : 0;
         // Internal groups are few and must be available even when the budget is exhausted.
         boolean isInternal = Names.isSystemGroup(group.name()) || group.name().equals(SettingKey.MQTT);
-        return (isInternal ? 0 : GROUP + 4L * group.name().length()) + of(group.attributes()) + 4L * Long.BYTES * delays;
+        return (isInternal ? 0 : GROUP + 4L * group.name().length())
+                + of(group.attributes())
+                + 4L * Long.BYTES * delays;
     }
 
     public static long ofSetting(SettingKey key, @Nullable String value) {

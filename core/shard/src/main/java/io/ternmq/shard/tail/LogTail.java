@@ -1,8 +1,5 @@
 package io.ternmq.shard.tail;
 
-import io.ternmq.shard.catalog.Catalog;
-import io.ternmq.shard.catalog.Permission;
-import io.ternmq.shard.catalog.Topic;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.ReadLimits;
 import io.ternmq.log.ReadResult;
@@ -12,6 +9,9 @@ import io.ternmq.log.TagFilter;
 import io.ternmq.log.index.IndexEntries;
 import io.ternmq.log.index.QueueIndex;
 import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.shard.catalog.Catalog;
+import io.ternmq.shard.catalog.Permission;
+import io.ternmq.shard.catalog.Topic;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

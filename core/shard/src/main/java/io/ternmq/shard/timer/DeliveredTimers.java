@@ -39,7 +39,8 @@ public final class DeliveredTimers {
                         record.wrap(buffer, index, length);
                         found[0] = record.topic().equals(key.topic())
                                 && key.uniqueKey().equals(record.property(PropertyNames.UNIQUE_KEY))
-                                && TimerRule.parseStored(record.property(PropertyNames.TIMER_OUT_MS), -1) == key.dueMs();
+                                && TimerRule.parseStored(record.property(PropertyNames.TIMER_OUT_MS), -1)
+                                        == key.dueMs();
                         return true;
                     },
                     scratch);

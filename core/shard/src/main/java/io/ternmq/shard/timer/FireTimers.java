@@ -1,5 +1,7 @@
 package io.ternmq.shard.timer;
 
+import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
@@ -7,8 +9,6 @@ import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.copy.MessageCopier;
 import io.ternmq.shard.record.TimersFired;
 import io.ternmq.shard.record.TimersFired.TopicCount;
-import io.ternmq.protocol.message.MessageRecord;
-import io.ternmq.protocol.message.PropertyNames;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

@@ -1,5 +1,6 @@
 package io.ternmq.shard.timer;
 
+import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.EncodedMessage;
@@ -7,7 +8,6 @@ import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.record.TimerCancelled;
 import io.ternmq.shard.record.TimersMoved;
 import io.ternmq.shard.state.Timers;
-import io.ternmq.protocol.message.MessageRecord;
 import org.agrona.DirectBuffer;
 
 /**

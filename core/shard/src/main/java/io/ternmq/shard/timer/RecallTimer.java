@@ -1,15 +1,5 @@
 package io.ternmq.shard.timer;
 
-import io.ternmq.shard.catalog.Topic;
-import io.ternmq.shard.command.Command;
-import io.ternmq.shard.command.Decision;
-import io.ternmq.shard.command.Outcome;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.record.FirstSendForgotten;
-import io.ternmq.shard.record.MessageId;
-import io.ternmq.shard.record.TimerCancelled;
-import io.ternmq.shard.state.TimerSlots;
-import io.ternmq.shard.state.Timers;
 import io.ternmq.log.LogReader;
 import io.ternmq.log.ReadLimits;
 import io.ternmq.log.ReadResult;
@@ -18,6 +8,16 @@ import io.ternmq.log.TagFilter;
 import io.ternmq.log.index.IndexEntries;
 import io.ternmq.log.index.QueueIndex;
 import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.command.Command;
+import io.ternmq.shard.command.Decision;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.Outcome;
+import io.ternmq.shard.record.FirstSendForgotten;
+import io.ternmq.shard.record.MessageId;
+import io.ternmq.shard.record.TimerCancelled;
+import io.ternmq.shard.state.TimerSlots;
+import io.ternmq.shard.state.Timers;
 
 /**
  * Cancels all timers with a given key. Searches the slots that cover their due time, matching a partial key hash in

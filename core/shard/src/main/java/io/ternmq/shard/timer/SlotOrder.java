@@ -1,9 +1,9 @@
 package io.ternmq.shard.timer;
 
-import io.ternmq.shard.state.TimerSlots;
-import io.ternmq.shard.state.Timers;
 import io.ternmq.log.index.IndexEntries;
 import io.ternmq.log.index.QueueIndex;
+import io.ternmq.shard.state.TimerSlots;
+import io.ternmq.shard.state.Timers;
 import java.util.Arrays;
 
 /**

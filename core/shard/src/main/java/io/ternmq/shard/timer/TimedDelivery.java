@@ -1,5 +1,7 @@
 package io.ternmq.shard.timer;
 
+import io.ternmq.log.CommitLog;
+import io.ternmq.log.index.IndexEntries;
 import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.Command;
@@ -12,8 +14,6 @@ import io.ternmq.shard.record.TimersMoved;
 import io.ternmq.shard.state.ShardState;
 import io.ternmq.shard.state.TimerSlots;
 import io.ternmq.shard.state.Timers;
-import io.ternmq.log.CommitLog;
-import io.ternmq.log.index.IndexEntries;
 import java.util.BitSet;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -53,7 +53,8 @@ public final class TimedDelivery implements Relocator {
      * @param dropped notified of messages whose topic or queue no longer exists
      * @param undelivered keeps messages whose delivery fails
      */
-    public TimedDelivery(CommitLog log, ShardState state, DroppedMessageListener dropped, UndeliveredMessages undelivered) {
+    public TimedDelivery(
+            CommitLog log, ShardState state, DroppedMessageListener dropped, UndeliveredMessages undelivered) {
         this.log = log;
         this.state = state;
         this.dropped = dropped;

@@ -1,9 +1,9 @@
 package io.ternmq.shard.timer;
 
-import io.ternmq.shard.state.TimerSlots;
 import io.ternmq.protocol.message.KeyHash;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.shard.state.TimerSlots;
 import java.util.Objects;
 
 /**

@@ -30,7 +30,8 @@ final class CheckDue extends Command {
         long nextCheckMs = decision.nowMs() + settings.checkIntervalMs();
         List<HalfCheck> rows = new ArrayList<>();
         discarder.begin();
-        for (HalfMessage half : decision.state().halfMessages().due(decision.nowMs(), TransactionCheckScheduler.COUNT_MAX)) {
+        for (HalfMessage half :
+                decision.state().halfMessages().due(decision.nowMs(), TransactionCheckScheduler.COUNT_MAX)) {
             if (half.checks() < settings.checksMax()) {
                 toCheck.add(half.checked(half.checks() + 1, nextCheckMs));
                 rows.add(new HalfCheck(half.id(), half.checks() + 1, nextCheckMs));

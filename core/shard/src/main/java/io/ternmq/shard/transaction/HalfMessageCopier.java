@@ -1,15 +1,15 @@
 package io.ternmq.shard.transaction;
 
-import io.ternmq.shard.catalog.Names;
-import io.ternmq.shard.command.EncodedMessage;
-import io.ternmq.shard.copy.MessageCopier;
-import io.ternmq.shard.record.HalfMessage;
 import io.ternmq.log.LogReader;
 import io.ternmq.log.LogReader.ReadStatus;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.MessageRecordPlaceholders;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.shard.catalog.Names;
+import io.ternmq.shard.command.EncodedMessage;
+import io.ternmq.shard.copy.MessageCopier;
+import io.ternmq.shard.record.HalfMessage;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
@@ -73,7 +73,8 @@ public final class HalfMessageCopier {
             EncodedMessage copy = copier.copyWithFallback(source, destination);
             byte[] bytes = new byte[copy.length()];
             copy.buffer().getBytes(copy.index(), bytes);
-            MessageRecordPlaceholders.fill(new UnsafeBuffer(bytes), 0, half.offset(), half.id(), source.storeTimestamp());
+            MessageRecordPlaceholders.fill(
+                    new UnsafeBuffer(bytes), 0, half.offset(), half.id(), source.storeTimestamp());
             return new CheckRequest(
                     new MessageRecord().wrap(new UnsafeBuffer(bytes), 0, bytes.length),
                     preparedBy == null ? "" : preparedBy);

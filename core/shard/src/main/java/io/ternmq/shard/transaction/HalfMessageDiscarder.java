@@ -1,5 +1,7 @@
 package io.ternmq.shard.transaction;
 
+import io.ternmq.log.CommitLog;
+import io.ternmq.log.LogFailedException;
 import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.catalog.Permission;
 import io.ternmq.shard.catalog.Topic;
@@ -8,8 +10,6 @@ import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.EncodedMessage;
 import io.ternmq.shard.record.HalfDecided;
 import io.ternmq.shard.record.HalfMessage;
-import io.ternmq.log.CommitLog;
-import io.ternmq.log.LogFailedException;
 import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.Objects;

@@ -1,5 +1,8 @@
 package io.ternmq.shard.transaction;
 
+import io.ternmq.log.CommitLog;
+import io.ternmq.log.ReadScratch;
+import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.AppendRule;
@@ -7,9 +10,6 @@ import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.copy.Relocator;
 import io.ternmq.shard.state.ShardState;
-import io.ternmq.log.CommitLog;
-import io.ternmq.log.ReadScratch;
-import io.ternmq.protocol.message.PropertyNames;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -28,11 +28,15 @@ public final class Transactions {
      * @param startedMs the startup time, in epoch milliseconds
      */
     public Transactions(
-            TransactionSettings settings, CommitLog log, ShardState state, LostHalfMessageListener lost, long startedMs) {
+            TransactionSettings settings,
+            CommitLog log,
+            ShardState state,
+            LostHalfMessageListener lost,
+            long startedMs) {
         this.settings = settings;
         this.copier = new HalfMessageCopier(log.reader(), () -> queueNo(state), new ReadScratch());
-        this.transactionCheckScheduler =
-                new TransactionCheckScheduler(settings, state, new HalfMessageDiscarder(log, copier), half -> checker.send(half), startedMs);
+        this.transactionCheckScheduler = new TransactionCheckScheduler(
+                settings, state, new HalfMessageDiscarder(log, copier), half -> checker.send(half), startedMs);
         this.relocator = new HalfMessageRelocator(state, copier, lost);
     }
 

@@ -2,11 +2,6 @@ package io.ternmq.shard.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ternmq.shard.catalog.CleanupPolicy;
-import io.ternmq.shard.catalog.TopicConfig;
-import io.ternmq.shard.record.TopicPut;
-import io.ternmq.shard.state.ShardState;
-import io.ternmq.shard.state.StateEffects;
 import io.ternmq.log.CommandLimits;
 import io.ternmq.log.LogSettings;
 import io.ternmq.protocol.message.HostAddress;
@@ -14,6 +9,11 @@ import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.MessageRecordEncoder;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.shard.catalog.CleanupPolicy;
+import io.ternmq.shard.catalog.TopicConfig;
+import io.ternmq.shard.record.TopicPut;
+import io.ternmq.shard.state.ShardState;
+import io.ternmq.shard.state.StateEffects;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.net.InetAddress;

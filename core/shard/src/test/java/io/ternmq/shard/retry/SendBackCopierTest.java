@@ -2,6 +2,12 @@ package io.ternmq.shard.retry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.protocol.message.HostAddress;
+import io.ternmq.protocol.message.MessageFields;
+import io.ternmq.protocol.message.MessageProperties;
+import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.message.MessageRecordEncoder;
+import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.catalog.RetryPolicy;
@@ -9,12 +15,6 @@ import io.ternmq.shard.command.AppendRule;
 import io.ternmq.shard.timer.PlaceTimer;
 import io.ternmq.shard.timer.TimerKey;
 import io.ternmq.shard.timer.TimerRule;
-import io.ternmq.protocol.message.HostAddress;
-import io.ternmq.protocol.message.MessageFields;
-import io.ternmq.protocol.message.MessageProperties;
-import io.ternmq.protocol.message.MessageRecord;
-import io.ternmq.protocol.message.MessageRecordEncoder;
-import io.ternmq.protocol.message.MessageRecordLayout;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -109,7 +109,8 @@ class SendBackCopierTest {
 
     @Test
     void afterTheLastRetryItIsADeadLetter() {
-        SendBackCopier.Copy copy = sendBackCopier.copy(record(16, Map.of("DELAY", "3")), group, LEFT_TO_THE_BROKER, NOW_MS);
+        SendBackCopier.Copy copy =
+                sendBackCopier.copy(record(16, Map.of("DELAY", "3")), group, LEFT_TO_THE_BROKER, NOW_MS);
         MessageRecord copied = read(copy);
 
         assertThat(copy.destination().name()).isEqualTo("%DLQ%g");
@@ -122,7 +123,8 @@ class SendBackCopierTest {
     @Test
     void whyItFailedLastStandsOnACopyAsOneShortLine() {
         SendBackCopier.Options options = new SendBackCopier.Options(-1, -1, "billing-1: boom\nat" + "x".repeat(400), 0);
-        MessageRecord copied = read(sendBackCopier.copy(record(0, Map.of("FAILURE", "before")), group, options, NOW_MS));
+        MessageRecord copied =
+                read(sendBackCopier.copy(record(0, Map.of("FAILURE", "before")), group, options, NOW_MS));
 
         assertThat(copied.property("FAILURE"))
                 .startsWith("billing-1: boom atxxx")
@@ -133,17 +135,19 @@ class SendBackCopierTest {
     @Test
     void aDeadLetterKnowsTheRetriesThatOnlyItsLeaseHasCounted() {
         SendBackCopier.Options options = new SendBackCopier.Options(-1, -1, "", 2);
-        assertThat(read(sendBackCopier.copy(record(0, Map.of()), group, options, NOW_MS)).reconsumeTimes())
+        assertThat(read(sendBackCopier.copy(record(0, Map.of()), group, options, NOW_MS))
+                        .reconsumeTimes())
                 .isEqualTo(2);
-        assertThat(read(sendBackCopier.copy(record(5, Map.of()), group, options, NOW_MS)).reconsumeTimes())
+        assertThat(read(sendBackCopier.copy(record(5, Map.of()), group, options, NOW_MS))
+                        .reconsumeTimes())
                 .isEqualTo(5);
     }
 
     @Test
     void aReasonThatDoesNotFitIsLeftOut() {
         Map<String, String> full = Map.of("P", "p".repeat(32_400));
-        MessageRecord copied =
-                read(sendBackCopier.copy(record(0, full), group, new SendBackCopier.Options(-1, -1, "x".repeat(300), 0), NOW_MS));
+        MessageRecord copied = read(sendBackCopier.copy(
+                record(0, full), group, new SendBackCopier.Options(-1, -1, "x".repeat(300), 0), NOW_MS));
 
         assertThat(copied.property("FAILURE")).isNull();
         assertThat(copied.property("P")).hasSize(32_400);
@@ -151,10 +155,12 @@ class SendBackCopierTest {
 
     @Test
     void theConsumerMayAllowFewerRetriesOrNone() {
-        assertThat(sendBackCopier.copy(record(2, Map.of()), group, new SendBackCopier.Options(0, 2), NOW_MS)
+        assertThat(sendBackCopier
+                        .copy(record(2, Map.of()), group, new SendBackCopier.Options(0, 2), NOW_MS)
                         .topic())
                 .isEqualTo("%DLQ%g");
-        assertThat(sendBackCopier.copy(record(0, Map.of()), group, new SendBackCopier.Options(-1, -1), NOW_MS)
+        assertThat(sendBackCopier
+                        .copy(record(0, Map.of()), group, new SendBackCopier.Options(-1, -1), NOW_MS)
                         .topic())
                 .isEqualTo("%DLQ%g");
     }

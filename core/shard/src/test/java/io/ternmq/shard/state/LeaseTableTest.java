@@ -3,9 +3,9 @@ package io.ternmq.shard.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.shard.record.HandOutMarked;
+import io.ternmq.shard.record.InFlightMessage;
 import io.ternmq.shard.record.LeasesChanged;
 import io.ternmq.shard.record.LeasesNoted;
-import io.ternmq.shard.record.InFlightMessage;
 import io.ternmq.shard.record.QueueLeaseState;
 import io.ternmq.shard.record.RecordInput;
 import io.ternmq.shard.record.RecordOutput;
@@ -58,10 +58,12 @@ class LeaseTableTest {
         LeaseTable now = new LeaseTable();
         Map<Long, InFlightMessage> expected = new TreeMap<>();
         for (int i = 0; i < 50; i++) {
-            InFlightMessage message =
-                    new InFlightMessage(random.nextInt(40), random.nextInt(70_000), (random.nextLong() >> 17) % (1L << 46));
+            InFlightMessage message = new InFlightMessage(
+                    random.nextInt(40), random.nextInt(70_000), (random.nextLong() >> 17) % (1L << 46));
             InFlightMessage kept = new InFlightMessage(
-                    message.offset(), Math.min(message.attempts(), InFlightMessageMap.ATTEMPTS_MAX), message.visibleMs());
+                    message.offset(),
+                    Math.min(message.attempts(), InFlightMessageMap.ATTEMPTS_MAX),
+                    message.visibleMs());
             long closed = random.nextInt(40);
             expected.put(message.offset(), kept);
             expected.remove(closed);

@@ -52,7 +52,11 @@ public final class ServerAdmin implements EngineAdmin {
     private final long timeoutMs;
 
     public ServerAdmin(
-            NameServers nameServers, Connections connections, RouteCache routeCache, OffsetClient offsetClient, long timeoutMs) {
+            NameServers nameServers,
+            Connections connections,
+            RouteCache routeCache,
+            OffsetClient offsetClient,
+            long timeoutMs) {
         this.nameServers = nameServers;
         this.brokers = new Brokers(nameServers, connections, timeoutMs);
         this.health = new ServerHealth(brokers, connections, timeoutMs);
@@ -135,21 +139,22 @@ public final class ServerAdmin implements EngineAdmin {
             return CompletableFuture.failedFuture(new InvalidRequestException(
                     "partitions: " + partitions + " (expected: 1.." + PARTITIONS_MAX + ")"));
         }
-        return routeCache.route(name)
+        return routeCache
+                .route(name)
                 .thenCompose(before -> {
                     int readable = Math.max(partitions, highest(before.readable()));
-                    return brokers.each(
-                            broker -> new Call(RequestCode.UPDATE_AND_CREATE_TOPIC, "create the topic " + name, timeoutMs)
-                                    .field("topic", name)
-                                    .field("defaultTopic", RouteCache.TEMPLATE_TOPIC)
-                                    .field("readQueueNums", readable)
-                                    .field("writeQueueNums", partitions)
-                                    .field("perm", READ_AND_WRITE)
-                                    .field("topicFilterType", "SINGLE_TAG")
-                                    .field("topicSysFlag", 0)
-                                    .field("order", false)
-                                    .field("attributes", changes(attributes))
-                                    .expect(broker));
+                    return brokers.each(broker -> new Call(
+                                    RequestCode.UPDATE_AND_CREATE_TOPIC, "create the topic " + name, timeoutMs)
+                            .field("topic", name)
+                            .field("defaultTopic", RouteCache.TEMPLATE_TOPIC)
+                            .field("readQueueNums", readable)
+                            .field("writeQueueNums", partitions)
+                            .field("perm", READ_AND_WRITE)
+                            .field("topicFilterType", "SINGLE_TAG")
+                            .field("topicSysFlag", 0)
+                            .field("order", false)
+                            .field("attributes", changes(attributes))
+                            .expect(broker));
                 })
                 .thenCompose(created -> awaitRoute(name, partitions, ROUTE_POLLS_MAX));
     }
@@ -257,7 +262,8 @@ public final class ServerAdmin implements EngineAdmin {
                         .body(MessageProperties.format(fields))
                         .expect(connections.to(new TreeMap<>(found).firstEntry().getValue()), response -> {
                             List<Map<String, String>> schedules = new ArrayList<>();
-                            for (JsonObject one : JsonObject.read(response.body()).objects("schedules")) {
+                            for (JsonObject one :
+                                    JsonObject.read(response.body()).objects("schedules")) {
                                 Map<String, String> values = new LinkedHashMap<>();
                                 one.names().forEach(field -> values.put(field, one.text(field, "")));
                                 schedules.add(values);
@@ -295,7 +301,8 @@ public final class ServerAdmin implements EngineAdmin {
      */
     private CompletableFuture<Void> commitOffsetsAt(String group, List<Partition> partitions, Instant time) {
         return CompletableFuture.allOf(partitions.stream()
-                .map(partition -> offsetClient.at(partition, time)
+                .map(partition -> offsetClient
+                        .at(partition, time)
                         .thenCompose(offset -> offsetClient.commit(group, Map.of(partition, offset))))
                 .toArray(CompletableFuture<?>[]::new));
     }

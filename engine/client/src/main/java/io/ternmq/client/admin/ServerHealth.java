@@ -3,8 +3,8 @@ package io.ternmq.client.admin;
 import io.ternmq.Health;
 import io.ternmq.client.json.JsonObject;
 import io.ternmq.client.wire.Call;
-import io.ternmq.client.wire.ServerConnection;
 import io.ternmq.client.wire.Connections;
+import io.ternmq.client.wire.ServerConnection;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.runtime.message.Awaiting;
 import java.util.ArrayList;
@@ -51,7 +51,8 @@ final class ServerHealth {
         return new Call(RequestCode.GET_BROKER_RUNTIME_INFO, "check the health of broker " + name, timeoutMs)
                 .expect(
                         broker,
-                        response -> status(name, JsonObject.read(response.body()).object("table")))
+                        response ->
+                                status(name, JsonObject.read(response.body()).object("table")))
                 .exceptionally(failure -> new BrokerStatus(
                         false, List.of(String.valueOf(Awaiting.cause(failure).getMessage()))));
     }

@@ -2,11 +2,11 @@ package io.ternmq.client.lease;
 
 import io.ternmq.LeaseLostException;
 import io.ternmq.TernMQException;
+import io.ternmq.client.wire.Request;
 import io.ternmq.client.wire.RequestBatcher;
+import io.ternmq.client.wire.RequestWriter;
 import io.ternmq.client.wire.ServerConnection;
 import io.ternmq.client.wire.WireErrors;
-import io.ternmq.client.wire.Request;
-import io.ternmq.client.wire.RequestWriter;
 import io.ternmq.protocol.remoting.ReceiptHandle;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RequestCode;

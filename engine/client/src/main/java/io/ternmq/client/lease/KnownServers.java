@@ -59,7 +59,10 @@ public final class KnownServers {
     }
 
     private CompletableFuture<Boolean> probe(ServerConnection serverConnection) {
-        return new Call(RequestCode.GET_BROKER_RUNTIME_INFO, "identify the server at " + serverConnection.address(), timeoutMs)
+        return new Call(
+                        RequestCode.GET_BROKER_RUNTIME_INFO,
+                        "identify the server at " + serverConnection.address(),
+                        timeoutMs)
                 .expect(serverConnection, response -> {
                     String product =
                             JsonObject.read(response.body()).object("table").text("product", "");

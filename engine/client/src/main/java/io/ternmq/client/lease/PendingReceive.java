@@ -82,7 +82,11 @@ final class PendingReceive {
         if (index == brokers.size()) {
             waitForAny(brokers);
         } else {
-            poll(brokers.get(index), 0, () -> pollEach(brokers, index + 1), unreachable -> pollEach(brokers, index + 1));
+            poll(
+                    brokers.get(index),
+                    0,
+                    () -> pollEach(brokers, index + 1),
+                    unreachable -> pollEach(brokers, index + 1));
         }
     }
 

@@ -32,7 +32,9 @@ final class Polls {
      * @param buffer buffers the messages
      */
     Poll join(
-            String broker, Supplier<CompletableFuture<List<LeasedMessage>>> request, Consumer<List<LeasedMessage>> buffer) {
+            String broker,
+            Supplier<CompletableFuture<List<LeasedMessage>>> request,
+            Consumer<List<LeasedMessage>> buffer) {
         CompletableFuture<Boolean> created = new CompletableFuture<>();
         CompletableFuture<Boolean> existing = byBroker.putIfAbsent(broker, created);
         if (existing != null) {

@@ -61,7 +61,8 @@ public final class PopClient {
     /** Receives messages; the list is empty if none arrives in time. */
     public CompletableFuture<List<LeasedMessage>> receive(LeaseRequest request) {
         if (closed) {
-            return CompletableFuture.failedFuture(new ClosedException("the member of " + context.group() + " has left"));
+            return CompletableFuture.failedFuture(
+                    new ClosedException("the member of " + context.group() + " has left"));
         }
         TopicBuffer buffer = new TopicBuffer(request.topic());
         List<LeasedMessage> earlier = buffer.pollBuffered(request);
@@ -196,7 +197,9 @@ public final class PopClient {
                 lease,
                 "nack",
                 call -> call.field("invisibleTime", delayMs)
-                        .field("maxReconsumeTimes", Math.max(0, attemptsMax - 1)), // also distinguishes a nack from an extension
+                        .field(
+                                "maxReconsumeTimes",
+                                Math.max(0, attemptsMax - 1)), // also distinguishes a nack from an extension
                 response -> null);
     }
 
@@ -253,11 +256,15 @@ public final class PopClient {
                 .field("originTopic", topic)
                 .field("unitMode", false)
                 .field("bname", origin.broker())
-                .field("retries", message.attempt() - 1); // this field and the next are TernMQ extensions, which other servers ignore
+                .field(
+                        "retries",
+                        message.attempt()
+                                - 1); // this field and the next are TernMQ extensions, which other servers ignore
         if (!reason.isEmpty()) {
             call.field("failure", reason);
         }
-        return withAttemptsMax(attemptsMax > message.attempt() ? attemptsMax : 0, call).expect(serverConnection);
+        return withAttemptsMax(attemptsMax > message.attempt() ? attemptsMax : 0, call)
+                .expect(serverConnection);
     }
 
     /** Releases buffered messages that were never delivered to the application. */

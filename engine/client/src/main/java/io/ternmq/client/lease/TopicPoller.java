@@ -113,15 +113,17 @@ final class TopicPoller {
         }
         return context.member().lane().isEmpty()
                 ? pop(serverConnection, broker, request, waitMs)
-                : requireLaneSupport(serverConnection).thenCompose(known -> pop(serverConnection, broker, request, waitMs));
+                : requireLaneSupport(serverConnection)
+                        .thenCompose(known -> pop(serverConnection, broker, request, waitMs));
     }
 
     /** Requires a TernMQ server; any other would ignore the lane and deliver base messages. */
     private CompletableFuture<ServerConnection> requireLaneSupport(ServerConnection serverConnection) {
         return context.servers().isTern(serverConnection).thenApply(isTern -> {
             if (!isTern) {
-                throw new UnsupportedException("lane: '" + context.member().lane().orElse("") + "' (expected: none, as "
-                        + serverConnection.address() + " is not a TernMQ server)");
+                throw new UnsupportedException(
+                        "lane: '" + context.member().lane().orElse("") + "' (expected: none, as "
+                                + serverConnection.address() + " is not a TernMQ server)");
             }
             return serverConnection;
         });
@@ -158,7 +160,8 @@ final class TopicPoller {
         return isMore && !context.servers().isKnownAsTern(serverConnection) ? COUNT_MAX : request.countMax();
     }
 
-    private List<LeasedMessage> read(String what, String broker, ServerConnection serverConnection, RemotingFrame response) {
+    private List<LeasedMessage> read(
+            String what, String broker, ServerConnection serverConnection, RemotingFrame response) {
         missing = response.code() == ResponseCode.TOPIC_NOT_EXIST;
         return switch (response.code()) {
             case ResponseCode.SUCCESS ->

@@ -2,8 +2,8 @@ package io.ternmq.client.member;
 
 import io.ternmq.UnavailableException;
 import io.ternmq.client.route.RouteCache;
-import io.ternmq.client.wire.ServerConnection;
 import io.ternmq.client.wire.Connections;
+import io.ternmq.client.wire.ServerConnection;
 import io.ternmq.client.wire.WireErrors;
 import io.ternmq.protocol.remoting.HostPort;
 import java.util.List;

@@ -8,11 +8,11 @@ import io.ternmq.UnavailableException;
 import io.ternmq.client.json.JsonObject;
 import io.ternmq.client.route.RouteCache;
 import io.ternmq.client.wire.Call;
-import io.ternmq.client.wire.ServerConnection;
 import io.ternmq.client.wire.ConnectionListener;
 import io.ternmq.client.wire.Connections;
-import io.ternmq.client.wire.WireErrors;
 import io.ternmq.client.wire.PushResponse;
+import io.ternmq.client.wire.ServerConnection;
+import io.ternmq.client.wire.WireErrors;
 import io.ternmq.engine.MemberOptions;
 import io.ternmq.protocol.remoting.HostPort;
 import io.ternmq.protocol.remoting.RemotingFrame;
@@ -61,7 +61,8 @@ public final class ClientRegistration implements ConnectionListener {
     private final AtomicLong version = new AtomicLong();
 
     /** The dependencies; {@code timeoutMs} is the request timeout. */
-    public record Parts(String clientId, Connections connections, RouteCache routes, EpochClock clock, long timeoutMs) {}
+    public record Parts(
+            String clientId, Connections connections, RouteCache routes, EpochClock clock, long timeoutMs) {}
 
     public ClientRegistration(Parts parts) {
         this(parts, parts.connections()::schedule);
@@ -267,8 +268,10 @@ public final class ClientRegistration implements ConnectionListener {
 
     /** Sends a heartbeat to all brokers and completes on the first success. */
     private CompletableFuture<Void> heartbeatAny() {
-        List<CompletableFuture<Void>> sent =
-                routeCache.brokers().stream().map(connections::to).map(this::sendHeartbeat).toList();
+        List<CompletableFuture<Void>> sent = routeCache.brokers().stream()
+                .map(connections::to)
+                .map(this::sendHeartbeat)
+                .toList();
         CompletableFuture<Void> result = new CompletableFuture<>();
         CompletableFuture<?> unused = CompletableFuture.allOf(sent.toArray(CompletableFuture<?>[]::new))
                 .whenComplete((all, failure) -> {
@@ -325,9 +328,9 @@ public final class ClientRegistration implements ConnectionListener {
             return PushResponse.rejected(ResponseCode.SYSTEM_ERROR, "this client is not in the group '" + name + "'");
         }
         String threads = Boolean.parseBoolean(request.get("jstackEnable")) ? ThreadStacks.text() : "";
-        return PushResponse.of(
-                new HeartbeatBody(clientId, List.of(), group.mergedOptions().stream().toList(), version.get())
-                        .running(group.sinceMs(), threads));
+        return PushResponse.of(new HeartbeatBody(
+                        clientId, List.of(), group.mergedOptions().stream().toList(), version.get())
+                .running(group.sinceMs(), threads));
     }
 
     /** Fetches the member list from any broker, since all members register with every broker. */

@@ -60,7 +60,8 @@ final class JoinedGroup {
             if (other != null && !isSame(filter, other)) {
                 throw new InvalidRequestException("filter of topic '" + topic + "' in group '" + mine.group() + "': "
                         + filter.expression() + " (expected: " + other.expression()
-                        + ", like the group's other consumers; use one group per filter, or one filter that matches" + " both)");
+                        + ", like the group's other consumers; use one group per filter, or one filter that matches"
+                        + " both)");
             }
         });
     }

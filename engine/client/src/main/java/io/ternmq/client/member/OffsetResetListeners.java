@@ -2,9 +2,9 @@ package io.ternmq.client.member;
 
 import io.ternmq.Partition;
 import io.ternmq.client.json.JsonObject;
-import io.ternmq.client.wire.ServerConnection;
 import io.ternmq.client.wire.Connections;
 import io.ternmq.client.wire.PushResponse;
+import io.ternmq.client.wire.ServerConnection;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RequestCode;
 import java.util.HashMap;

@@ -53,8 +53,7 @@ public final class PropertiesText {
 
     private void putUserProperty(String name, String value) {
         if (ReservedProperties.contains(name)) {
-            throw new InvalidRequestException(
-                    "property: '" + name + "' (expected: a name that is not reserved)");
+            throw new InvalidRequestException("property: '" + name + "' (expected: a name that is not reserved)");
         }
         if (name.indexOf(NAME_END) >= 0) {
             throw new InvalidRequestException("property: '" + name + "' (expected: a name without separators)");

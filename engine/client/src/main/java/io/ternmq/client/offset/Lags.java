@@ -26,7 +26,8 @@ public final class Lags {
     private final EpochClock clock;
     private final long timeoutMs;
 
-    public Lags(RouteCache routeCache, OffsetClient offsetClient, PullClient pullClient, EpochClock clock, long timeoutMs) {
+    public Lags(
+            RouteCache routeCache, OffsetClient offsetClient, PullClient pullClient, EpochClock clock, long timeoutMs) {
         this.routeCache = routeCache;
         this.offsetClient = offsetClient;
         this.pullClient = pullClient;
@@ -36,7 +37,8 @@ public final class Lags {
 
     /** Returns a group's lag on a topic; zero if either does not exist. */
     public CompletableFuture<Lag> find(String group, String topic) {
-        return routeCache.readable(topic)
+        return routeCache
+                .readable(topic)
                 .thenCompose(partitions -> sum(partitions.stream()
                         .map(partition -> find(group, partition))
                         .toList()));
@@ -54,14 +56,15 @@ public final class Lags {
                 return lag(partition, committed);
             }
             return exists(group, partition)
-                    .thenCompose(exists ->
-                            exists ? lag(partition, committed) : CompletableFuture.completedFuture(Lag.NONE));
+                    .thenCompose(
+                            exists -> exists ? lag(partition, committed) : CompletableFuture.completedFuture(Lag.NONE));
         });
     }
 
     private CompletableFuture<Boolean> exists(String group, Partition partition) {
         String what = "find the group " + group;
-        return routeCache.find(partition)
+        return routeCache
+                .find(partition)
                 .thenCompose(serverConnection -> new Call(RequestCode.GET_SUBSCRIPTIONGROUP_CONFIG, what, timeoutMs)
                         .field("group", group)
                         .to(serverConnection, response -> switch (response.code()) {
@@ -87,7 +90,8 @@ public final class Lags {
     private CompletableFuture<Duration> age(Partition partition, long offset) {
         ReadRequest oldest =
                 new ReadRequest(ReadRequest.TOOLS_GROUP, partition, offset, Filter.all(), 1, Duration.ZERO);
-        return pullClient.read(oldest)
+        return pullClient
+                .read(oldest)
                 .thenApply(response -> response.messages().isEmpty()
                         ? Duration.ZERO
                         : positive(Duration.between(

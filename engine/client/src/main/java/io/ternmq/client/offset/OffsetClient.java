@@ -43,7 +43,8 @@ public final class OffsetClient {
         Call call = call(RequestCode.QUERY_CONSUMER_OFFSET, partition)
                 .field("consumerGroup", group)
                 .field("setZeroIfNotFound", false);
-        return routeCache.find(partition)
+        return routeCache
+                .find(partition)
                 .thenCompose(serverConnection -> call.to(serverConnection, response -> switch (response.code()) {
                     case ResponseCode.SUCCESS -> OptionalLong.of(response.getLong("offset"));
                     case ResponseCode.QUERY_NOT_FOUND -> OptionalLong.empty();
@@ -73,7 +74,8 @@ public final class OffsetClient {
     }
 
     private CompletableFuture<Long> fetchOffset(Call call, Partition partition) {
-        return routeCache.find(partition)
+        return routeCache
+                .find(partition)
                 .thenCompose(serverConnection -> call.expect(serverConnection, response -> response.getLong("offset")));
     }
 }

@@ -1,14 +1,14 @@
 package io.ternmq.client.offset;
 
 import io.netty.buffer.ByteBuf;
-import io.ternmq.client.message.RecordReader;
 import io.ternmq.client.message.ExactTagFilter;
+import io.ternmq.client.message.RecordReader;
 import io.ternmq.client.route.RouteCache;
 import io.ternmq.client.wire.Call;
 import io.ternmq.client.wire.ServerConnection;
 import io.ternmq.client.wire.WireErrors;
-import io.ternmq.engine.ReadResponse;
 import io.ternmq.engine.ReadRequest;
+import io.ternmq.engine.ReadResponse;
 import io.ternmq.protocol.remoting.PullRequest;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RequestCode;
@@ -71,7 +71,8 @@ public final class PullClient {
     }
 
     private <M> CompletableFuture<Found<M>> read(ReadRequest request, Records<M> records, long deadlineNs) {
-        return routeCache.find(request.partition())
+        return routeCache
+                .find(request.partition())
                 .thenCompose(serverConnection -> pull(serverConnection, request, records, deadlineNs))
                 .thenCompose(response -> {
                     boolean timedOut = nanoClock.nanoTime() - deadlineNs >= 0;
@@ -112,7 +113,8 @@ public final class PullClient {
 
     private <M> Found<M> decode(ReadRequest request, Records<M> records, RemotingFrame response) {
         return switch (response.code()) {
-            case ResponseCode.SUCCESS -> new Found<>(records.read(response.body()), response.getLong("nextBeginOffset"));
+            case ResponseCode.SUCCESS ->
+                new Found<>(records.read(response.body()), response.getLong("nextBeginOffset"));
             case ResponseCode.PULL_NOT_FOUND ->
                 new Found<>(List.of(), response.getLong("nextBeginOffset", request.offset()));
             case ResponseCode.PULL_RETRY_IMMEDIATELY, ResponseCode.PULL_OFFSET_MOVED ->

@@ -15,10 +15,10 @@ import io.ternmq.client.message.RecordReader;
 import io.ternmq.client.route.RouteCache;
 import io.ternmq.client.send.SendClient;
 import io.ternmq.client.wire.Call;
-import io.ternmq.client.wire.ServerConnection;
 import io.ternmq.client.wire.Connections;
-import io.ternmq.client.wire.WireErrors;
 import io.ternmq.client.wire.PushResponse;
+import io.ternmq.client.wire.ServerConnection;
+import io.ternmq.client.wire.WireErrors;
 import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.engine.RequestState;
 import io.ternmq.engine.StoredMessage;
@@ -109,7 +109,8 @@ public final class Replies {
                 clientRegistration.clientId(),
                 PropertyNames.TTL,
                 Long.toString(timeout.toMillis()));
-        CompletableFuture<?> unused = clientRegistration.joinProducers(producerGroup)
+        CompletableFuture<?> unused = clientRegistration
+                .joinProducers(producerGroup)
                 .thenCompose(known -> sendClient.send(partition, message, reserved))
                 .whenComplete((receipt, failure) -> {
                     if (failure != null) {
@@ -202,10 +203,8 @@ public final class Replies {
             }
             return PushResponse.OK;
         } catch (BadFieldException unreadable) {
-            future.completeExceptionally(
-                    new OutcomeUnknownException("malformed reply to a request", unreadable));
-            return PushResponse.rejected(
-                    ResponseCode.SYSTEM_ERROR, "malformed reply: " + unreadable.getMessage());
+            future.completeExceptionally(new OutcomeUnknownException("malformed reply to a request", unreadable));
+            return PushResponse.rejected(ResponseCode.SYSTEM_ERROR, "malformed reply: " + unreadable.getMessage());
         }
     }
 

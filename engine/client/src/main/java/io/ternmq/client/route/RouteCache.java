@@ -6,8 +6,8 @@ import io.ternmq.Partition;
 import io.ternmq.UnavailableException;
 import io.ternmq.client.json.JsonObject;
 import io.ternmq.client.wire.Call;
-import io.ternmq.client.wire.ServerConnection;
 import io.ternmq.client.wire.Connections;
+import io.ternmq.client.wire.ServerConnection;
 import io.ternmq.client.wire.WireErrors;
 import io.ternmq.protocol.remoting.HostPort;
 import io.ternmq.protocol.remoting.RequestCode;
@@ -161,8 +161,7 @@ public final class RouteCache {
                         .field("topic", topic)
                         .field("acceptStandardJsonOnly", true),
                 response -> switch (response.code()) {
-                    case ResponseCode.SUCCESS ->
-                        cache(topic, TopicRoute.read(topic, JsonObject.read(response.body())));
+                    case ResponseCode.SUCCESS -> cache(topic, TopicRoute.read(topic, JsonObject.read(response.body())));
                     case ResponseCode.TOPIC_NOT_EXIST -> {
                         byTopic.computeIfPresent(
                                 topic,

@@ -26,7 +26,8 @@ final class HalfSend extends Send {
     @Override
     void onStored(SendReceipt receipt, RemotingFrame response) {
         try {
-            long position = OffsetMessageId.decode(response.getRequired("msgId")).position();
+            long position =
+                    OffsetMessageId.decode(response.getRequired("msgId")).position();
             String transactionId = response.get("transactionId");
             result.complete(new PreparedMessage(
                     receipt, context().producerGroup(), position, transactionId == null ? "" : transactionId));

@@ -100,7 +100,8 @@ public final class RecallClient {
     /** A handle is Base64 of: version, topic, broker, time, key; one space between them. */
     private static String broker(String handle) {
         try {
-            String[] fields = new String(Base64.getUrlDecoder().decode(handle.getBytes(UTF_8)), UTF_8).split(" ", HANDLE_FIELDS);
+            String[] fields =
+                    new String(Base64.getUrlDecoder().decode(handle.getBytes(UTF_8)), UTF_8).split(" ", HANDLE_FIELDS);
             if (fields.length == HANDLE_FIELDS) {
                 return fields[BROKER];
             }

@@ -4,9 +4,9 @@ import io.ternmq.OutcomeUnknownException;
 import io.ternmq.Partition;
 import io.ternmq.SendReceipt;
 import io.ternmq.TernMQException;
-import io.ternmq.client.wire.WireErrors;
 import io.ternmq.client.wire.Request;
 import io.ternmq.client.wire.RequestWriter;
+import io.ternmq.client.wire.WireErrors;
 import io.ternmq.protocol.remoting.BadFieldException;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RequestCode;
@@ -86,7 +86,8 @@ abstract class Send extends Request {
     private void accepted(RemotingFrame response) {
         SendReceipt receipt;
         try {
-            receipt = receipt(response.getInt("queueId"), response.getLong("queueOffset"), response.get("recallHandle"));
+            receipt =
+                    receipt(response.getInt("queueId"), response.getLong("queueOffset"), response.get("recallHandle"));
         } catch (BadFieldException unreadable) {
             fail(new OutcomeUnknownException("cannot " + description() + ": malformed response", unreadable));
             return;
@@ -96,7 +97,8 @@ abstract class Send extends Request {
 
     final SendReceipt receipt(int queueId, long offset, @Nullable String recallHandle) {
         Partition requested = encoded.partition();
-        Partition partition = queueId == requested.id() ? requested : new Partition(requested.topic(), requested.broker(), queueId);
+        Partition partition =
+                queueId == requested.id() ? requested : new Partition(requested.topic(), requested.broker(), queueId);
         return new SendReceipt(encoded.id(), partition, offset, Optional.ofNullable(recallHandle));
     }
 
@@ -110,7 +112,8 @@ abstract class Send extends Request {
      * Maps a response to an exception, or to null on success. Invalidates the route if the error suggests that it is
      * stale.
      */
-    static @Nullable TernMQException toException(String what, RemotingFrame response, SendContext context, WireMessage encoded) {
+    static @Nullable TernMQException toException(
+            String what, RemotingFrame response, SendContext context, WireMessage encoded) {
         return switch (response.code()) {
             case ResponseCode.SUCCESS -> null;
             case ResponseCode.TOPIC_NOT_EXIST,

@@ -1,7 +1,7 @@
 package io.ternmq.client.send;
 
-import io.ternmq.client.wire.RequestBatcher;
 import io.ternmq.client.wire.Request;
+import io.ternmq.client.wire.RequestBatcher;
 import java.util.ArrayList;
 import java.util.List;
 

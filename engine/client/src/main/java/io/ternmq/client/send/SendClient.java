@@ -130,7 +130,8 @@ public final class SendClient {
         PropertiesText properties = new PropertiesText().add(message);
         reserved.forEach(properties::put);
         Bodies.Encoded body = bodies.encode(message.body());
-        return new WireMessage(partition, message.id(), properties.toBytes(), body.bytes(), 0, body.sysFlag(), clock.time());
+        return new WireMessage(
+                partition, message.id(), properties.toBytes(), body.bytes(), 0, body.sysFlag(), clock.time());
     }
 
     /** Encodes without compression, because all messages of a batch share one flag. */

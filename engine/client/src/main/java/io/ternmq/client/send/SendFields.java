@@ -19,7 +19,8 @@ final class SendFields {
         return write(out, code, context, first, NONE).field("m", "true");
     }
 
-    private static RequestWriter write(RequestWriter out, int code, SendContext context, WireMessage encoded, byte[] properties) {
+    private static RequestWriter write(
+            RequestWriter out, int code, SendContext context, WireMessage encoded, byte[] properties) {
         return out.begin(code)
                 .field("a", context.producerGroup())
                 .field("b", encoded.partition().topic())

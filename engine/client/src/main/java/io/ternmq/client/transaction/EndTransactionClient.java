@@ -67,10 +67,7 @@ public final class EndTransactionClient {
 
     /** Responds to a transaction check. The broker repeats the check if the response is lost. */
     CompletableFuture<Void> respondToCheck(ServerConnection broker, HalfMessageRef ref, Decision decision) {
-        return end(
-                        new Call(RequestCode.END_TRANSACTION, "respond to a transaction check", timeoutMs),
-                        ref,
-                        decision)
+        return end(new Call(RequestCode.END_TRANSACTION, "respond to a transaction check", timeoutMs), ref, decision)
                 .field("fromTransactionCheck", true)
                 .expect(broker);
     }

@@ -9,4 +9,5 @@ package io.ternmq.client.transaction;
  * @param id the message id
  * @param transactionId the broker's transaction id, or empty
  */
-record HalfMessageRef(String producerGroup, String topic, long position, long offset, String id, String transactionId) {}
+record HalfMessageRef(
+        String producerGroup, String topic, long position, long offset, String id, String transactionId) {}

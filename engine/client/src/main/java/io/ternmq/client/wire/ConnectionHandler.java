@@ -44,7 +44,9 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
 
     /** A plaintext server just closes the connection, without a TLS alert. */
     private static SSLException handshakeFailure(Throwable cause) {
-        return cause instanceof SSLException ssl ? ssl : new SSLException("connection closed during the TLS handshake", cause);
+        return cause instanceof SSLException ssl
+                ? ssl
+                : new SSLException("connection closed during the TLS handshake", cause);
     }
 
     @Override

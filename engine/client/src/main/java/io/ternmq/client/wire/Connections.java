@@ -113,7 +113,8 @@ public final class Connections implements AutoCloseable {
         CompletableFuture<Void> ended = CompletableFuture.allOf(
                 byAddress.values().stream().map(ServerConnection::close).toArray(CompletableFuture<?>[]::new));
         if (inEventLoop()) {
-            CompletableFuture<?> unused = ended.thenApply(nothing -> shutdownLoops().isDone());
+            CompletableFuture<?> unused =
+                    ended.thenApply(nothing -> shutdownLoops().isDone());
             return;
         }
         try {

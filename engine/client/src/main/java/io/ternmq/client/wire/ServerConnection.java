@@ -112,8 +112,8 @@ public final class ServerConnection {
         if (closed) {
             request.fail(closedFailure(request));
         } else if (!reserve(request.heldBytes())) {
-            request.fail(
-                    new BusyException("cannot " + request.description() + ": " + heldRequests + " requests with " + heldBytes
+            request.fail(new BusyException(
+                    "cannot " + request.description() + ": " + heldRequests + " requests with " + heldBytes
                             + " bytes are in flight to " + address + " (expected: at most "
                             + context.limits().requestsMax() + " with "
                             + context.limits().requestBytesMax() + " bytes)"));

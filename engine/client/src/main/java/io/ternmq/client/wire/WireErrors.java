@@ -48,7 +48,8 @@ public final class WireErrors {
 
     /** RocketMQ's brokers append a stack trace to the remark. */
     private static String firstLine(@Nullable String remark) {
-        return remark == null ? "rejected"
+        return remark == null
+                ? "rejected"
                 : remark.lines()
                         .filter(line -> !line.isBlank())
                         .findFirst()

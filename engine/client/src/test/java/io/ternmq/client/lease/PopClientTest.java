@@ -56,8 +56,8 @@ class PopClientTest {
             false,
             Optional.empty(),
             StartAt.EARLIEST);
-    private final PopClient popClient = new PopClient(
-            new PopContext(member, routeCache, connections, new KnownServers(5_000), nowMs::get, System::nanoTime, 5_000));
+    private final PopClient popClient = new PopClient(new PopContext(
+            member, routeCache, connections, new KnownServers(5_000), nowMs::get, System::nanoTime, 5_000));
 
     @BeforeEach
     void haveNothing() {

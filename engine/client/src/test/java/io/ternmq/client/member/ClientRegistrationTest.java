@@ -37,10 +37,10 @@ class ClientRegistrationTest {
     private final TurnedTimer timer = new TurnedTimer();
     private final Connections connections = new Connections(
             new ConnectionSettings(1, ConnectionLimits.DEFAULT, Optional.empty(), Optional.empty()), System::nanoTime);
-    private final RouteCache routeCache =
-            new RouteCache(new NameServers(connections, List.of(server.address())), connections, System::nanoTime, 5_000);
-    private final ClientRegistration clientRegistration =
-            new ClientRegistration(new ClientRegistration.Parts("me", connections, routeCache, System::currentTimeMillis, 5_000), timer);
+    private final RouteCache routeCache = new RouteCache(
+            new NameServers(connections, List.of(server.address())), connections, System::nanoTime, 5_000);
+    private final ClientRegistration clientRegistration = new ClientRegistration(
+            new ClientRegistration.Parts("me", connections, routeCache, System::currentTimeMillis, 5_000), timer);
 
     @AfterEach
     void close() {
@@ -109,7 +109,8 @@ class ClientRegistrationTest {
                 false,
                 Optional.empty(),
                 StartAt.EARLIEST);
-        ClientRegistration.Membership membership = clientRegistration.join(terms, () -> {}).join();
+        ClientRegistration.Membership membership =
+                clientRegistration.join(terms, () -> {}).join();
         assertThat(membership.clients()).containsExactly("me", "other");
         assertThat(LocalBroker.asked(server, RequestCode.CHECK_CLIENT_CONFIG)).hasSize(1);
     }
@@ -117,7 +118,8 @@ class ClientRegistrationTest {
     @Test
     void aLaneIsLeftWhenItsLastMemberHereGoes() {
         serve();
-        ClientRegistration.Membership base = clientRegistration.join(terms(Optional.empty()), () -> {}).join();
+        ClientRegistration.Membership base =
+                clientRegistration.join(terms(Optional.empty()), () -> {}).join();
         ClientRegistration.Membership first =
                 clientRegistration.join(terms(Optional.of("blue")), () -> {}).join();
         ClientRegistration.Membership second =

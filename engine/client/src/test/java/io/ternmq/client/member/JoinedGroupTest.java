@@ -70,7 +70,8 @@ class JoinedGroupTest {
     }
 
     private static JoinedGroup.Joined member(Optional<String> lane, Map<String, Filter> topics) {
-        MemberOptions terms = new MemberOptions("billing", MemberOptions.Mode.LEASED, topics, false, lane, StartAt.EARLIEST);
+        MemberOptions terms =
+                new MemberOptions("billing", MemberOptions.Mode.LEASED, topics, false, lane, StartAt.EARLIEST);
         return new JoinedGroup.Joined(terms, () -> {});
     }
 }

@@ -15,8 +15,8 @@ import io.ternmq.client.wire.LocalBroker;
 import io.ternmq.client.wire.LocalServer;
 import io.ternmq.client.wire.LocalServer.Answer;
 import io.ternmq.client.wire.LocalServer.Asked;
-import io.ternmq.engine.ReadResponse;
 import io.ternmq.engine.ReadRequest;
+import io.ternmq.engine.ReadResponse;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
 import java.time.Duration;
@@ -38,8 +38,8 @@ class PullClientTest {
     private final LocalServer server = new LocalServer(asked -> null);
     private final Connections connections = new Connections(
             new ConnectionSettings(1, ConnectionLimits.DEFAULT, Optional.empty(), Optional.empty()), nowNs::get);
-    private final RouteCache routeCache =
-            new RouteCache(new NameServers(connections, List.of(server.address())), connections, nowNs::get, TIMEOUT_MS);
+    private final RouteCache routeCache = new RouteCache(
+            new NameServers(connections, List.of(server.address())), connections, nowNs::get, TIMEOUT_MS);
     private final PullClient pullClient = new PullClient(routeCache, System::currentTimeMillis, nowNs::get, TIMEOUT_MS);
 
     @AfterEach
@@ -75,7 +75,12 @@ class PullClientTest {
             case RequestCode.GET_MAX_OFFSET -> Answer.ok(Map.of("offset", "3"));
             default -> new Answer(ResponseCode.PULL_NOT_FOUND, Map.of());
         }));
-        Lags lags = new Lags(routeCache, new OffsetClient(routeCache, TIMEOUT_MS), pullClient, System::currentTimeMillis, TIMEOUT_MS);
+        Lags lags = new Lags(
+                routeCache,
+                new OffsetClient(routeCache, TIMEOUT_MS),
+                pullClient,
+                System::currentTimeMillis,
+                TIMEOUT_MS);
         assertThat(lags.find("billing", "orders").join().messages()).isEqualTo(3);
         assertThat(pulls())
                 .extracting(pull -> pull.fields().get("consumerGroup"))

@@ -35,10 +35,10 @@ class SendClientTest {
     private final LocalServer server = new LocalServer(asked -> null);
     private final Connections connections = new Connections(
             new ConnectionSettings(1, ConnectionLimits.DEFAULT, Optional.empty(), Optional.empty()), System::nanoTime);
-    private final RouteCache routeCache =
-            new RouteCache(new NameServers(connections, List.of(server.address())), connections, System::nanoTime, 5_000);
-    private final SendClient sendClient =
-            new SendClient(new SendContext("producers", 2_000, routeCache), new Bodies(4_096), System::currentTimeMillis);
+    private final RouteCache routeCache = new RouteCache(
+            new NameServers(connections, List.of(server.address())), connections, System::nanoTime, 5_000);
+    private final SendClient sendClient = new SendClient(
+            new SendContext("producers", 2_000, routeCache), new Bodies(4_096), System::currentTimeMillis);
 
     @AfterEach
     void close() {
@@ -81,8 +81,8 @@ class SendClientTest {
     void aRouteToWhoDoesNotAnswerIsAskedForAnew() {
         server.behave(LocalBroker.routes(Map.of("a", server.address()), asked -> null));
         Partition partition = routeCache.writable("orders").join().get(0);
-        var impatient =
-                new SendClient(new SendContext("producers", 50, routeCache), new Bodies(4_096), System::currentTimeMillis);
+        var impatient = new SendClient(
+                new SendContext("producers", 50, routeCache), new Bodies(4_096), System::currentTimeMillis);
 
         assertThat(impatient.send(partition, message("one"))).failsWithin(Duration.ofSeconds(5));
 

@@ -28,8 +28,8 @@ class TopicCreationGateTest {
     private final LocalServer server = new LocalServer(asked -> null);
     private final Connections connections = new Connections(
             new ConnectionSettings(1, ConnectionLimits.DEFAULT, Optional.empty(), Optional.empty()), System::nanoTime);
-    private final RouteCache routeCache =
-            new RouteCache(new NameServers(connections, List.of(server.address())), connections, System::nanoTime, 5_000);
+    private final RouteCache routeCache = new RouteCache(
+            new NameServers(connections, List.of(server.address())), connections, System::nanoTime, 5_000);
     private final TopicCreationGate topics = new TopicCreationGate(routeCache);
 
     @BeforeEach

@@ -46,7 +46,9 @@ class ServerConnectionTest {
     }
 
     private static CompletableFuture<String> ask(ServerConnection serverConnection, String value, long timeoutMs) {
-        return new Call(CODE, "ask", timeoutMs).field("v", value).expect(serverConnection, answer -> answer.getRequired("v"));
+        return new Call(CODE, "ask", timeoutMs)
+                .field("v", value)
+                .expect(serverConnection, answer -> answer.getRequired("v"));
     }
 
     @Test
@@ -75,8 +77,10 @@ class ServerConnectionTest {
         server.behave(asked -> null);
         ServerConnection serverConnection = connections.to(server.address());
         assertThatThrownBy(() -> ask(serverConnection, "x", 50).join()).hasCauseInstanceOf(UnavailableException.class);
-        assertThatThrownBy(() ->
-                        new Call(CODE, "send", 50).notIdempotent().expect(serverConnection).join())
+        assertThatThrownBy(() -> new Call(CODE, "send", 50)
+                        .notIdempotent()
+                        .expect(serverConnection)
+                        .join())
                 .hasCauseInstanceOf(OutcomeUnknownException.class)
                 .hasMessageContaining("50 ms");
     }
@@ -85,7 +89,8 @@ class ServerConnectionTest {
     void whatIsUnderWayWhenAConnectionIsLostFailsAndTheNextOneGoesThrough() {
         server.behave(asked -> null);
         ServerConnection serverConnection = connections.to(server.address());
-        CompletableFuture<Void> sent = new Call(CODE, "send", TIMEOUT_MS).notIdempotent().expect(serverConnection);
+        CompletableFuture<Void> sent =
+                new Call(CODE, "send", TIMEOUT_MS).notIdempotent().expect(serverConnection);
         await().until(() -> server.asked().size() == 1);
         server.disconnectAll();
         assertThatThrownBy(sent::join).hasCauseInstanceOf(OutcomeUnknownException.class);
@@ -96,7 +101,8 @@ class ServerConnectionTest {
     @Test
     void whereNobodyListensRequestsAreUnavailable() {
         ServerConnection nowhere = connections.to(new HostPort("127.0.0.1", 1));
-        CompletableFuture<Void> sent = new Call(CODE, "send", TIMEOUT_MS).notIdempotent().expect(nowhere);
+        CompletableFuture<Void> sent =
+                new Call(CODE, "send", TIMEOUT_MS).notIdempotent().expect(nowhere);
         assertThatThrownBy(sent::join)
                 .hasCauseInstanceOf(UnavailableException.class)
                 .hasMessageContaining("127.0.0.1:1");
@@ -124,19 +130,22 @@ class ServerConnectionTest {
         server.behave(asked -> null);
         ServerConnection serverConnection = connections.to(server.address());
         CompletableFuture<String> waiting = ask(serverConnection, "x", TIMEOUT_MS);
-        CompletableFuture<Void> sent = new Call(CODE, "send", 300).notIdempotent().expect(serverConnection);
+        CompletableFuture<Void> sent =
+                new Call(CODE, "send", 300).notIdempotent().expect(serverConnection);
         await().until(() -> server.asked().size() == 2);
         connections.close();
         assertThatThrownBy(waiting::join).hasCauseInstanceOf(ClosedException.class);
         assertThatThrownBy(sent::join).hasCauseInstanceOf(OutcomeUnknownException.class);
-        assertThatThrownBy(() -> ask(serverConnection, "late", TIMEOUT_MS).join()).hasCauseInstanceOf(ClosedException.class);
+        assertThatThrownBy(() -> ask(serverConnection, "late", TIMEOUT_MS).join())
+                .hasCauseInstanceOf(ClosedException.class);
     }
 
     @Test
     void closingWaitsForSendsWhoseConnectionIsStillBeingMade() {
         ServerConnection serverConnection = connections.to(server.address());
         CompletableFuture<String> waiting = ask(serverConnection, "x", TIMEOUT_MS);
-        CompletableFuture<Void> sent = new Call(CODE, "send", TIMEOUT_MS).notIdempotent().expect(serverConnection);
+        CompletableFuture<Void> sent =
+                new Call(CODE, "send", TIMEOUT_MS).notIdempotent().expect(serverConnection);
         connections.close();
         assertThat(sent).isCompleted();
         assertThat(waiting).isDone();
@@ -146,7 +155,8 @@ class ServerConnectionTest {
     void whoIsInterruptedWhileClosingLeavesNobodyWaiting() {
         server.behave(asked -> null);
         ServerConnection serverConnection = connections.to(server.address());
-        CompletableFuture<Void> sent = new Call(CODE, "send", TIMEOUT_MS).notIdempotent().expect(serverConnection);
+        CompletableFuture<Void> sent =
+                new Call(CODE, "send", TIMEOUT_MS).notIdempotent().expect(serverConnection);
         await().until(() -> server.asked().size() == 1);
         Thread.currentThread().interrupt();
         connections.close();

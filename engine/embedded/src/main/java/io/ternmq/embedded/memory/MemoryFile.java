@@ -163,7 +163,9 @@ final class MemoryFile implements StorageFile {
             return allocator.apply(bytes);
         } catch (OutOfMemoryError e) {
             throw new IOException(
-                    "memory: the process cannot allocate " + bytes + " bytes (expected: free memory; see the setting 'memory' and the JVM's " + "-XX:MaxDirectMemorySize)",
+                    "memory: the process cannot allocate " + bytes
+                            + " bytes (expected: free memory; see the setting 'memory' and the JVM's "
+                            + "-XX:MaxDirectMemorySize)",
                     e);
         }
     }

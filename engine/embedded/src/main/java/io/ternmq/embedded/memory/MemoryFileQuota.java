@@ -17,7 +17,8 @@ final class MemoryFileQuota {
     void acquire(long count) throws IOException {
         if (bytes.addAndGet(count) > bytesMax) {
             bytes.addAndGet(-count);
-            throw new IOException("memory: " + bytesMax + " bytes are full (expected: free space; see the setting 'memory')");
+            throw new IOException(
+                    "memory: " + bytesMax + " bytes are full (expected: free space; see the setting 'memory')");
         }
     }
 

@@ -46,8 +46,7 @@ public final class OutgoingProperties {
 
     private static void check(String name, String value) {
         if (ReservedProperties.contains(name)) {
-            throw new InvalidRequestException(
-                    "property: '" + name + "' (expected: a name that is not reserved)");
+            throw new InvalidRequestException("property: '" + name + "' (expected: a name that is not reserved)");
         }
         String unused = checked("property '" + checked("property", name) + "'", value);
     }

@@ -51,7 +51,8 @@ final class ConsumeTime {
 
     /** Returns whether the last heartbeat is recent enough that this process still owns its partitions. */
     boolean holdsLease() {
-        return clock.sampleAgeMs() < heartbeat.multipliedBy(MISSED_HEARTBEATS_MAX - 1).toMillis();
+        return clock.sampleAgeMs()
+                < heartbeat.multipliedBy(MISSED_HEARTBEATS_MAX - 1).toMillis();
     }
 
     void later(Duration delay, Runnable task) {

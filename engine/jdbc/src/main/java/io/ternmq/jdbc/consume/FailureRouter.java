@@ -44,7 +44,8 @@ final class FailureRouter {
 
     /** @param reason why the handler failed; empty if unknown */
     CompletableFuture<Void> deadLetter(StoredMessage message, Group group, String reason) {
-        return jdbcTopics.getOrCreate(JdbcNames.DEAD_LETTER_PREFIX + group.name())
+        return jdbcTopics
+                .getOrCreate(JdbcNames.DEAD_LETTER_PREFIX + group.name())
                 .thenCompose(jdbcTopic -> appender.append(
                         jdbcTopic.partitions().get(0),
                         List.of(copy(message, Map.of(PropertyNames.RECONSUME_TIME, "0"), reason))))
@@ -75,7 +76,8 @@ final class FailureRouter {
                 Integer.toString(message.attempt()),
                 PropertyNames.ORIGIN_MESSAGE_ID,
                 rowOrigin.first());
-        return jdbcTopics.getOrCreate(JdbcNames.RETRY_PREFIX + group.name())
+        return jdbcTopics
+                .getOrCreate(JdbcNames.RETRY_PREFIX + group.name())
                 .thenCompose(jdbcTopic -> waiting.put(
                         jdbcTopic.parts().get(0).id(),
                         clock.nowMs() + delay.toMillis(),

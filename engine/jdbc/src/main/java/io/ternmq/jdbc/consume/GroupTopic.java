@@ -8,9 +8,9 @@ import io.ternmq.engine.GroupMember.LeaseRequest;
 import io.ternmq.engine.LeasedMessage;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.jdbc.message.MessageRow;
-import io.ternmq.jdbc.read.LogTableReader;
-import io.ternmq.jdbc.read.LogPoller;
 import io.ternmq.jdbc.read.FetchRange;
+import io.ternmq.jdbc.read.LogPoller;
+import io.ternmq.jdbc.read.LogTableReader;
 import io.ternmq.jdbc.sql.ClaimCheckpoint;
 import io.ternmq.jdbc.sql.Session;
 import io.ternmq.jdbc.topic.Group;
@@ -114,8 +114,10 @@ final class GroupTopic {
         public @Nullable FetchRange nextRange() {
             synchronized (GroupTopic.this) {
                 boolean isEnough = aheadBytes() > PREFETCH_BYTES_MAX && partitionCursor.prefetchedBytes() > 0;
-                boolean isWanted = !pendingReceives.isEmpty() || context.time().nowMs() - lastReceiveMs < PREFETCH_LINGER_MS;
-                long from = isRevoked || isEnough || !isWanted ? -1 : partitionCursor.prefetchOffset(PREFETCH_COUNT_MAX);
+                boolean isWanted =
+                        !pendingReceives.isEmpty() || context.time().nowMs() - lastReceiveMs < PREFETCH_LINGER_MS;
+                long from =
+                        isRevoked || isEnough || !isWanted ? -1 : partitionCursor.prefetchOffset(PREFETCH_COUNT_MAX);
                 return from < 0 ? null : new FetchRange(part(), from, READ_COUNT);
             }
         }
@@ -242,7 +244,9 @@ final class GroupTopic {
     /** Returns the final checkpoint of a partition; null if it is no longer owned. */
     synchronized @Nullable ClaimCheckpoint finalCheckpoint(int part) {
         OwnedPartition partition = owned.get(part);
-        return partition == null ? null : partition.partitionCursor.finalCheckpoint().checkpoint();
+        return partition == null
+                ? null
+                : partition.partitionCursor.finalCheckpoint().checkpoint();
     }
 
     /**
@@ -254,7 +258,8 @@ final class GroupTopic {
         long nowMs = context.time().nowMs();
         List<PartitionCursor.PendingCheckpoint> checkpoints = new ArrayList<>();
         for (OwnedPartition each : owned.values()) {
-            PartitionCursor.PendingCheckpoint checkpoint = each.isRevoked ? null : each.partitionCursor.nextCheckpoint(nowMs, aheadMs);
+            PartitionCursor.PendingCheckpoint checkpoint =
+                    each.isRevoked ? null : each.partitionCursor.nextCheckpoint(nowMs, aheadMs);
             if (checkpoint != null) {
                 checkpoints.add(checkpoint);
             }
@@ -278,7 +283,8 @@ final class GroupTopic {
 
     // ---- receiving
 
-    CompletableFuture<List<LeasedMessage>> receive(LeaseRequest request, Predicate<MessageRow> wanted, boolean ordered) {
+    CompletableFuture<List<LeasedMessage>> receive(
+            LeaseRequest request, Predicate<MessageRow> wanted, boolean ordered) {
         PendingReceive receive = new PendingReceive(request, wanted, ordered, new CompletableFuture<>());
         boolean isFirst;
         synchronized (this) {
@@ -366,8 +372,8 @@ final class GroupTopic {
             }
             int left = receive.request().countMax() - messages.size();
             JdbcPartition jdbcPartition = each.part();
-            for (PartitionCursor.Delivery delivery :
-                    each.partitionCursor.receive(left, nowMs, invisible.toMillis(), receive.wanted(), receive.ordered())) {
+            for (PartitionCursor.Delivery delivery : each.partitionCursor.receive(
+                    left, nowMs, invisible.toMillis(), receive.wanted(), receive.ordered())) {
                 StoredMessage message = delivery.row().message(jdbcPartition, delivery.attempt(), group.id());
                 JdbcLeaseHandle jdbcLeaseHandle = new JdbcLeaseHandle(
                         this,
@@ -442,7 +448,8 @@ final class GroupTopic {
                     synchronized (this) {
                         partition.isLookingUp = false;
                         if (lateAcks != null) {
-                            positions.forEach(pos -> lookedUp(partition.partitionCursor, pos, rows.get(pos), lateAcks.get(pos)));
+                            positions.forEach(
+                                    pos -> lookedUp(partition.partitionCursor, pos, rows.get(pos), lateAcks.get(pos)));
                         }
                     }
                     if (lateAcks != null) {
@@ -455,7 +462,8 @@ final class GroupTopic {
                 });
     }
 
-    private void lookedUp(PartitionCursor partitionCursor, long pos, @Nullable MessageRow row, LateAcks.@Nullable LateAck lateAck) {
+    private void lookedUp(
+            PartitionCursor partitionCursor, long pos, @Nullable MessageRow row, LateAcks.@Nullable LateAck lateAck) {
         UnackedMessage message = partitionCursor.open(pos);
         if (message == null) {
             return;
@@ -482,13 +490,18 @@ final class GroupTopic {
     }
 
     CompletableFuture<Void> ack(LeasedMessage lease) {
-        return settle(lease, new LateAcks.LateAck(LateAcks.ACKED, 0), (partitionCursor, message) -> partitionCursor.done(message.pos));
+        return settle(
+                lease,
+                new LateAcks.LateAck(LateAcks.ACKED, 0),
+                (partitionCursor, message) -> partitionCursor.done(message.pos));
     }
 
     CompletableFuture<Void> release(LeasedMessage lease) {
         int before = ((JdbcLeaseHandle) lease.handle()).attempt() - 1;
         return settle(
-                lease, new LateAcks.LateAck(0, before), (partitionCursor, message) -> partitionCursor.release(message, 0, before));
+                lease,
+                new LateAcks.LateAck(0, before),
+                (partitionCursor, message) -> partitionCursor.release(message, 0, before));
     }
 
     CompletableFuture<Void> retry(LeasedMessage lease, Duration delay) {
@@ -505,7 +518,8 @@ final class GroupTopic {
     CompletableFuture<LeasedMessage> extend(LeasedMessage lease, Duration invisible) {
         JdbcLeaseHandle old = (JdbcLeaseHandle) lease.handle();
         long dueMs = context.time().nowMs() + invisible.toMillis();
-        JdbcLeaseHandle jdbcLeaseHandle = new JdbcLeaseHandle(this, old.progress(), old.pos(), old.lease(), dueMs, old.attempt());
+        JdbcLeaseHandle jdbcLeaseHandle =
+                new JdbcLeaseHandle(this, old.progress(), old.pos(), old.lease(), dueMs, old.attempt());
         LeasedMessage kept =
                 new LeasedMessage(lease.message(), context.time().instant().plus(invisible), jdbcLeaseHandle);
         return settle(
@@ -520,7 +534,9 @@ final class GroupTopic {
         JdbcLeaseHandle jdbcLeaseHandle = (JdbcLeaseHandle) lease.handle();
         synchronized (this) {
             boolean isOurs = isOurs(jdbcLeaseHandle);
-            if (isOurs ? jdbcLeaseHandle.progress().held(jdbcLeaseHandle.pos(), jdbcLeaseHandle.lease()) == null : isExpired(jdbcLeaseHandle)) {
+            if (isOurs
+                    ? jdbcLeaseHandle.progress().held(jdbcLeaseHandle.pos(), jdbcLeaseHandle.lease()) == null
+                    : isExpired(jdbcLeaseHandle)) {
                 return CompletableFuture.failedFuture(leaseLost(lease));
             }
         }
@@ -536,7 +552,8 @@ final class GroupTopic {
                     || jdbcLeaseHandle.progress().isFull()
                     || pendingReceives.stream().anyMatch(PendingReceive::ordered);
             if (isOurs(jdbcLeaseHandle)) {
-                UnackedMessage message = jdbcLeaseHandle.progress().held(jdbcLeaseHandle.pos(), jdbcLeaseHandle.lease());
+                UnackedMessage message =
+                        jdbcLeaseHandle.progress().held(jdbcLeaseHandle.pos(), jdbcLeaseHandle.lease());
                 if (message == null) {
                     return CompletableFuture.failedFuture(leaseLost(lease));
                 }
@@ -569,15 +586,21 @@ final class GroupTopic {
     private CompletableFuture<Void> storeLateAck(JdbcLeaseHandle jdbcLeaseHandle, LateAcks.LateAck lateAck) {
         return context.reading()
                 .submit("acknowledging a message of '" + topic + "'", connection -> {
-                    context.lateAcks().put(connection, group.id(), jdbcLeaseHandle.progress().part(), jdbcLeaseHandle.pos(), lateAck);
+                    context.lateAcks()
+                            .put(
+                                    connection,
+                                    group.id(),
+                                    jdbcLeaseHandle.progress().part(),
+                                    jdbcLeaseHandle.pos(),
+                                    lateAck);
                     return true;
                 })
                 .thenAccept(done -> {});
     }
 
     private static TernMQException leaseLost(LeasedMessage lease) {
-        return new LeaseLostException(
-                "message " + lease.message().id() + ": its lease has expired, or it was already acknowledged or redelivered");
+        return new LeaseLostException("message " + lease.message().id()
+                + ": its lease has expired, or it was already acknowledged or redelivered");
     }
 
     /** Completes all pending receives with no messages. */

@@ -7,8 +7,8 @@ import io.ternmq.engine.GroupMember;
 import io.ternmq.engine.MemberOptions;
 import io.ternmq.jdbc.message.MessageRow;
 import io.ternmq.jdbc.message.RowFilters;
-import io.ternmq.jdbc.read.LogTableReader;
 import io.ternmq.jdbc.read.LogPoller;
+import io.ternmq.jdbc.read.LogTableReader;
 import io.ternmq.jdbc.send.Appender;
 import io.ternmq.jdbc.send.WaitingMessages;
 import io.ternmq.jdbc.sql.DatabaseClock;
@@ -69,8 +69,10 @@ public final class JdbcConsumers implements AutoCloseable {
     public JdbcConsumers(Dependencies dependencies, String process, Duration heartbeat) {
         this.jdbcTopics = dependencies.topics();
         this.process = process;
-        this.failed = new FailureRouter(dependencies.topics(), dependencies.appender(), dependencies.waiting(), dependencies.clock());
-        ConsumeTime time = new ConsumeTime(dependencies.clock(), dependencies.localClock(), dependencies.schedule(), heartbeat);
+        this.failed = new FailureRouter(
+                dependencies.topics(), dependencies.appender(), dependencies.waiting(), dependencies.clock());
+        ConsumeTime time =
+                new ConsumeTime(dependencies.clock(), dependencies.localClock(), dependencies.schedule(), heartbeat);
         this.partitionAssignor = new PartitionAssignor(
                 dependencies.checkpointing(),
                 dependencies.dialect(),
@@ -103,11 +105,13 @@ public final class JdbcConsumers implements AutoCloseable {
         if (terms.mode() == MemberOptions.Mode.LEASED) {
             terms.topics().keySet().forEach(topic -> creations.add(jdbcTopics.getOrCreate(topic)));
         }
-        return jdbcTopics.getOrCreateGroup(terms.group())
+        return jdbcTopics
+                .getOrCreateGroup(terms.group())
                 .thenCompose(group -> CompletableFuture.allOf(creations.toArray(CompletableFuture<?>[]::new))
                         .thenCompose(created -> LatestStart.skipExisting(engine, terms, Duration.ZERO))
                         .thenCompose(begun -> partitionAssignor.join(group, terms.mode(), name, terms.topics(), events))
-                        .thenApply(assigned -> new JdbcMember(name, group, terms, partitionAssignor, failed, assigned, wanted)));
+                        .thenApply(assigned ->
+                                new JdbcMember(name, group, terms, partitionAssignor, failed, assigned, wanted)));
     }
 
     /** Returns a group's committed offset; empty if it has never consumed the partition. */

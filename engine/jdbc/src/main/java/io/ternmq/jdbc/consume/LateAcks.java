@@ -40,8 +40,8 @@ final class LateAcks {
             statement.setLong(3, pos);
             statement.executeUpdate();
         }
-        String insert =
-                dialect.insertIgnore("INSERT INTO tern_answered (grp, part, pos, until, attempt) VALUES (?, ?, ?, ?, ?)");
+        String insert = dialect.insertIgnore(
+                "INSERT INTO tern_answered (grp, part, pos, until, attempt) VALUES (?, ?, ?, ?, ?)");
         try (PreparedStatement statement = connection.prepareStatement(insert)) {
             statement.setInt(1, group);
             statement.setInt(2, part);

@@ -163,7 +163,8 @@ public final class PartitionAssignor {
         }
         return heartbeat().thenApply(ignored -> {
             try {
-                requireSameFilters(member); // two members that join concurrently see each other here, and both are rejected
+                requireSameFilters(
+                        member); // two members that join concurrently see each other here, and both are rejected
             } catch (InvalidRequestException rejected) {
                 leave(member.name(), groupTopic);
                 throw rejected;
@@ -193,7 +194,9 @@ public final class PartitionAssignor {
                     return true;
                 })
                 .exceptionally(failure -> {
-                    LOG.warn("Failed to release partitions; other processes take them over after the heartbeat timeout", failure);
+                    LOG.warn(
+                            "Failed to release partitions; other processes take them over after the heartbeat timeout",
+                            failure);
                     return false;
                 });
         notifyOthers(name);
@@ -272,7 +275,8 @@ public final class PartitionAssignor {
     /** Returns whether this process is still below its share. */
     private boolean balance(Connection connection, GroupTopic groupTopic) throws SQLException {
         List<JdbcPartition> all = groupTopic.all();
-        Map<Integer, ClaimRows.Claim> claims = rows.of(connection, groupTopic.group().id());
+        Map<Integer, ClaimRows.Claim> claims =
+                rows.of(connection, groupTopic.group().id());
         groupTopic.epochs().forEach((part, epoch) -> {
             ClaimRows.Claim claim = claims.get(part);
             if (claim == null || claim.epoch() != epoch) {
@@ -302,8 +306,10 @@ public final class PartitionAssignor {
         return left > 0;
     }
 
-    private boolean claim(Connection connection, GroupTopic groupTopic, JdbcPartition jdbcPartition) throws SQLException {
-        ClaimRows.Claimed claimed = rows.claim(connection, groupTopic.group().id(), jdbcPartition.id(), jdbcPartition.begin(), processes.id());
+    private boolean claim(Connection connection, GroupTopic groupTopic, JdbcPartition jdbcPartition)
+            throws SQLException {
+        ClaimRows.Claimed claimed = rows.claim(
+                connection, groupTopic.group().id(), jdbcPartition.id(), jdbcPartition.begin(), processes.id());
         if (claimed == null) {
             return false;
         }
@@ -316,7 +322,8 @@ public final class PartitionAssignor {
                     jdbcPartition.partition(),
                     range.end());
         }
-        PartitionCursor partitionCursor = new PartitionCursor(claimed.checkpoint(), range.begin(), range.end(), claimed.checkpointMs());
+        PartitionCursor partitionCursor =
+                new PartitionCursor(claimed.checkpoint(), range.begin(), range.end(), claimed.checkpointMs());
         groupTopic.claimed(jdbcPartition, partitionCursor);
         checkpoint(connection, groupTopic);
         return true;
@@ -334,7 +341,8 @@ public final class PartitionAssignor {
         CompletableFuture<Boolean> unused = session.submit("revoking partitions", connection -> {
                     long nowMs = context.time().nowMs();
                     boolean isLeft = false;
-                    for (Map.Entry<Integer, Boolean> revoked : groupTopic.revoked().entrySet()) {
+                    for (Map.Entry<Integer, Boolean> revoked :
+                            groupTopic.revoked().entrySet()) {
                         String key = key(groupTopic.group().name(), groupTopic.topic()) + ' ' + revoked.getKey();
                         long sinceMs = revokedAtMs.getOrDefault(key, 0L);
                         if (revoked.getValue() && nowMs - sinceMs < REVOKE_TIMEOUT_MS) {
@@ -393,11 +401,15 @@ public final class PartitionAssignor {
     private void checkpoint(Connection connection, GroupTopic groupTopic) throws SQLException {
         List<PartitionCursor.PendingCheckpoint> changed = groupTopic.pendingCheckpoints(pace.aheadMs());
         for (int from = 0; from < changed.size(); from += CHECKPOINT_BATCH_MAX) {
-            List<PartitionCursor.PendingCheckpoint> some = changed.subList(from, Math.min(changed.size(), from + CHECKPOINT_BATCH_MAX));
+            List<PartitionCursor.PendingCheckpoint> some =
+                    changed.subList(from, Math.min(changed.size(), from + CHECKPOINT_BATCH_MAX));
             boolean[] isOurs;
             try {
                 isOurs = dialect.checkpoint(
-                        connection, some.stream().map(PartitionCursor.PendingCheckpoint::checkpoint).toList());
+                        connection,
+                        some.stream()
+                                .map(PartitionCursor.PendingCheckpoint::checkpoint)
+                                .toList());
             } catch (SQLException | RuntimeException e) {
                 groupTopic.onCheckpointFailed(changed);
                 throw e;
@@ -421,16 +433,19 @@ public final class PartitionAssignor {
 
     /** Returns a group's committed offsets by partition. */
     CompletableFuture<Map<Partition, Long>> committed(String group) {
-        return checkpointAll().thenCompose(ignored -> jdbcTopics.findGroup(group))
+        return checkpointAll()
+                .thenCompose(ignored -> jdbcTopics.findGroup(group))
                 .thenCompose(found -> found.isEmpty()
                         ? CompletableFuture.completedFuture(Map.of())
                         : session.submit(
                                 "reading the committed offsets of '" + group + "'",
-                                connection -> rows.committedOffsets(connection, found.get().id())));
+                                connection -> rows.committedOffsets(
+                                        connection, found.get().id())));
     }
 
     CompletableFuture<Map<Partition, GroupPosition>> positions(String group) {
-        return checkpointAll().thenCompose(ignored -> jdbcTopics.findGroup(group))
+        return checkpointAll()
+                .thenCompose(ignored -> jdbcTopics.findGroup(group))
                 .thenCompose(found -> found.isEmpty()
                         ? CompletableFuture.completedFuture(Map.of())
                         : session.submit(
@@ -450,7 +465,8 @@ public final class PartitionAssignor {
     }
 
     private CompletableFuture<Void> set(String group, Map<Partition, Long> offsets, boolean isReset) {
-        return jdbcTopics.getOrCreateGroup(group)
+        return jdbcTopics
+                .getOrCreateGroup(group)
                 .thenCompose(found -> session.submit("committing the offsets of '" + group + "'", connection -> {
                     for (Map.Entry<Partition, Long> each : offsets.entrySet()) {
                         int part = jdbcTopics.part(each.getKey()).id();
@@ -480,7 +496,9 @@ public final class PartitionAssignor {
             boolean unused =
                     leaving.orTimeout(LEAVING_SECONDS_MAX, TimeUnit.SECONDS).join();
         } catch (CompletionException e) {
-            LOG.warn("Failed to release partitions; other processes take them over after the heartbeat timeout: {}", e.toString());
+            LOG.warn(
+                    "Failed to release partitions; other processes take them over after the heartbeat timeout: {}",
+                    e.toString());
         }
         consumed.values().forEach(GroupTopic::close);
     }

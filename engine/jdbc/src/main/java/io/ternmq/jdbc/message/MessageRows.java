@@ -46,8 +46,8 @@ public final class MessageRows {
                     "id: '" + id + "' (expected: none, a queue in a database generates the message ids)");
         });
         if (message.priority() > 0) {
-            throw new UnsupportedException(
-                    "priority: " + message.priority() + " (expected: 0, queues in a database do not support priorities)");
+            throw new UnsupportedException("priority: " + message.priority()
+                    + " (expected: 0, queues in a database do not support priorities)");
         }
         message.properties().forEach((name, value) -> {
             if (ReservedProperties.contains(name)) {

@@ -2,8 +2,8 @@ package io.ternmq.jdbc.read;
 
 import io.ternmq.engine.OffsetRange;
 import io.ternmq.jdbc.message.MessageRow;
-import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.AppendPosition;
+import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.topic.JdbcPartition;
 import io.ternmq.jdbc.topic.Span;
 import java.sql.Connection;
@@ -101,7 +101,8 @@ public final class LogTableReader {
     }
 
     /** Stops at the first gap, because MariaDB may make commits visible out of order. */
-    private List<MessageRow> contiguous(Connection connection, JdbcPartition jdbcPartition, Span span, List<Found> found) throws SQLException {
+    private List<MessageRow> contiguous(
+            Connection connection, JdbcPartition jdbcPartition, Span span, List<Found> found) throws SQLException {
         found.sort(Comparator.comparingLong(Found::pos));
         List<MessageRow> rows = new ArrayList<>(found.size());
         long bytes = 0;
@@ -124,7 +125,8 @@ public final class LogTableReader {
         return rows;
     }
 
-    private byte @Nullable [] body(Connection connection, JdbcPartition jdbcPartition, Span span, long position) throws SQLException {
+    private byte @Nullable [] body(Connection connection, JdbcPartition jdbcPartition, Span span, long position)
+            throws SQLException {
         String select = dialect.sql("SELECT body FROM " + table(span) + " WHERE part = ? AND pos = ?");
         try (PreparedStatement statement = connection.prepareStatement(select)) {
             statement.setInt(1, jdbcPartition.id());
@@ -139,18 +141,21 @@ public final class LogTableReader {
     public List<MessageRow> read(Connection connection, FetchRange range) throws SQLException {
         List<MessageRow> rows = fetch(connection, List.of(range)).rows().get(0);
         return rows.isEmpty()
-                        || rows.get(0).pos() > Math.max(range.from(), range.part().begin())
+                        || rows.get(0).pos()
+                                > Math.max(range.from(), range.part().begin())
                 ? List.of()
                 : rows;
     }
 
     /** Reads one message; null if it was deleted. */
-    public @Nullable MessageRow one(Connection connection, JdbcPartition jdbcPartition, long position) throws SQLException {
+    public @Nullable MessageRow one(Connection connection, JdbcPartition jdbcPartition, long position)
+            throws SQLException {
         if (position < jdbcPartition.begin()) {
             return null;
         }
-        List<MessageRow> rows =
-                fetch(connection, List.of(new FetchRange(jdbcPartition, position, 1))).rows().get(0);
+        List<MessageRow> rows = fetch(connection, List.of(new FetchRange(jdbcPartition, position, 1)))
+                .rows()
+                .get(0);
         return rows.isEmpty() ? null : rows.get(0);
     }
 
@@ -191,8 +196,8 @@ public final class LogTableReader {
 
     /** Returns when a message was stored, by the database clock; {@link Long#MIN_VALUE} if it was deleted. */
     public long storedMs(Connection connection, JdbcPartition jdbcPartition, long position) throws SQLException {
-        String select =
-                dialect.sql("SELECT stored_at FROM " + table(jdbcPartition.spanOf(position)) + " WHERE part = ? AND pos = ?");
+        String select = dialect.sql(
+                "SELECT stored_at FROM " + table(jdbcPartition.spanOf(position)) + " WHERE part = ? AND pos = ?");
         try (PreparedStatement statement = connection.prepareStatement(select)) {
             statement.setInt(1, jdbcPartition.id());
             statement.setLong(2, position);
@@ -209,8 +214,8 @@ public final class LogTableReader {
      * @param sentAgoMs an upper bound on the time since the send; evaluated after those transactions have ended
      * @return its position, or null if it was not stored
      */
-    public @Nullable AppendPosition find(Connection connection, JdbcPartition jdbcPartition, String id, LongSupplier sentAgoMs)
-            throws SQLException {
+    public @Nullable AppendPosition find(
+            Connection connection, JdbcPartition jdbcPartition, String id, LongSupplier sentAgoMs) throws SQLException {
         String lock = dialect.sql("SELECT $now FROM tern_part WHERE id = ? FOR UPDATE");
         long nowMs;
         try (PreparedStatement statement = connection.prepareStatement(lock)) {
@@ -228,7 +233,8 @@ public final class LogTableReader {
      * @param sinceMs by the database clock
      * @return its position, or null if it is not found
      */
-    public @Nullable AppendPosition findSince(Connection connection, JdbcPartition jdbcPartition, String id, long sinceMs) throws SQLException {
+    public @Nullable AppendPosition findSince(
+            Connection connection, JdbcPartition jdbcPartition, String id, long sinceMs) throws SQLException {
         long from = positionAt(connection, jdbcPartition, sinceMs);
         for (Span span : jdbcPartition.spans()) {
             if (jdbcPartition.endOf(span) <= from) {

@@ -8,7 +8,9 @@ import java.nio.charset.StandardCharsets;
 public final class PrintSchema {
 
     private static final String USAGE =
-            "usage: java -jar ternmq-jdbc.jar schema postgresql|mysql [--prefix tern_] [--from " + "VERSION]\n  prints the statements that create the tables of TernMQ; mysql is also for " + "MariaDB";
+            "usage: java -jar ternmq-jdbc.jar schema postgresql|mysql [--prefix tern_] [--from "
+                    + "VERSION]\n  prints the statements that create the tables of TernMQ; mysql is also for "
+                    + "MariaDB";
 
     private PrintSchema() {}
 

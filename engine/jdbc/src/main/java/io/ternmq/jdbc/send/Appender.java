@@ -8,10 +8,10 @@ import io.ternmq.Partition;
 import io.ternmq.TernMQException;
 import io.ternmq.engine.Wakeups;
 import io.ternmq.jdbc.read.LogTableReader;
+import io.ternmq.jdbc.sql.AppendPosition;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.NewMessage;
 import io.ternmq.jdbc.sql.PartitionMessage;
-import io.ternmq.jdbc.sql.AppendPosition;
 import io.ternmq.jdbc.sql.Session;
 import io.ternmq.jdbc.sql.SqlFailures;
 import io.ternmq.jdbc.topic.JdbcPartition;
@@ -214,7 +214,8 @@ public final class Appender {
             for (PendingSend each : left) {
                 JdbcPartition jdbcPartition = partOf(each);
                 if (jdbcPartition != null) {
-                    byLog.computeIfAbsent(jdbcPartition.log(), any -> new ArrayList<>()).add(each);
+                    byLog.computeIfAbsent(jdbcPartition.log(), any -> new ArrayList<>())
+                            .add(each);
                 }
             }
             List<PendingSend> moved = new ArrayList<>();
@@ -223,7 +224,8 @@ public final class Appender {
             left = moved;
         }
         left.forEach(each -> each.placed()
-                .completeExceptionally(new BusyException("partition " + each.partition() + " is rolling over to another log table")));
+                .completeExceptionally(
+                        new BusyException("partition " + each.partition() + " is rolling over to another log table")));
     }
 
     private @Nullable JdbcPartition partOf(PendingSend send) {
@@ -312,7 +314,8 @@ public final class Appender {
      * Resolves a batch whose response was lost; it was stored either completely or not at all. The lookup takes the
      * partition's lock, so no earlier transaction can still be running.
      */
-    private List<PendingSend> resolveUnknownOutcome(long number, List<PendingSend> batch, long sentNanos, SQLException lost, int resends) {
+    private List<PendingSend> resolveUnknownOutcome(
+            long number, List<PendingSend> batch, long sentNanos, SQLException lost, int resends) {
         LOG.info("A database response was lost; checking the outcome of {} sends: {}", batch.size(), lost.toString());
         long beganNanos = nanoTime.getAsLong();
         while (nanoTime.getAsLong() - beganNanos < RESOLVE_NANOS) {
@@ -344,7 +347,10 @@ public final class Appender {
                 Pauses.backOff();
             }
         }
-        fail(batch, new OutcomeUnknownException("the database connection was lost while the message was being stored", lost));
+        fail(
+                batch,
+                new OutcomeUnknownException(
+                        "the database connection was lost while the message was being stored", lost));
         return List.of();
     }
 

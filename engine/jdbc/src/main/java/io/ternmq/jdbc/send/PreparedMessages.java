@@ -133,11 +133,11 @@ public final class PreparedMessages {
         JdbcPartition jdbcPartition = new JdbcPartition(check.part(), check.partition(), List.of());
         Decision decision = checker.apply(check.row().message(jdbcPartition, 1, 0));
         if (decision != Decision.UNKNOWN) {
-            CompletableFuture<Boolean> unused =
-                    decide(check.seq(), check.row().id(), decision);
+            CompletableFuture<Boolean> unused = decide(check.seq(), check.row().id(), decision);
         } else if (check.checkCount() + 1 >= CHECKS_MAX) {
             LOG.error(
-                    "The transaction outcome of message {} to '{}' is unknown after {} checks; it is left in " + "tern_waiting, seq {}",
+                    "The transaction outcome of message {} to '{}' is unknown after {} checks; it is left in "
+                            + "tern_waiting, seq {}",
                     check.row().id(),
                     check.partition().topic(),
                     CHECKS_MAX,
@@ -169,7 +169,8 @@ public final class PreparedMessages {
         String update = dialect.sql("UPDATE tern_waiting SET asked = asked + 1, due = ? WHERE seq = ? AND due = ?");
         for (Check each : found) {
             try (PreparedStatement statement = connection.prepareStatement(update)) {
-                statement.setLong(1, each.checkCount() + 1 >= CHECKS_MAX ? NEVER_MS : clock.nowMs() + CHECK_INTERVAL_MS);
+                statement.setLong(
+                        1, each.checkCount() + 1 >= CHECKS_MAX ? NEVER_MS : clock.nowMs() + CHECK_INTERVAL_MS);
                 statement.setLong(2, each.seq());
                 statement.setLong(3, each.dueMs());
                 if (statement.executeUpdate() == 1) {

@@ -97,7 +97,8 @@ public interface Dialect {
      *     messages are not stored
      * @throws SQLException if it fails; nothing was stored, unless {@link SqlFailures#endsConnection}
      */
-    Map<Integer, AppendPosition> append(Connection connection, long log, List<PartitionMessage> messages) throws SQLException;
+    Map<Integer, AppendPosition> append(Connection connection, long log, List<PartitionMessage> messages)
+            throws SQLException;
 
     /**
      * Moves due messages to the log.

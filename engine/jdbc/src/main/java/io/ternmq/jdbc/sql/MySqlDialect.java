@@ -171,7 +171,9 @@ public final class MySqlDialect implements Dialect {
         for (int from = 0, to = 0; from < checkpoints.size(); from = to) {
             long bytes = CHECKPOINT_BYTES + checkpoints.get(to++).unacked().length();
             while (to < checkpoints.size()
-                    && (bytes += CHECKPOINT_BYTES + checkpoints.get(to).unacked().length()) < statementBytesMax()) {
+                    && (bytes += CHECKPOINT_BYTES
+                                    + checkpoints.get(to).unacked().length())
+                            < statementBytesMax()) {
                 to++;
             }
             boolean isComplete = update(connection, checkpoints.subList(from, to)) == to - from;
@@ -185,8 +187,9 @@ public final class MySqlDialect implements Dialect {
     private int update(Connection connection, List<ClaimCheckpoint> checkpoints) throws SQLException {
         StringJoiner rows = new StringJoiner(" UNION ALL ");
         for (ClaimCheckpoint checkpoint : checkpoints) {
-            rows.add("SELECT " + checkpoint.group() + " AS grp, " + checkpoint.part() + " AS part, " + checkpoint.epoch() + " AS epoch, "
-                    + checkpoint.committed() + " AS done, " + checkpoint.limit() + " AS mark, ? AS leases");
+            rows.add("SELECT " + checkpoint.group() + " AS grp, " + checkpoint.part() + " AS part, "
+                    + checkpoint.epoch() + " AS epoch, " + checkpoint.committed() + " AS done, " + checkpoint.limit()
+                    + " AS mark, ? AS leases");
         }
         String update = "UPDATE (" + rows + ") n STRAIGHT_JOIN tern_claim c FORCE INDEX (PRIMARY)"
                 + " ON c.grp = n.grp AND c.part = n.part AND c.epoch = n.epoch"
@@ -201,8 +204,8 @@ public final class MySqlDialect implements Dialect {
 
     /** An epoch only rises, so a claim that has it after the update also had it during the update. */
     private boolean hasEpoch(Connection connection, ClaimCheckpoint checkpoint) throws SQLException {
-        String select = "SELECT 1 FROM tern_claim WHERE grp = " + checkpoint.group() + " AND part = " + checkpoint.part()
-                + " AND epoch = " + checkpoint.epoch();
+        String select = "SELECT 1 FROM tern_claim WHERE grp = " + checkpoint.group() + " AND part = "
+                + checkpoint.part() + " AND epoch = " + checkpoint.epoch();
         try (Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery(sql(select))) {
             return row.next();

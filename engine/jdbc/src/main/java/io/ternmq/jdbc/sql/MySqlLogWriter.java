@@ -14,7 +14,8 @@ interface MySqlLogWriter {
 
     default void afterFailure(Connection connection) throws SQLException {}
 
-    Map<Integer, AppendPosition> append(Connection connection, long log, List<PartitionMessage> messages) throws SQLException;
+    Map<Integer, AppendPosition> append(Connection connection, long log, List<PartitionMessage> messages)
+            throws SQLException;
 
     int move(Connection connection, long log, List<DueMessage> messages) throws SQLException;
 }

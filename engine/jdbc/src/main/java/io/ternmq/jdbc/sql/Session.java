@@ -53,7 +53,8 @@ public final class Session implements AutoCloseable {
     public Session(String name, ConnectionSource source, Dialect dialect, LongSupplier nanoTime) {
         this(
                 name,
-                new DedicatedConnection(() -> BorrowedConnection.of(source.open()).with(dialect), nanoTime),
+                new DedicatedConnection(
+                        () -> BorrowedConnection.of(source.open()).with(dialect), nanoTime),
                 dialect,
                 new BackgroundFailures(nanoTime),
                 nanoTime);
@@ -61,7 +62,11 @@ public final class Session implements AutoCloseable {
 
     /** Creates a session whose connections may be shared with other sessions. */
     public Session(
-            String name, SessionConnections sessionConnections, Dialect dialect, BackgroundFailures failures, LongSupplier nanoTime) {
+            String name,
+            SessionConnections sessionConnections,
+            Dialect dialect,
+            BackgroundFailures failures,
+            LongSupplier nanoTime) {
         this.name = name;
         this.sessionConnections = sessionConnections;
         this.failures = failures;
@@ -113,7 +118,8 @@ public final class Session implements AutoCloseable {
     private TernMQException rejection(String operation, RejectedExecutionException e) {
         return closed
                 ? new ClosedException(operation + ": the queue is closed", e)
-                : new BusyException(operation + ": " + WAITING_MAX + " requests are already waiting for the database", e);
+                : new BusyException(
+                        operation + ": " + WAITING_MAX + " requests are already waiting for the database", e);
     }
 
     /** The synchronous form of {@link #submit}, for the session thread only. */
@@ -226,7 +232,8 @@ public final class Session implements AutoCloseable {
         }
         closed = true;
         try {
-            thread.execute(this::disconnect); // on the session thread, because an unresponsive database blocks this call too
+            thread.execute(
+                    this::disconnect); // on the session thread, because an unresponsive database blocks this call too
         } catch (RejectedExecutionException full) {
             LOG.debug("{}: {} requests are queued; the connection is closed after them", name, WAITING_MAX);
         }

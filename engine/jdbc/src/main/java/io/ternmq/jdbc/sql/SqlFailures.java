@@ -81,7 +81,8 @@ public final class SqlFailures {
             return new InvalidRequestException(
                     operation + ": larger than the database's max_allowed_packet (" + e.getMessage() + ")", e);
         }
-        return new UnavailableException(operation + ": the database says '" + e.getMessage() + "' (" + state(e) + ")", e);
+        return new UnavailableException(
+                operation + ": the database says '" + e.getMessage() + "' (" + state(e) + ")", e);
     }
 
     private static String state(SQLException e) {

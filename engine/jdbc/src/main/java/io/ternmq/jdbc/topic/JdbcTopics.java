@@ -60,7 +60,8 @@ public final class JdbcTopics {
     }
 
     private static List<Partition> writable(JdbcTopic jdbcTopic) {
-        return List.copyOf(jdbcTopic.partitions()
+        return List.copyOf(jdbcTopic
+                .partitions()
                 .subList(0, Math.min(jdbcTopic.writable(), jdbcTopic.parts().size())));
     }
 
@@ -99,8 +100,9 @@ public final class JdbcTopics {
             if (found != null) {
                 return found;
             }
-            int count =
-                    name.startsWith(JdbcNames.DEAD_LETTER_PREFIX) || name.startsWith(JdbcNames.RETRY_PREFIX) ? 1 : partitions;
+            int count = name.startsWith(JdbcNames.DEAD_LETTER_PREFIX) || name.startsWith(JdbcNames.RETRY_PREFIX)
+                    ? 1
+                    : partitions;
             return put(connection, name, count);
         });
     }
@@ -139,7 +141,11 @@ public final class JdbcTopics {
     }
 
     private void insert(Connection connection, String name, int count) throws SQLException {
-        update(connection, dialect.insertIgnore("INSERT INTO tern_topic (name, partitions) VALUES (?, ?)"), name, count);
+        update(
+                connection,
+                dialect.insertIgnore("INSERT INTO tern_topic (name, partitions) VALUES (?, ?)"),
+                name,
+                count);
         // One statement: a process that saw only some of the partitions would route keys differently from the others.
         String part = dialect.family().equals("mysql")
                 ? "INSERT INTO tern_part (topic, no, log, first, earlier, next) SELECT t.id, n.no, l.number, 0, '', 0"
@@ -151,8 +157,9 @@ public final class JdbcTopics {
                 : "SELECT generate_series(0, " + (count - 1) + ") AS no";
         update(
                 connection,
-                dialect.insertIgnore(part + " FROM tern_topic t CROSS JOIN (SELECT max(number) AS number FROM tern_logs) l"
-                        + " CROSS JOIN (" + numbers + ") n WHERE t.name = ? ORDER BY n.no"),
+                dialect.insertIgnore(
+                        part + " FROM tern_topic t CROSS JOIN (SELECT max(number) AS number FROM tern_logs) l"
+                                + " CROSS JOIN (" + numbers + ") n WHERE t.name = ? ORDER BY n.no"),
                 name);
     }
 
@@ -167,7 +174,8 @@ public final class JdbcTopics {
             if (jdbcTopic == null) {
                 return false;
             }
-            boolean deleted = update(connection, dialect.sql("DELETE FROM tern_topic WHERE id = ?"), jdbcTopic.id()) == 1;
+            boolean deleted =
+                    update(connection, dialect.sql("DELETE FROM tern_topic WHERE id = ?"), jdbcTopic.id()) == 1;
             for (JdbcPartition jdbcPartition : jdbcTopic.parts()) {
                 update(connection, dialect.sql("DELETE FROM tern_part WHERE id = ?"), jdbcPartition.id());
                 dialect.deleteUnlocked(connection, "tern_waiting", List.of("seq"), "part = " + jdbcPartition.id());
@@ -228,7 +236,8 @@ public final class JdbcTopics {
                     id = rows.getInt(1);
                     count = rows.getInt(3);
                     Partition partition = new Partition(name, BROKER, rows.getInt(5));
-                    parts.add(JdbcPartition.of(rows.getInt(4), partition, rows.getLong(6), rows.getLong(7), rows.getString(8)));
+                    parts.add(JdbcPartition.of(
+                            rows.getInt(4), partition, rows.getLong(6), rows.getLong(7), rows.getString(8)));
                 }
                 if (parts.isEmpty()) {
                     evict(name);

@@ -120,22 +120,26 @@ class NotesTest {
         int group = 2;
         assertThat(NEW.checkpoint(
                         connection,
-                        List.of(note(group, claim(NEW, group, "new").checkpoint().epoch(), 10))))
+                        List.of(note(
+                                group, claim(NEW, group, "new").checkpoint().epoch(), 10))))
                 .containsExactly(true);
         new ClaimRows(NEW).release(connection, group, 1, 1);
 
         ClaimRows.Claimed old = claim(OLD, group, "old");
         assertThat(old.checkpoint().committed()).isEqualTo(10);
-        assertThat(OLD.checkpoint(connection, List.of(note(group, old.checkpoint().epoch(), 20))))
+        assertThat(OLD.checkpoint(
+                        connection, List.of(note(group, old.checkpoint().epoch(), 20))))
                 .containsExactly(true);
         assertThat(new ClaimRows(NEW).of(connection, group).get(1).done()).isEqualTo(20);
 
         ClaimRows.Claimed killed = claim(NEW, group, "killed"); // the old one has no row: it is gone
         assertThat(killed.checkpoint().committed()).isEqualTo(20);
-        assertThat(NEW.checkpoint(connection, List.of(note(group, killed.checkpoint().epoch(), 30))))
+        assertThat(NEW.checkpoint(
+                        connection, List.of(note(group, killed.checkpoint().epoch(), 30))))
                 .containsExactly(true);
         assertThat(claim(NEW, group, "next").checkpoint().committed()).isEqualTo(30);
-        assertThat(NEW.checkpoint(connection, List.of(note(group, killed.checkpoint().epoch(), 40))))
+        assertThat(NEW.checkpoint(
+                        connection, List.of(note(group, killed.checkpoint().epoch(), 40))))
                 .containsExactly(false);
     }
 

@@ -22,19 +22,22 @@ class PartitionCursorTest {
     @Test
     void handsOutWhatWasReadOnceItsMarkIsNoted() {
         PartitionCursor partitionCursor = begun(4);
-        assertThat(partitionCursor.receive(8, nowMs, LEASE_MS, PartitionCursorTest::all, false)).isEmpty();
+        assertThat(partitionCursor.receive(8, nowMs, LEASE_MS, PartitionCursorTest::all, false))
+                .isEmpty();
         assertThat(partitionCursor.isAtLimit()).isTrue();
 
         note(partitionCursor);
         assertThat(positions(partitionCursor.receive(8, nowMs, LEASE_MS, PartitionCursorTest::all, false)))
                 .containsExactly(0L, 1L, 2L, 3L);
-        assertThat(partitionCursor.receive(8, nowMs, LEASE_MS, PartitionCursorTest::all, false)).isEmpty();
+        assertThat(partitionCursor.receive(8, nowMs, LEASE_MS, PartitionCursorTest::all, false))
+                .isEmpty();
     }
 
     @Test
     void isDoneUpToTheFirstThatIsNot() {
         PartitionCursor partitionCursor = noted(4);
-        List<PartitionCursor.Delivery> taken = partitionCursor.receive(8, nowMs, LEASE_MS, PartitionCursorTest::all, false);
+        List<PartitionCursor.Delivery> taken =
+                partitionCursor.receive(8, nowMs, LEASE_MS, PartitionCursorTest::all, false);
         partitionCursor.done(taken.get(1).row().pos());
         partitionCursor.done(taken.get(2).row().pos());
         assertThat(partitionCursor.done()).isZero();
@@ -45,11 +48,13 @@ class PartitionCursorTest {
     @Test
     void handsOutAgainWhatNobodyAnsweredInTime() {
         PartitionCursor partitionCursor = noted(1);
-        PartitionCursor.Delivery first =
-                partitionCursor.receive(1, nowMs, LEASE_MS, PartitionCursorTest::all, false).get(0);
+        PartitionCursor.Delivery first = partitionCursor
+                .receive(1, nowMs, LEASE_MS, PartitionCursorTest::all, false)
+                .get(0);
         nowMs += LEASE_MS;
-        PartitionCursor.Delivery second =
-                partitionCursor.receive(1, nowMs, LEASE_MS, PartitionCursorTest::all, false).get(0);
+        PartitionCursor.Delivery second = partitionCursor
+                .receive(1, nowMs, LEASE_MS, PartitionCursorTest::all, false)
+                .get(0);
         assertThat(second.attempt()).isEqualTo(2);
         assertThat(partitionCursor.held(0, first.lease())).as("who is late").isNull();
         assertThat(partitionCursor.held(0, second.lease())).isNotNull();
@@ -66,7 +71,8 @@ class PartitionCursorTest {
     @Test
     void aFailureHoldsUpItsOrderingGroupOnly() {
         PartitionCursor partitionCursor = noted("a", "a", "b", "a", "b");
-        List<PartitionCursor.Delivery> ofA = partitionCursor.receive(8, nowMs, LEASE_MS, PartitionCursorTest::all, true);
+        List<PartitionCursor.Delivery> ofA =
+                partitionCursor.receive(8, nowMs, LEASE_MS, PartitionCursorTest::all, true);
         assertThat(positions(ofA)).containsExactly(0L, 1L, 3L);
         assertThat(positions(partitionCursor.receive(8, nowMs, LEASE_MS, PartitionCursorTest::all, true)))
                 .containsExactly(2L, 4L);
@@ -74,7 +80,8 @@ class PartitionCursorTest {
         partitionCursor.release(partitionCursor.open(0), nowMs + 1_000, 1);
         partitionCursor.release(partitionCursor.open(1), 0, 0);
         partitionCursor.release(partitionCursor.open(3), 0, 0);
-        assertThat(partitionCursor.receive(8, nowMs, LEASE_MS, PartitionCursorTest::all, true)).isEmpty();
+        assertThat(partitionCursor.receive(8, nowMs, LEASE_MS, PartitionCursorTest::all, true))
+                .isEmpty();
         nowMs += 1_000;
         assertThat(positions(partitionCursor.receive(8, nowMs, LEASE_MS, PartitionCursorTest::all, true)))
                 .containsExactly(0L, 1L, 3L);
@@ -97,9 +104,11 @@ class PartitionCursorTest {
     @Test
     void messagesThatArriveAfterACrashDoNotWaitForALease() {
         PartitionCursor crashed = begun(2);
-        assertThat(crashed.receive(2, nowMs, LEASE_MS, PartitionCursorTest::all, false)).isEmpty();
+        assertThat(crashed.receive(2, nowMs, LEASE_MS, PartitionCursorTest::all, false))
+                .isEmpty();
         ClaimCheckpoint last = note(crashed);
-        assertThat(crashed.receive(2, nowMs, LEASE_MS, PartitionCursorTest::all, false)).hasSize(2);
+        assertThat(crashed.receive(2, nowMs, LEASE_MS, PartitionCursorTest::all, false))
+                .hasSize(2);
 
         PartitionCursor next = new PartitionCursor(last, 0, 100, nowMs);
         assertThat(next.prefetchOffset(100)).isEqualTo(2);
@@ -140,7 +149,8 @@ class PartitionCursorTest {
                 partitionCursor.onCheckpointed(storing);
                 storing = null;
             }
-            for (PartitionCursor.Delivery each : partitionCursor.receive(random.nextInt(30), nowMs, LEASE_MS, PartitionCursorTest::all, false)) {
+            for (PartitionCursor.Delivery each :
+                    partitionCursor.receive(random.nextInt(30), nowMs, LEASE_MS, PartitionCursorTest::all, false)) {
                 assertThat(each.row().pos()).isLessThan(storedMark);
                 partitionCursor.done(each.row().pos());
             }
@@ -166,7 +176,8 @@ class PartitionCursorTest {
 
     @Test
     void aFailoverThatLostCommitsPutsItAtTheEnd() {
-        PartitionCursor next = new PartitionCursor(new ClaimCheckpoint(1, 1, 1, 90, 400, "95/60000 90+2@5*1"), 0, 50, nowMs);
+        PartitionCursor next =
+                new PartitionCursor(new ClaimCheckpoint(1, 1, 1, 90, 400, "95/60000 90+2@5*1"), 0, 50, nowMs);
         assertThat(next.done()).isEqualTo(50);
         assertThat(next.prefetchOffset(100)).isEqualTo(50);
     }

@@ -63,7 +63,8 @@ final class ConnectingSubscription implements Subscription {
                 }
             }
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt(); // the thread is private, so an interrupt means that the process is exiting
+            Thread.currentThread()
+                    .interrupt(); // the thread is private, so an interrupt means that the process is exiting
         }
     }
 

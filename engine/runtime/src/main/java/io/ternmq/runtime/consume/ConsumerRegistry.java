@@ -12,8 +12,8 @@ import io.ternmq.engine.GroupMember;
 import io.ternmq.engine.MemberOptions;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.runtime.message.Awaiting;
-import io.ternmq.runtime.message.Converters;
 import io.ternmq.runtime.message.ContextPropagation;
+import io.ternmq.runtime.message.Converters;
 import io.ternmq.runtime.read.Positions;
 import io.ternmq.runtime.read.Start;
 import java.time.Duration;
@@ -69,7 +69,11 @@ public final class ConsumerRegistry {
             return join(plan);
         } catch (UnavailableException unavailable) {
             ConnectingSubscription later = new ConnectingSubscription(
-                    plan, unavailable, () -> join(plan), () -> EngineSubscription.lag(engine, plan), connecting::remove);
+                    plan,
+                    unavailable,
+                    () -> join(plan),
+                    () -> EngineSubscription.lag(engine, plan),
+                    connecting::remove);
             connecting.add(later);
             return later;
         }
@@ -87,8 +91,10 @@ public final class ConsumerRegistry {
                 ? null
                 : HandlerThreads.of(
                         plan.group(), plan.concurrency() * plan.topics().size());
-        Executor executor = ownedPool != null ? ownedPool : plan.options().executor().orElseThrow();
-        HandlerInvoker handlerInvoker = new HandlerInvoker(plan.group(), plan.interceptors(), contextPropagation, converters);
+        Executor executor =
+                ownedPool != null ? ownedPool : plan.options().executor().orElseThrow();
+        HandlerInvoker handlerInvoker =
+                new HandlerInvoker(plan.group(), plan.interceptors(), contextPropagation, converters);
         List<TopicConsumption> topics = new ArrayList<>();
         AtomicReference<@Nullable EngineSubscription> self = new AtomicReference<>();
         EngineSubscription subscription = new EngineSubscription(engine, plan, member, handlerInvoker, topics, () -> {
@@ -130,12 +136,13 @@ public final class ConsumerRegistry {
         List<TopicReading> readings = new ArrayList<>();
         Positions positions = positions(plan);
         for (TopicPlan topic : plan.topics()) {
-            readings.add(new TopicReading(engine, plan, topic, handlerInvoker, executor, readingOptions(plan, member, positions)));
+            readings.add(new TopicReading(
+                    engine, plan, topic, handlerInvoker, executor, readingOptions(plan, member, positions)));
         }
         if (plan.mode() == MemberOptions.Mode.PARTITIONED) {
             Positions all = Positions.ofMember(engine, plan.group(), Start.at(StartAt.EARLIEST));
-            readings.add(
-                    new TopicReading(engine, plan, RetryTopic.of(plan), handlerInvoker, executor, readingOptions(plan, member, all)));
+            readings.add(new TopicReading(
+                    engine, plan, RetryTopic.of(plan), handlerInvoker, executor, readingOptions(plan, member, all)));
         }
         topics.addAll(readings);
         Awaiting.get(CompletableFuture.allOf(

@@ -46,7 +46,8 @@ public final class EngineConsumerBuilder implements ConsumerBuilder {
     private @Nullable AllocationStrategy allocation;
     private @Nullable MembershipListener membership;
 
-    public EngineConsumerBuilder(ConsumerRegistry consumerRegistry, String group, List<ConsumeInterceptor> interceptors) {
+    public EngineConsumerBuilder(
+            ConsumerRegistry consumerRegistry, String group, List<ConsumeInterceptor> interceptors) {
         this.consumerRegistry = consumerRegistry;
         this.group = group;
         this.interceptors = new ArrayList<>(interceptors);
@@ -180,7 +181,8 @@ public final class EngineConsumerBuilder implements ConsumerBuilder {
         }
         if (lane != null && (broadcast || allocation != null)) {
             throw new IllegalStateException(
-                    "lane() cannot be combined with broadcast() or allocate(), because lanes apply only to " + "leased messages");
+                    "lane() cannot be combined with broadcast() or allocate(), because lanes apply only to "
+                            + "leased messages");
         }
         return consumerRegistry.start(plan());
     }

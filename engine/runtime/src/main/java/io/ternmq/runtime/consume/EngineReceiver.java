@@ -34,7 +34,8 @@ final class EngineReceiver implements Receiver, OpenReceivers.Entry {
 
     private volatile boolean closed;
 
-    EngineReceiver(Engine engine, GroupMember member, String topic, Converters converters, OpenReceivers openReceivers) {
+    EngineReceiver(
+            Engine engine, GroupMember member, String topic, Converters converters, OpenReceivers openReceivers) {
         this.engine = engine;
         this.member = member;
         this.topic = topic;
@@ -85,7 +86,8 @@ final class EngineReceiver implements Receiver, OpenReceivers.Entry {
         CompletableFuture<List<LeasedMessage>> receiving =
                 member.receive(new GroupMember.LeaseRequest(topic, countMax, invisible, wait));
         open.add(receiving);
-        CompletableFuture<List<LeasedMessage>> unused = receiving.whenComplete((leases, failure) -> open.remove(receiving));
+        CompletableFuture<List<LeasedMessage>> unused =
+                receiving.whenComplete((leases, failure) -> open.remove(receiving));
         if (closed) {
             cancel(receiving);
         }

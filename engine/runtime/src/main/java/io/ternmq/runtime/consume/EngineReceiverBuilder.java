@@ -27,7 +27,8 @@ public final class EngineReceiverBuilder implements ReceiverBuilder {
     private boolean ordered;
     private @Nullable String lane;
 
-    public EngineReceiverBuilder(Engine engine, Converters converters, OpenReceivers openReceivers, String group, String topic) {
+    public EngineReceiverBuilder(
+            Engine engine, Converters converters, OpenReceivers openReceivers, String group, String topic) {
         this.engine = engine;
         this.converters = converters;
         this.openReceivers = openReceivers;

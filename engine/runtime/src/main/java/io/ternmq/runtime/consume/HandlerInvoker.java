@@ -4,8 +4,8 @@ import io.ternmq.BatchHandler;
 import io.ternmq.ConsumeInterceptor;
 import io.ternmq.ReceivedMessage;
 import io.ternmq.engine.StoredMessage;
-import io.ternmq.runtime.message.Converters;
 import io.ternmq.runtime.message.ContextPropagation;
+import io.ternmq.runtime.message.Converters;
 import io.ternmq.runtime.message.Received;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +24,11 @@ final class HandlerInvoker {
     @SuppressWarnings("ThreadLocalUsage") // per subscription, so that each detects only its own handlers
     private final ThreadLocal<Boolean> running = ThreadLocal.withInitial(() -> false);
 
-    HandlerInvoker(String group, List<ConsumeInterceptor> interceptors, ContextPropagation contextPropagation, Converters converters) {
+    HandlerInvoker(
+            String group,
+            List<ConsumeInterceptor> interceptors,
+            ContextPropagation contextPropagation,
+            Converters converters) {
         this.group = group;
         this.interceptors = interceptors;
         this.contextPropagation = contextPropagation;

@@ -162,9 +162,16 @@ final class HeldMessage {
 
     private void failed(String outcome, Function<LeasedMessage, CompletableFuture<Void>> action, Throwable cause) {
         boolean isLost = cause instanceof LeaseLostException
-                || engine.clock().instant().plus(RETRY_DELAY).isAfter(currentLease().deadline());
+                || engine.clock()
+                        .instant()
+                        .plus(RETRY_DELAY)
+                        .isAfter(currentLease().deadline());
         if (isLost) {
-            LOG.warn("Message {} was not {} before its lease expired and may be redelivered: {}", message, outcome, cause.toString());
+            LOG.warn(
+                    "Message {} was not {} before its lease expired and may be redelivered: {}",
+                    message,
+                    outcome,
+                    cause.toString());
         } else {
             engine.schedule(RETRY_DELAY, () -> settle(currentLease(), outcome, action));
         }

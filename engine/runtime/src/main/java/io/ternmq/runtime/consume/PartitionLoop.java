@@ -2,8 +2,8 @@ package io.ternmq.runtime.consume;
 
 import io.ternmq.Partition;
 import io.ternmq.engine.Engine;
-import io.ternmq.engine.ReadResponse;
 import io.ternmq.engine.ReadRequest;
+import io.ternmq.engine.ReadResponse;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.OptionalLong;

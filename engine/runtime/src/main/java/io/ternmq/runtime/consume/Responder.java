@@ -57,7 +57,11 @@ final class Responder implements BatchHandler {
             if (state != RequestState.PENDING) {
                 throw e;
             }
-            LOG.warn("Handler of group '{}' failed for request {}; returning the failure to the caller", group, message, e);
+            LOG.warn(
+                    "Handler of group '{}' failed for request {}; returning the failure to the caller",
+                    group,
+                    message,
+                    e);
             await(message, engine.replyFailure(message, FailureText.of("group '" + group + "'", e)));
         }
     }

@@ -75,7 +75,8 @@ final class TopicLeasing implements TopicConsumption {
         this.handlers = new LeaseProcessor(plan, topic, handlerInvoker, () -> stopping);
         this.workers = new Workers<>(executor, plan.concurrency(), engine::nanoTime, new Work());
         this.budget = new PrefetchBudget(plan.concurrency() * topic.countMax(), !plan.ordered(), engine.nanoTime());
-        this.outageLog = new OutageLog(LOG, "Receiving messages from topic '" + topic.topic() + "' for group '" + plan.group() + "'");
+        this.outageLog = new OutageLog(
+                LOG, "Receiving messages from topic '" + topic.topic() + "' for group '" + plan.group() + "'");
         this.leaseTime = engine.renewable(plan.invisible());
         this.receiveMax = plan.ordered() ? TopicPlan.COUNT_MAX : GroupMember.RECEIVE_MAX;
     }

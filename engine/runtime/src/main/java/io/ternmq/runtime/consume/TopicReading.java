@@ -62,15 +62,22 @@ final class TopicReading implements TopicConsumption {
      */
     record Options(Positions positions, UnaryOperator<List<Partition>> assignment, ReadFailurePolicy failures) {}
 
-    TopicReading(Engine engine, ConsumerPlan plan, TopicPlan topic, HandlerInvoker handlerInvoker, Executor executor, Options options) {
+    TopicReading(
+            Engine engine,
+            ConsumerPlan plan,
+            TopicPlan topic,
+            HandlerInvoker handlerInvoker,
+            Executor executor,
+            Options options) {
         this.engine = engine;
         this.plan = plan;
         this.topic = topic;
         this.workers = new Workers<>(executor, plan.concurrency(), engine::nanoTime, new Work(handlerInvoker));
         this.options = options;
-        this.refreshOutage =
-                new OutageLog(LOG, "Looking up the partitions of topic '" + topic.topic() + "' for group '" + plan.group() + "'");
-        this.commitOutage = new OutageLog(LOG, "Committing the offsets of group '" + plan.group() + "' for topic '" + topic.topic() + "'");
+        this.refreshOutage = new OutageLog(
+                LOG, "Looking up the partitions of topic '" + topic.topic() + "' for group '" + plan.group() + "'");
+        this.commitOutage = new OutageLog(
+                LOG, "Committing the offsets of group '" + plan.group() + "' for topic '" + topic.topic() + "'");
     }
 
     /** Starts reading. The future completes when all assigned partitions have started. */
@@ -145,7 +152,9 @@ final class TopicReading implements TopicConsumption {
      */
     private void stopLoop(Partition partition, PartitionLoop loop, Supplier<CompletableFuture<Void>> committer) {
         CompletableFuture<Void> stopped = loop.stop();
-        ending.put(partition, previousStopped(partition).thenCompose(any -> stopped).thenCompose(nothing -> committer.get()));
+        ending.put(
+                partition,
+                previousStopped(partition).thenCompose(any -> stopped).thenCompose(nothing -> committer.get()));
     }
 
     /**
@@ -226,7 +235,9 @@ final class TopicReading implements TopicConsumption {
             cancel(committer);
             all.addAll(ending.values());
             loops.forEach((partition, loop) -> {
-                options.positions().revoke(partition); // may be reassigned as soon as we leave the group, even while a handler is still running
+                options.positions()
+                        .revoke(partition); // may be reassigned as soon as we leave the group, even while a handler is
+                // still running
                 all.add(loop.stop());
             });
         }
@@ -289,7 +300,8 @@ final class TopicReading implements TopicConsumption {
         @Override
         public void onRejected(List<ReadBatch.Piece> pieces, RejectedExecutionException cause) {
             LOG.warn(
-                    "The executor rejected messages of topic '{}' for group '{}'; they will be read again " + "unless it was shut down",
+                    "The executor rejected messages of topic '{}' for group '{}'; they will be read again "
+                            + "unless it was shut down",
                     topic.topic(),
                     plan.group(),
                     cause);

@@ -129,7 +129,8 @@ final class Workers<P> {
         }
         while (!runTurn()) {
             count.decrementAndGet();
-            if (queue.isEmpty() || !tryAcquireSlot()) { // recheck, or an item added while this worker exits would be stranded
+            if (queue.isEmpty()
+                    || !tryAcquireSlot()) { // recheck, or an item added while this worker exits would be stranded
                 return;
             }
         }

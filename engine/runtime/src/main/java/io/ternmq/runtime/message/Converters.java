@@ -72,6 +72,7 @@ public final class Converters {
             }
         }
         throw new BodyConversionException("no converter for " + type.getName()
-                + " (expected: bytes, a String, or a type supported by a BodyConverter that is configured " + "or on the class path; ternmq-json provides one for JSON)");
+                + " (expected: bytes, a String, or a type supported by a BodyConverter that is configured "
+                + "or on the class path; ternmq-json provides one for JSON)");
     }
 }

@@ -8,8 +8,8 @@ import io.ternmq.Reader;
 import io.ternmq.ReceivedMessage;
 import io.ternmq.engine.Engine;
 import io.ternmq.engine.OffsetRange;
-import io.ternmq.engine.ReadResponse;
 import io.ternmq.engine.ReadRequest;
+import io.ternmq.engine.ReadResponse;
 import io.ternmq.runtime.message.Awaiting;
 import io.ternmq.runtime.message.Converters;
 import io.ternmq.runtime.message.Received;
@@ -179,7 +179,8 @@ final class EngineReader implements Reader, OpenReceivers.Entry {
                 && known.countMax() <= countMax) {
             return known.response();
         }
-        CompletableFuture<ReadResponse> response = fetch(partition, countMax, wait.compareTo(WAIT_MAX) < 0 ? wait : WAIT_MAX);
+        CompletableFuture<ReadResponse> response =
+                fetch(partition, countMax, wait.compareTo(WAIT_MAX) < 0 ? wait : WAIT_MAX);
         pendingPolls.put(partition, new PendingPoll(position(partition), countMax, response));
         return response;
     }
@@ -245,8 +246,8 @@ final class EngineReader implements Reader, OpenReceivers.Entry {
     @Override
     public void commit() {
         if (!plan.commits()) {
-            throw new IllegalStateException(
-                    "the reader of '" + plan.topic() + "' cannot commit offsets (expected: a reader with a group or an offsets file)");
+            throw new IllegalStateException("the reader of '" + plan.topic()
+                    + "' cannot commit offsets (expected: a reader with a group or an offsets file)");
         }
         Awaiting.get(plan.positions().commit());
     }

@@ -68,7 +68,10 @@ public final class EngineReaderBuilder implements ReaderBuilder {
         String readGroup = group == null ? ReadRequest.TOOLS_GROUP : group;
         boolean commits = group != null || file != null;
         return openReceivers.opened(new EngineReader(
-                engine, converters, openReceivers, new EngineReader.Plan(topic, readGroup, filter, positions(), commits)));
+                engine,
+                converters,
+                openReceivers,
+                new EngineReader.Plan(topic, readGroup, filter, positions(), commits)));
     }
 
     private Positions positions() {

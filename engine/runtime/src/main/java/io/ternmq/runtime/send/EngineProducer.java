@@ -32,7 +32,8 @@ public final class EngineProducer implements Producer {
     private final @Nullable Object resource;
     private final SendInterceptorChain interceptors;
 
-    public EngineProducer(SendGate sendGate, SendPlan plan, MessagePreparer messagePreparer, @Nullable Object resource) {
+    public EngineProducer(
+            SendGate sendGate, SendPlan plan, MessagePreparer messagePreparer, @Nullable Object resource) {
         this.sendGate = sendGate;
         this.engine = sendGate.engine();
         this.plan = plan;
@@ -121,10 +122,11 @@ public final class EngineProducer implements Producer {
             SendReceipt unused = sendInTransaction(out, resource);
             return;
         }
-        CompletableFuture<Boolean> sent = new SendAttempts<>(sendGate, plan.withAttempts(1), out.message(), partition -> {
-                    engine.sendOneWay(partition, out);
-                    return CompletableFuture.completedFuture(Boolean.TRUE);
-                })
+        CompletableFuture<Boolean> sent = new SendAttempts<>(
+                        sendGate, plan.withAttempts(1), out.message(), partition -> {
+                            engine.sendOneWay(partition, out);
+                            return CompletableFuture.completedFuture(Boolean.TRUE);
+                        })
                 .startOneWay();
         interceptors.observe(sent, List.of(out), EngineProducer::none, engine.callbacks());
     }
@@ -197,7 +199,8 @@ public final class EngineProducer implements Producer {
     /** Sends a request, which must not be delayed, and waits for the reply. */
     public StoredMessage request(Message message, Duration timeout) {
         OutgoingMessage out = messagePreparer.of(message, plan);
-        return interceptors.await(requestAttempts(out, timeout), timeout.plus(plan.timeout()), List.of(out), EngineProducer::none);
+        return interceptors.await(
+                requestAttempts(out, timeout), timeout.plus(plan.timeout()), List.of(out), EngineProducer::none);
     }
 
     public CompletableFuture<StoredMessage> requestAsync(Message message, Duration timeout) {

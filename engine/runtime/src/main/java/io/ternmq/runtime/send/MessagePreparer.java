@@ -3,8 +3,8 @@ package io.ternmq.runtime.send;
 import io.ternmq.Message;
 import io.ternmq.SendInterceptor;
 import io.ternmq.engine.OutgoingMessage;
-import io.ternmq.runtime.message.Converters;
 import io.ternmq.runtime.message.ContextPropagation;
+import io.ternmq.runtime.message.Converters;
 import io.ternmq.runtime.message.MessageIds;
 import org.jspecify.annotations.Nullable;
 

@@ -139,7 +139,8 @@ public final class SendGate {
             isEmpty = false;
         }
         if (queue.size() >= WAITING_MAX) {
-            throw new BusyException("topic '" + topic + "': " + WAITING_MAX + " sends are already waiting for the partition lookup");
+            throw new BusyException(
+                    "topic '" + topic + "': " + WAITING_MAX + " sends are already waiting for the partition lookup");
         }
         queue.add(send);
         return isFirst;

@@ -46,7 +46,8 @@ class OutageLogTest {
                 .containsExactly(
                         "WARN Reading orders failed, retrying every PT1S: connection refused",
                         "WARN Reading orders failed, retrying every PT1S: no such topic",
-                        "WARN Reading orders failed, retrying every PT1S with the stack of " + "java.lang.IllegalStateException: a mistake");
+                        "WARN Reading orders failed, retrying every PT1S with the stack of "
+                                + "java.lang.IllegalStateException: a mistake");
     }
 
     private List<String> told() {

@@ -11,8 +11,8 @@ import io.ternmq.engine.LeasedMessage;
 import io.ternmq.engine.MemberOptions;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.runtime.StandInEngine;
-import io.ternmq.runtime.message.Converters;
 import io.ternmq.runtime.message.ContextPropagation;
+import io.ternmq.runtime.message.Converters;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -179,7 +179,8 @@ class TopicLeasingTest {
                 INVISIBLE,
                 options,
                 List.of());
-        HandlerInvoker handlerInvoker = new HandlerInvoker("billing", List.of(), new ContextPropagation(), new Converters(List.of()));
+        HandlerInvoker handlerInvoker =
+                new HandlerInvoker("billing", List.of(), new ContextPropagation(), new Converters(List.of()));
         TopicLeasing leasing = new TopicLeasing(engine, member, plan, topic, handlerInvoker, executor);
         leasing.resume();
         return leasing;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ternmq.Partition;
 import io.ternmq.Reader;
 import io.ternmq.ReceivedMessage;
-import io.ternmq.engine.ReadResponse;
 import io.ternmq.engine.ReadRequest;
+import io.ternmq.engine.ReadResponse;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.runtime.EngineMQ;
 import io.ternmq.runtime.StandInEngine;
@@ -107,6 +107,15 @@ class EngineReaderTest {
         StoredMessage.SenderHeaders senderHeaders =
                 new StoredMessage.SenderHeaders(List.of(), Optional.empty(), Optional.empty(), Optional.empty(), 0);
         return new StoredMessage(
-                BUSY, offset, "id" + offset, new byte[0], senderHeaders, Map.of(), 1, Instant.EPOCH, Instant.EPOCH, "origin");
+                BUSY,
+                offset,
+                "id" + offset,
+                new byte[0],
+                senderHeaders,
+                Map.of(),
+                1,
+                Instant.EPOCH,
+                Instant.EPOCH,
+                "origin");
     }
 }

@@ -77,7 +77,8 @@ class LatestStartTest {
     @Test
     void anEmptyTopicNeedsNoWaiting() {
         end = 0;
-        assertThat(LatestStart.skipExisting(engine, LATEST, Duration.ofSeconds(1))).isCompleted();
+        assertThat(LatestStart.skipExisting(engine, LATEST, Duration.ofSeconds(1)))
+                .isCompleted();
         assertThat(kept).containsEntry(ORDERS, 0L);
     }
 }

@@ -24,7 +24,8 @@ final class ChatMessage {
 
     private ChatMessage() {}
 
-    static void send(Channel channel, AlertNotification alertNotification, long nowMs) throws IOException, DeliveryException {
+    static void send(Channel channel, AlertNotification alertNotification, long nowMs)
+            throws IOException, DeliveryException {
         String url = Objects.requireNonNull(channel.url());
         String secret = channel.secret();
         WebPost.Response response = WebPost.send(
@@ -40,8 +41,10 @@ final class ChatMessage {
     private static ObjectNode body(Channel channel, AlertNotification alertNotification, long nowMs) {
         ObjectNode body = JSON.createObjectNode();
         switch (channel.kind()) {
-            case DINGTALK -> body.put("msgtype", "text").putObject("text").put("content", text(channel, alertNotification));
-            case WECOM -> body.put("msgtype", "text").putObject("text").put("content", text(channel, alertNotification));
+            case DINGTALK ->
+                body.put("msgtype", "text").putObject("text").put("content", text(channel, alertNotification));
+            case WECOM ->
+                body.put("msgtype", "text").putObject("text").put("content", text(channel, alertNotification));
             case FEISHU -> {
                 if (channel.secret() != null) {
                     String timestamp = Signature.feishuTimestamp(nowMs);
@@ -71,27 +74,37 @@ final class ChatMessage {
     }
 
     /** Uses version 4 of the Alertmanager webhook payload, so that any Alertmanager receiver works. */
-    private static void alertmanager(ObjectNode body, Channel channel, AlertNotification alertNotification, long nowMs) {
+    private static void alertmanager(
+            ObjectNode body, Channel channel, AlertNotification alertNotification, long nowMs) {
         body.put("version", "4")
                 .put("groupKey", "ternmq/" + alertNotification.server())
                 .put("truncatedAlerts", 0)
-                .put("status", alertNotification.firing().isEmpty() && !alertNotification.resolved().isEmpty() ? "resolved" : "firing")
+                .put(
+                        "status",
+                        alertNotification.firing().isEmpty()
+                                        && !alertNotification.resolved().isEmpty()
+                                ? "resolved"
+                                : "firing")
                 .put("receiver", channel.name())
                 .put("externalURL", "");
         body.putObject("groupLabels");
         body.putObject("commonLabels").put("server", alertNotification.server());
         body.putObject("commonAnnotations").put("title", alertNotification.title());
         ArrayNode alerts = body.putArray("alerts");
-        alertNotification.firing().forEach(alert -> add(alerts, alertNotification, alert, "firing", "0001-01-01T00:00:00Z"));
+        alertNotification
+                .firing()
+                .forEach(alert -> add(alerts, alertNotification, alert, "firing", "0001-01-01T00:00:00Z"));
         String now = Instant.ofEpochMilli(nowMs).toString();
         alertNotification.resolved().forEach(alert -> add(alerts, alertNotification, alert, "resolved", now));
         if (alerts.isEmpty()) { // otherwise receivers would show nothing for a test notification
-            Alert test = new Alert("test", RuleViolation.SERVER, Instant.ofEpochMilli(nowMs), alertNotification.title());
+            Alert test =
+                    new Alert("test", RuleViolation.SERVER, Instant.ofEpochMilli(nowMs), alertNotification.title());
             add(alerts, alertNotification, test, "firing", "0001-01-01T00:00:00Z");
         }
     }
 
-    private static void add(ArrayNode alerts, AlertNotification alertNotification, Alert alert, String status, String end) {
+    private static void add(
+            ArrayNode alerts, AlertNotification alertNotification, Alert alert, String status, String end) {
         ObjectNode one = alerts.addObject();
         one.put("status", status);
         one.putObject("labels")
@@ -117,7 +130,11 @@ final class ChatMessage {
         return isAccepted
                 ? null
                 : "HTTP " + response.status()
-                        + (responseText.isEmpty() ? "" : ": " + responseText.substring(0, Math.min(responseText.length(), RESPONSE_CHARS_MAX)));
+                        + (responseText.isEmpty()
+                                ? ""
+                                : ": "
+                                        + responseText.substring(
+                                                0, Math.min(responseText.length(), RESPONSE_CHARS_MAX)));
     }
 
     private static boolean isZero(String json, String field) {

@@ -24,7 +24,8 @@ public final class NotificationSender {
                 ? String.valueOf(channel.url())
                 : channel.mail().host();
         if (!notificationRateLimiter.tryAcquire(address, nowMs)) {
-            throw new DeliveryException("more than " + NotificationRateLimiter.PER_MINUTE_MAX + " messages a minute (expected: fewer)");
+            throw new DeliveryException(
+                    "more than " + NotificationRateLimiter.PER_MINUTE_MAX + " messages a minute (expected: fewer)");
         }
         if (channel.kind() == ChannelKind.EMAIL) {
             MailMessage.send(channel, alertNotification, nowMs);
@@ -33,7 +34,8 @@ public final class NotificationSender {
         try {
             ChatMessage.send(channel, alertNotification, nowMs);
         } catch (IOException unreachable) {
-            throw new DeliveryException(unreachable.getClass().getSimpleName() + ": " + redactedMessage(channel, unreachable));
+            throw new DeliveryException(
+                    unreachable.getClass().getSimpleName() + ": " + redactedMessage(channel, unreachable));
         }
     }
 

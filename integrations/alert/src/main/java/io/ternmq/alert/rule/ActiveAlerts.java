@@ -47,7 +47,8 @@ public final class ActiveAlerts {
                     continue;
                 }
                 Instant since = Instant.ofEpochMilli(nowMs);
-                state = new State(new Alert(rule.name(), ruleViolation.subject(), since, ruleViolation.text()), false, nowMs);
+                state = new State(
+                        new Alert(rule.name(), ruleViolation.subject(), since, ruleViolation.text()), false, nowMs);
                 states.put(key, state);
             }
             state.seenMs = nowMs;

@@ -3,16 +3,16 @@ package io.ternmq.alert.rule;
 import io.ternmq.alert.rule.Reading.GroupLag;
 import io.ternmq.alert.rule.Reading.Sent;
 import io.ternmq.alert.rule.Reading.State;
+import io.ternmq.broker.admin.AdminService;
+import io.ternmq.broker.admin.Backlog;
+import io.ternmq.broker.core.Broker;
+import io.ternmq.broker.traffic.Meter;
+import io.ternmq.broker.traffic.Traffic;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.ShardStats;
-import io.ternmq.broker.core.Broker;
 import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.RejectedException;
-import io.ternmq.broker.admin.Backlog;
-import io.ternmq.broker.admin.AdminService;
-import io.ternmq.broker.traffic.Meter;
-import io.ternmq.broker.traffic.Traffic;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -123,8 +123,7 @@ public final class AlertSampler {
             long total = Math.max(1, disk.getTotalSpace());
             long free = disk.getUsableSpace();
             long used = PERCENT - (long) ((double) free * PERCENT / total);
-            return new State(
-                    used, "the data disk is " + used + " % full: " + free / (1024 * 1024) + " MiB free");
+            return new State(used, "the data disk is " + used + " % full: " + free / (1024 * 1024) + " MiB free");
         } catch (IOException unreadable) {
             return new State(Long.MAX_VALUE, "the data disk cannot be checked: " + unreadable.getMessage());
         }
@@ -140,6 +139,7 @@ public final class AlertSampler {
             return new State(Long.MAX_VALUE, "the log is read-only: " + readOnly);
         }
         long count = stats.corruptionCount();
-        return new State(count, count + " ranges of the log are corrupt or unreadable; see the server log for their positions");
+        return new State(
+                count, count + " ranges of the log are corrupt or unreadable; see the server log for their positions");
     }
 }

@@ -54,8 +54,7 @@ public record Reading(
 
     /** Returns this sample marked as coming from an unreachable shard. */
     public Reading asUnreachable() {
-        return new Reading(
-                shard, lags, deadLetters, sent, disk, new State(Long.MAX_VALUE, "the shard is unreachable"));
+        return new Reading(shard, lags, deadLetters, sent, disk, new State(Long.MAX_VALUE, "the shard is unreachable"));
     }
 
     /** Returns an empty sample for a shard that has never responded. */

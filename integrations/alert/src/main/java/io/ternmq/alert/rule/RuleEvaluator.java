@@ -3,9 +3,9 @@ package io.ternmq.alert.rule;
 import io.ternmq.alert.rule.Reading.GroupLag;
 import io.ternmq.alert.rule.Reading.Sent;
 import io.ternmq.alert.rule.Reading.State;
+import io.ternmq.broker.schedule.ScheduleView;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
-import io.ternmq.broker.schedule.ScheduleView;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -94,7 +94,8 @@ public final class RuleEvaluator {
 
     private static List<RuleViolation> violations(AlertRule rule, List<RuleViolation> found) {
         return found.stream()
-                .filter(ruleViolation -> ruleViolation.value() > rule.above() && rule.appliesTo(ruleViolation.subject()))
+                .filter(ruleViolation ->
+                        ruleViolation.value() > rule.above() && rule.appliesTo(ruleViolation.subject()))
                 .toList();
     }
 
@@ -122,8 +123,9 @@ public final class RuleEvaluator {
                 found.add(new RuleViolation(
                         group,
                         lag.messages(),
-                        "no consumers in group " + group + ": " + lag.messages() + " messages are waiting, the oldest for "
-                                + formatDuration(lag.waitingMs()) + " in " + lag.topic(),
+                        "no consumers in group " + group + ": " + lag.messages()
+                                + " messages are waiting, the oldest for " + formatDuration(lag.waitingMs()) + " in "
+                                + lag.topic(),
                         lag.waitingMs() < ABANDONED_MS));
             }
         });
@@ -205,7 +207,8 @@ public final class RuleEvaluator {
                     : view.last().error();
             if (problem != null) {
                 String name = view.schedule().name();
-                found.add(new RuleViolation(name, 1, "schedule " + name + " could not send its message: " + problem, true));
+                found.add(new RuleViolation(
+                        name, 1, "schedule " + name + " could not send its message: " + problem, true));
             }
         }
         return found;

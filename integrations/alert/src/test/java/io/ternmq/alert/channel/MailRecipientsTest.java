@@ -41,7 +41,8 @@ class MailRecipientsTest {
 
             DeliveryException problem = catchThrowableOfType(
                     DeliveryException.class,
-                    () -> new NotificationSender(() -> 0).send(channel, new AlertNotification("broker-a", List.of(), List.of())));
+                    () -> new NotificationSender(() -> 0)
+                            .send(channel, new AlertNotification("broker-a", List.of(), List.of())));
 
             assertThat(String.join(" ", recipients.get(1, TimeUnit.MINUTES))).isEqualTo(reached);
             assertThat(problem).hasMessageStartingWith("rejected recipients: " + report);

@@ -95,7 +95,8 @@ class NotificationSenderTest {
     void weComGetsAtMost2048Bytes() throws DeliveryException {
         answer = "{\"errcode\":0}";
         List<Alert> many = Collections.nCopies(100, new Alert("disk", "server", Instant.EPOCH, "磁盘满了".repeat(10)));
-        notificationSender.send(channel(ChannelKind.WECOM, null, "告警"), new AlertNotification("broker-a", many, List.of()));
+        notificationSender.send(
+                channel(ChannelKind.WECOM, null, "告警"), new AlertNotification("broker-a", many, List.of()));
         String text = bodies.get(0).at("/text/content").textValue();
         assertThat(text.getBytes(StandardCharsets.UTF_8).length).isBetween(1_500, 2_048);
         assertThat(text).containsPattern("… and \\d+ more$");

@@ -35,14 +35,16 @@ public final class BoundedRequestMarshaller<Q> implements MethodDescriptor.Marsh
     /** Returns a copy of the method that uses this marshaller for requests. */
     public static <Q, R> MethodDescriptor<Q, R> of(MethodDescriptor<Q, R> method) {
         return method.toBuilder(
-                        new BoundedRequestMarshaller<>((MethodDescriptor.PrototypeMarshaller<Q>) method.getRequestMarshaller()),
+                        new BoundedRequestMarshaller<>(
+                                (MethodDescriptor.PrototypeMarshaller<Q>) method.getRequestMarshaller()),
                         method.getResponseMarshaller())
                 .build();
     }
 
     /** Returns whether the request is the sentinel for one with too many fields. */
     static <Q> boolean isRejected(MethodDescriptor<Q, ?> method, Q request) {
-        return method.getRequestMarshaller() instanceof BoundedRequestMarshaller<Q> bounded && bounded.rejected == request;
+        return method.getRequestMarshaller() instanceof BoundedRequestMarshaller<Q> bounded
+                && bounded.rejected == request;
     }
 
     @Override
@@ -54,7 +56,8 @@ public final class BoundedRequestMarshaller<Q> implements MethodDescriptor.Marsh
     public Q parse(InputStream stream) {
         try {
             byte[] bytes = stream.readAllBytes();
-            if (remainingFields(CodedInputStream.newInstance(bytes), prototype.getDescriptorForType(), FIELDS_MAX) < 0) {
+            if (remainingFields(CodedInputStream.newInstance(bytes), prototype.getDescriptorForType(), FIELDS_MAX)
+                    < 0) {
                 return rejected;
             }
             CodedInputStream input = CodedInputStream.newInstance(bytes);

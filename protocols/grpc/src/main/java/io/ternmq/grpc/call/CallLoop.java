@@ -2,9 +2,9 @@ package io.ternmq.grpc.call;
 
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
-import io.ternmq.shard.command.Command;
 import io.ternmq.broker.request.ClientLoop;
 import io.ternmq.broker.request.LoopReplies;
+import io.ternmq.shard.command.Command;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;

@@ -42,7 +42,8 @@ public final class UnaryMethod<Q, R> implements ServerCallHandler<Q, R> {
         FieldDescriptor field = prototype.getDescriptorForType().findFieldByName("status");
         this.ofStatus = status -> {
             @SuppressWarnings("unchecked") // A builder creates messages of its prototype's type.
-            R response = (R) prototype.newBuilderForType().setField(field, status).build();
+            R response =
+                    (R) prototype.newBuilderForType().setField(field, status).build();
             return response;
         };
         this.handler = handler;

@@ -25,7 +25,10 @@ public final class UnreadResponse {
 
     void checkTimeout(long passedMs, long maxMs) {
         unreadMs += passedMs;
-        if (unreadMs > connection.memory().stallTimeoutMs(maxMs)) { // Strictly greater, because the first interval was only partial.
+        if (unreadMs
+                > connection
+                        .memory()
+                        .stallTimeoutMs(maxMs)) { // Strictly greater, because the first interval was only partial.
             connection.close();
         }
     }

@@ -45,7 +45,8 @@ record ClientRole(ClientType type, Set<String> topics, Optional<String> group, L
         long chars = group.map(String::length).orElse(0);
         chars += topics.stream().mapToLong(String::length).sum();
         for (TopicSubscription topicSubscription : subscriptions) {
-            chars += topicSubscription.topic().length() + topicSubscription.expression().length();
+            chars += topicSubscription.topic().length()
+                    + topicSubscription.expression().length();
         }
         return chars;
     }
@@ -54,7 +55,8 @@ record ClientRole(ClientType type, Set<String> topics, Optional<String> group, L
     long heapBytes() {
         long bytes =
                 topics.stream().mapToLong(topic -> TOPIC_BYTES + topic.length()).sum();
-        return bytes + subscriptions.stream().mapToLong(TopicSubscription::heldBytes).sum();
+        return bytes
+                + subscriptions.stream().mapToLong(TopicSubscription::heldBytes).sum();
     }
 
     /** Returns an upper bound of {@link #heapBytes} plus the memory of its group memberships. */
@@ -79,8 +81,8 @@ record ClientRole(ClientType type, Set<String> topics, Optional<String> group, L
                 Set.of(),
                 Optional.of(group),
                 entries.stream()
-                        .map(entry ->
-                                FilterExpressions.subscription(NameRules.topic(entry.getTopic()), entry.getExpression(), nowMs))
+                        .map(entry -> FilterExpressions.subscription(
+                                NameRules.topic(entry.getTopic()), entry.getExpression(), nowMs))
                         .toList());
     }
 }

@@ -5,15 +5,15 @@ import apache.rocketmq.v2.PrintThreadStackTraceCommand;
 import apache.rocketmq.v2.TelemetryCommand;
 import apache.rocketmq.v2.VerifyMessageCommand;
 import io.grpc.Status;
-import io.ternmq.broker.core.InspectableConsumer;
 import io.ternmq.broker.account.Principal;
-import io.ternmq.shard.command.RejectedException;
+import io.ternmq.broker.core.InspectableConsumer;
 import io.ternmq.broker.member.Member;
-import io.ternmq.grpc.call.GrpcConnection;
 import io.ternmq.grpc.call.ClientHeaders;
+import io.ternmq.grpc.call.GrpcConnection;
 import io.ternmq.grpc.convert.MessageConverter;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.remoting.RemotingVersion;
+import io.ternmq.shard.command.RejectedException;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -182,14 +182,19 @@ public final class ClientSession implements InspectableConsumer {
         pendingCommands.failAll();
     }
 
-    private void request(Function<String, TelemetryCommand.Builder> commandFactory, Consumer<@Nullable TelemetryCommand> callback) {
+    private void request(
+            Function<String, TelemetryCommand.Builder> commandFactory, Consumer<@Nullable TelemetryCommand> callback) {
         inLoop(open -> {
             String nonce = open.isOpen() && open.isReady() ? pendingCommands.register(callback) : null;
             if (nonce == null) {
                 callback.accept(null);
             } else {
                 open.write(commandFactory.apply(nonce).build());
-                open.connection().loop().later(PendingTelemetryCommands.RESPONSE_TIMEOUT_MS, () -> pendingCommands.complete(nonce, null));
+                open.connection()
+                        .loop()
+                        .later(
+                                PendingTelemetryCommands.RESPONSE_TIMEOUT_MS,
+                                () -> pendingCommands.complete(nonce, null));
             }
         });
     }

@@ -4,11 +4,11 @@ import apache.rocketmq.v2.CustomizedBackoff;
 import apache.rocketmq.v2.ExponentialBackoff;
 import apache.rocketmq.v2.Metric;
 import apache.rocketmq.v2.Settings;
+import io.ternmq.grpc.convert.Times;
+import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.RetryPolicy;
 import io.ternmq.shard.delay.DelayLevels;
-import io.ternmq.grpc.convert.Times;
-import io.ternmq.protocol.message.MessageRecordLayout;
 import java.util.List;
 
 /** Builds the settings returned to a client: its own settings plus the server's overrides. */
@@ -24,7 +24,8 @@ public final class ClientSettingsResponse {
     private ClientSettingsResponse() {}
 
     static Settings ofProducer(Settings requested) {
-        Settings.Builder response = requested.toBuilder().setMetric(Metric.newBuilder().setOn(false));
+        Settings.Builder response =
+                requested.toBuilder().setMetric(Metric.newBuilder().setOn(false));
         response.getBackoffPolicyBuilder()
                 .setMaxAttempts(SEND_ATTEMPTS)
                 .setExponentialBackoff(exponential(SEND_BACKOFF_MS, SEND_BACKOFF_MS_MAX, SEND_BACKOFF_MULTIPLIER));
@@ -35,7 +36,8 @@ public final class ClientSettingsResponse {
     }
 
     static Settings ofConsumer(Settings requested, GroupConfig group) {
-        Settings.Builder response = requested.toBuilder().setMetric(Metric.newBuilder().setOn(false));
+        Settings.Builder response =
+                requested.toBuilder().setMetric(Metric.newBuilder().setOn(false));
         response.getSubscriptionBuilder()
                 .setFifo(group.ordered())
                 .setReceiveBatchSize(RECEIVE_COUNT)

@@ -2,10 +2,10 @@ package io.ternmq.grpc.client;
 
 import apache.rocketmq.v2.ClientType;
 import io.ternmq.broker.core.Broker;
-import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.broker.member.ConsumerJoin;
 import io.ternmq.broker.member.ConsumerKind;
 import io.ternmq.broker.member.Membership;
+import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.memory.MemoryUse;
 
 /** Adds clients to groups and removes them, based on their settings and sends. Thread-safe. */

@@ -6,11 +6,11 @@ import apache.rocketmq.v2.HeartbeatRequest;
 import apache.rocketmq.v2.HeartbeatResponse;
 import apache.rocketmq.v2.NotifyClientTerminationRequest;
 import apache.rocketmq.v2.NotifyClientTerminationResponse;
-import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.account.Authorizer;
 import io.ternmq.broker.account.Principal;
-import io.ternmq.grpc.call.GrpcCall;
+import io.ternmq.broker.core.Broker;
 import io.ternmq.grpc.call.CallRejectedException;
+import io.ternmq.grpc.call.GrpcCall;
 import io.ternmq.grpc.convert.NameRules;
 import java.util.Set;
 
@@ -40,7 +40,8 @@ public final class HeartbeatHandlers {
         grpcCall.succeed();
     }
 
-    public void termination(GrpcCall<NotifyClientTerminationResponse> grpcCall, NotifyClientTerminationRequest request) {
+    public void termination(
+            GrpcCall<NotifyClientTerminationResponse> grpcCall, NotifyClientTerminationRequest request) {
         ClientSession session = requireSession(grpcCall);
         if (CONSUMERS.contains(session.role().type())) {
             String unused = NameRules.group(request.getGroup());
@@ -54,11 +55,14 @@ public final class HeartbeatHandlers {
     private ClientSession requireSession(GrpcCall<?> grpcCall) {
         ClientSession session = sessions.get(grpcCall.headers().clientId());
         if (session == null) {
-            throw new CallRejectedException(Code.UNRECOGNIZED_CLIENT_TYPE, "cannot find client settings for this client");
+            throw new CallRejectedException(
+                    Code.UNRECOGNIZED_CLIENT_TYPE, "cannot find client settings for this client");
         }
         Principal owner = session.member().principal();
         if (!owner.name().isEmpty() && !owner.name().equals(grpcCall.principal().name())) {
-            throw new CallRejectedException(Code.FORBIDDEN, "client id: " + grpcCall.id() + " (expected: an id that does not belong to another user)");
+            throw new CallRejectedException(
+                    Code.FORBIDDEN,
+                    "client id: " + grpcCall.id() + " (expected: an id that does not belong to another user)");
         }
         ClientType type = session.role().type();
         if (type != ClientType.PRODUCER && !CONSUMERS.contains(type)) {

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 final class PendingTelemetryCommands {
     /** Further commands fail immediately. */
     static final int COUNT_MAX = 64;
+
     static final long RESPONSE_TIMEOUT_MS = 10_000;
 
     private final Map<String, Consumer<@Nullable TelemetryCommand>> byNonce = new HashMap<>();

@@ -7,18 +7,18 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.Status;
+import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.CreationRules;
 import io.ternmq.broker.core.GroupAutoCreator;
-import io.ternmq.broker.account.Principal;
+import io.ternmq.grpc.call.CallRejectedException;
+import io.ternmq.grpc.call.ClientHeaders;
+import io.ternmq.grpc.call.GrpcConnection;
+import io.ternmq.grpc.call.Statuses;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.memory.Charge;
 import io.ternmq.shard.memory.MemoryUse;
-import io.ternmq.grpc.call.GrpcConnection;
-import io.ternmq.grpc.call.CallRejectedException;
-import io.ternmq.grpc.call.ClientHeaders;
-import io.ternmq.grpc.call.Statuses;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -184,7 +184,8 @@ public final class TelemetryMethod implements ServerCallHandler<TelemetryCommand
             stream.write(TelemetryCommand.newBuilder()
                     .setStatus(Statuses.of(rejection.code(), rejection.reason()))
                     .build());
-            stream.end((isClientError ? Status.INVALID_ARGUMENT : Status.UNIMPLEMENTED).withDescription(rejection.reason()));
+            stream.end((isClientError ? Status.INVALID_ARGUMENT : Status.UNIMPLEMENTED)
+                    .withDescription(rejection.reason()));
             onEnded();
         }
 

@@ -9,7 +9,6 @@ import apache.rocketmq.v2.Resource;
 import apache.rocketmq.v2.SystemProperties;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import io.ternmq.shard.catalog.MessageType;
 import io.ternmq.protocol.message.BodyDecompression;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.MessageRecord;
@@ -17,6 +16,7 @@ import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.message.OffsetMessageId;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.SysFlag;
+import io.ternmq.shard.catalog.MessageType;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
@@ -91,7 +91,8 @@ public final class MessageConverter {
         long half = record.preparedTransactionOffset();
         if (half > 0 && properties.containsKey(PropertyNames.TRANSACTION_ID)) {
             properties.put(
-                    PropertyNames.TRANSACTION_ID, TransactionId.encode(half)); // Other protocols use the message id as the transaction id.
+                    PropertyNames.TRANSACTION_ID,
+                    TransactionId.encode(half)); // Other protocols use the message id as the transaction id.
         }
         return properties;
     }
@@ -99,7 +100,8 @@ public final class MessageConverter {
     private Message message(
             MessageRecord record, String topic, Map<String, String> properties, SystemProperties.Builder system) {
         byte[] stored = record.body();
-        byte[] decompressed = BodyDecompression.decompress(record.sysFlag(), stored, MessageRecordLayout.BODY_BYTES_MAX);
+        byte[] decompressed =
+                BodyDecompression.decompress(record.sysFlag(), stored, MessageRecordLayout.BODY_BYTES_MAX);
         boolean isStillCompressed = isCompressed(record) && decompressed == stored;
         system.setBodyEncoding(isStillCompressed ? Encoding.GZIP : Encoding.IDENTITY);
         ByteString body = UnsafeByteOperations.unsafeWrap(decompressed);

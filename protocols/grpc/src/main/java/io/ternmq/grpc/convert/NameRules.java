@@ -2,10 +2,10 @@ package io.ternmq.grpc.convert;
 
 import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.Resource;
+import io.ternmq.grpc.call.CallRejectedException;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.catalog.Topic;
-import io.ternmq.grpc.call.CallRejectedException;
 
 /** Validates the topic and group names in requests. */
 public final class NameRules {
@@ -24,8 +24,7 @@ public final class NameRules {
             throw new CallRejectedException(Code.ILLEGAL_TOPIC, String.valueOf(e.getMessage()));
         }
         if (Names.isSystemTopic(name)) {
-            throw new CallRejectedException(
-                    Code.ILLEGAL_TOPIC, "topic: " + name + " (expected: not a system topic)");
+            throw new CallRejectedException(Code.ILLEGAL_TOPIC, "topic: " + name + " (expected: not a system topic)");
         }
         return name;
     }

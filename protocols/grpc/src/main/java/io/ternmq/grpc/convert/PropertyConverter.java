@@ -4,9 +4,9 @@ import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.Message;
 import apache.rocketmq.v2.MessageType;
 import apache.rocketmq.v2.SystemProperties;
-import io.ternmq.shard.timer.TimerRule;
 import io.ternmq.grpc.call.CallRejectedException;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.shard.timer.TimerRule;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -97,7 +97,8 @@ public final class PropertyConverter {
 
     private static int priority(SystemProperties system) {
         if (system.getPriority() < 0) {
-            throw new CallRejectedException(Code.BAD_REQUEST, "priority: " + system.getPriority() + " (expected: 0 or more)");
+            throw new CallRejectedException(
+                    Code.BAD_REQUEST, "priority: " + system.getPriority() + " (expected: 0 or more)");
         }
         return system.getPriority();
     }

@@ -47,7 +47,8 @@ public final class PropertyRules {
     /** Validates user properties and returns their total size in bytes. */
     static int checkUserProperties(Map<String, String> properties) {
         if (properties.size() > COUNT_MAX) {
-            throw new CallRejectedException(Code.MESSAGE_PROPERTIES_TOO_LARGE, "too many user properties, max is " + COUNT_MAX);
+            throw new CallRejectedException(
+                    Code.MESSAGE_PROPERTIES_TOO_LARGE, "too many user properties, max is " + COUNT_MAX);
         }
         int bytes = 0;
         for (Map.Entry<String, String> property : properties.entrySet()) {
@@ -101,10 +102,12 @@ public final class PropertyRules {
                     Code.ILLEGAL_MESSAGE_GROUP, "message group cannot be the char sequence of whitespace");
         }
         if (bytes(group) >= GROUP_BYTES_MAX) {
-            throw new CallRejectedException(Code.ILLEGAL_MESSAGE_GROUP, "message group exceed the max size " + GROUP_BYTES_MAX);
+            throw new CallRejectedException(
+                    Code.ILLEGAL_MESSAGE_GROUP, "message group exceed the max size " + GROUP_BYTES_MAX);
         }
         if (hasControlCharacter(group)) {
-            throw new CallRejectedException(Code.ILLEGAL_MESSAGE_GROUP, "message group cannot contain control character");
+            throw new CallRejectedException(
+                    Code.ILLEGAL_MESSAGE_GROUP, "message group cannot contain control character");
         }
     }
 

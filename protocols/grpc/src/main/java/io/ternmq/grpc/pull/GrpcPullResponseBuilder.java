@@ -3,16 +3,16 @@ package io.ternmq.grpc.pull;
 import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.Message;
 import apache.rocketmq.v2.PullMessageResponse;
-import io.ternmq.shard.command.RejectedException;
-import io.ternmq.broker.receive.ResponseCollector;
 import io.ternmq.broker.receive.OffsetReadRequest;
 import io.ternmq.broker.receive.OffsetReadResult;
+import io.ternmq.broker.receive.ResponseCollector;
 import io.ternmq.grpc.call.GrpcCall;
 import io.ternmq.grpc.call.Statuses;
 import io.ternmq.grpc.convert.MessageConverter;
 import io.ternmq.grpc.receive.ResponseMessages;
 import io.ternmq.log.RecordSink;
 import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.shard.command.RejectedException;
 
 /** Builds a pull response: a status, any messages, and the next offset. */
 final class GrpcPullResponseBuilder implements ResponseCollector<RecordSink, OffsetReadResult> {

@@ -9,16 +9,16 @@ import apache.rocketmq.v2.QueryOffsetResponse;
 import apache.rocketmq.v2.UpdateOffsetRequest;
 import apache.rocketmq.v2.UpdateOffsetResponse;
 import io.ternmq.broker.core.ConsumerRules;
-import io.ternmq.broker.receive.Offsets;
 import io.ternmq.broker.receive.ConsumeService;
-import io.ternmq.shard.record.CommittedOffset;
-import io.ternmq.grpc.call.GrpcCall;
+import io.ternmq.broker.receive.Offsets;
 import io.ternmq.grpc.call.CallCallback;
 import io.ternmq.grpc.call.CallRejectedException;
+import io.ternmq.grpc.call.GrpcCall;
 import io.ternmq.grpc.call.Statuses;
 import io.ternmq.grpc.client.ClientSessions;
 import io.ternmq.grpc.convert.NameRules;
 import io.ternmq.grpc.convert.Times;
+import io.ternmq.shard.record.CommittedOffset;
 
 /** Handles requests for committed offsets and queue offsets. Callable from any event loop. */
 public final class OffsetHandlers {
@@ -74,14 +74,23 @@ public final class OffsetHandlers {
         String topic = topic(request.getMessageQueue());
         int queueId = request.getMessageQueue().getId();
         switch (request.getQueryOffsetPolicy()) {
-            case BEGINNING -> respond(grpcCall, offsets.range(grpcCall, topic, queueId).begin());
-            case END -> respond(grpcCall, offsets.range(grpcCall, topic, queueId).end());
+            case BEGINNING ->
+                respond(grpcCall, offsets.range(grpcCall, topic, queueId).begin());
+            case END ->
+                respond(grpcCall, offsets.range(grpcCall, topic, queueId).end());
             case TIMESTAMP -> {
                 if (!request.hasTimestamp()) {
-                    throw new CallRejectedException(Code.BAD_REQUEST, "timestamp: missing (expected: a value, because the policy is TIMESTAMP)");
+                    throw new CallRejectedException(
+                            Code.BAD_REQUEST,
+                            "timestamp: missing (expected: a value, because the policy is TIMESTAMP)");
                 }
                 long timeMs = Times.ms(request.getTimestamp());
-                offsets.ofTime(grpcCall, topic, queueId, timeMs, new CallCallback<>(grpcCall, offset -> respond(grpcCall, offset)));
+                offsets.ofTime(
+                        grpcCall,
+                        topic,
+                        queueId,
+                        timeMs,
+                        new CallCallback<>(grpcCall, offset -> respond(grpcCall, offset)));
             }
             case UNRECOGNIZED ->
                 throw new CallRejectedException(

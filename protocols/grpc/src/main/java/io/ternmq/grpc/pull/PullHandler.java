@@ -2,8 +2,8 @@ package io.ternmq.grpc.pull;
 
 import apache.rocketmq.v2.PullMessageRequest;
 import apache.rocketmq.v2.PullMessageResponse;
-import io.ternmq.broker.receive.OffsetReadRequest;
 import io.ternmq.broker.receive.ConsumeService;
+import io.ternmq.broker.receive.OffsetReadRequest;
 import io.ternmq.grpc.call.GrpcCall;
 import io.ternmq.grpc.client.ClientSessions;
 import io.ternmq.grpc.client.ClientSettingsResponse;

@@ -3,16 +3,16 @@ package io.ternmq.grpc.receive;
 import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.Message;
 import apache.rocketmq.v2.ReceiveMessageResponse;
-import io.ternmq.shard.command.RejectedException;
-import io.ternmq.shard.lease.LeasedMessageSink;
 import io.ternmq.broker.receive.LeaseRequest;
-import io.ternmq.broker.receive.ReceiveOutcome;
 import io.ternmq.broker.receive.ReceiveCollector;
+import io.ternmq.broker.receive.ReceiveOutcome;
 import io.ternmq.grpc.call.GrpcCall;
 import io.ternmq.grpc.call.Statuses;
 import io.ternmq.grpc.convert.MessageConverter;
 import io.ternmq.grpc.convert.Times;
 import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.lease.LeasedMessageSink;
 import org.agrona.concurrent.EpochClock;
 
 /** Builds a receive response: a status and any leased messages. */
@@ -53,7 +53,8 @@ final class GrpcReceiveResponseBuilder implements ReceiveCollector {
 
     private Message received(MessageConverter views, MessageRecord record, LeasedMessageSink.Entry lease) {
         boolean isOfRetryTopic = !lease.from().topic().equals(request.topic());
-        GrpcReceiptHandle handle = new GrpcReceiptHandle(isOfRetryTopic, lease.from().queueId(), lease.offset(), popTimeMs);
+        GrpcReceiptHandle handle =
+                new GrpcReceiptHandle(isOfRetryTopic, lease.from().queueId(), lease.offset(), popTimeMs);
         return views.received(
                 record,
                 request.topic(),
@@ -95,9 +96,11 @@ final class GrpcReceiveResponseBuilder implements ReceiveCollector {
             renewal.onDelivered();
             grpcCall.whenCancelled(renewal::onCancelled);
         }
-        grpcCall.write(ReceiveMessageResponse.newBuilder().setStatus(Statuses.OK).build());
+        grpcCall.write(
+                ReceiveMessageResponse.newBuilder().setStatus(Statuses.OK).build());
         for (Message message : messages.messages()) {
-            grpcCall.write(ReceiveMessageResponse.newBuilder().setMessage(message).build());
+            grpcCall.write(
+                    ReceiveMessageResponse.newBuilder().setMessage(message).build());
         }
         end();
     }

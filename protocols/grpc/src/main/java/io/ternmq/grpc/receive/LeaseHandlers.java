@@ -11,18 +11,18 @@ import apache.rocketmq.v2.ForwardMessageToDeadLetterQueueRequest;
 import apache.rocketmq.v2.ForwardMessageToDeadLetterQueueResponse;
 import apache.rocketmq.v2.Resource;
 import apache.rocketmq.v2.Status;
-import io.ternmq.shard.command.RejectedException;
-import io.ternmq.shard.lease.ChangedLease;
-import io.ternmq.shard.lease.LeaseStatus;
-import io.ternmq.shard.lease.LeaseHandle;
 import io.ternmq.broker.receive.Settlement;
 import io.ternmq.broker.receive.SettlementService;
-import io.ternmq.grpc.call.GrpcCall;
 import io.ternmq.grpc.call.CallCallback;
 import io.ternmq.grpc.call.CallRejectedException;
+import io.ternmq.grpc.call.GrpcCall;
 import io.ternmq.grpc.call.Statuses;
 import io.ternmq.grpc.convert.NameRules;
 import io.ternmq.grpc.convert.Times;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.lease.ChangedLease;
+import io.ternmq.shard.lease.LeaseHandle;
+import io.ternmq.shard.lease.LeaseStatus;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.Iterator;
@@ -111,7 +111,8 @@ public final class LeaseHandlers {
 
     /** Moves a message to the dead-letter queue. */
     public void forward(
-            GrpcCall<ForwardMessageToDeadLetterQueueResponse> grpcCall, ForwardMessageToDeadLetterQueueRequest request) {
+            GrpcCall<ForwardMessageToDeadLetterQueueResponse> grpcCall,
+            ForwardMessageToDeadLetterQueueRequest request) {
         LeaseHandle lease = lease(request.getTopic(), request.getGroup(), request.getReceiptHandle());
         settlementService.settle(
                 grpcCall,
@@ -124,7 +125,8 @@ public final class LeaseHandlers {
                                 .build())));
     }
 
-    private static void respond(GrpcCall<ChangeInvisibleDurationResponse> grpcCall, GrpcReceiptHandle handle, ChangedLease changed) {
+    private static void respond(
+            GrpcCall<ChangeInvisibleDurationResponse> grpcCall, GrpcReceiptHandle handle, ChangedLease changed) {
         if (changed.status() != LeaseStatus.DONE) {
             grpcCall.reject(Code.INVALID_RECEIPT_HANDLE, EXPIRED);
             return;
@@ -150,7 +152,8 @@ public final class LeaseHandlers {
     private static GrpcReceiptHandle handle(String text) {
         GrpcReceiptHandle handle = GrpcReceiptHandle.decode(text);
         if (handle == null) {
-            throw new CallRejectedException(Code.INVALID_RECEIPT_HANDLE, invalid(text).getMessage());
+            throw new CallRejectedException(
+                    Code.INVALID_RECEIPT_HANDLE, invalid(text).getMessage());
         }
         return handle;
     }

@@ -4,16 +4,16 @@ import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.ReceiveMessageRequest;
 import apache.rocketmq.v2.ReceiveMessageResponse;
 import io.ternmq.broker.core.ConsumerRules;
-import io.ternmq.shard.lease.LaneMember;
 import io.ternmq.broker.receive.ConsumeService;
 import io.ternmq.broker.receive.LeaseRequest;
-import io.ternmq.grpc.call.GrpcCall;
 import io.ternmq.grpc.call.CallRejectedException;
+import io.ternmq.grpc.call.GrpcCall;
 import io.ternmq.grpc.client.ClientSessions;
 import io.ternmq.grpc.client.ClientSettingsResponse;
 import io.ternmq.grpc.convert.FilterExpressions;
 import io.ternmq.grpc.convert.NameRules;
 import io.ternmq.grpc.convert.Times;
+import io.ternmq.shard.lease.LaneMember;
 import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +27,8 @@ public final class ReceiveHandler {
     private final ClientSessions sessions;
     private final EpochClock clock;
 
-    public ReceiveHandler(ConsumeService consumeService, ConsumerRules rules, ClientSessions sessions, EpochClock clock) {
+    public ReceiveHandler(
+            ConsumeService consumeService, ConsumerRules rules, ClientSessions sessions, EpochClock clock) {
         this.consumeService = consumeService;
         this.rules = rules;
         this.sessions = sessions;
@@ -59,7 +60,8 @@ public final class ReceiveHandler {
                         ? new SessionLeaseRenewal(sessions, grpcCall.headers().clientId(), grpcCall.connection())
                         : null,
                 attemptId(request));
-        consumeService.receive(grpcCall, receiveRequest, new GrpcReceiveResponseBuilder(grpcCall, receiveRequest, clock));
+        consumeService.receive(
+                grpcCall, receiveRequest, new GrpcReceiveResponseBuilder(grpcCall, receiveRequest, clock));
     }
 
     /**
@@ -69,7 +71,9 @@ public final class ReceiveHandler {
     private static long requestedWaitMs(ReceiveMessageRequest request, long remainingMs) {
         return request.hasLongPollingTimeout()
                 ? Times.ms(request.getLongPollingTimeout())
-                : Math.min(ClientSettingsResponse.RECEIVE_WAIT_MS, remainingMs - ReceiveLimits.DEFAULT_WAIT_DEADLINE_MARGIN_MS);
+                : Math.min(
+                        ClientSettingsResponse.RECEIVE_WAIT_MS,
+                        remainingMs - ReceiveLimits.DEFAULT_WAIT_DEADLINE_MARGIN_MS);
     }
 
     private static @Nullable String attemptId(ReceiveMessageRequest request) {

@@ -47,7 +47,8 @@ public final class ReceiveLimits {
      */
     static long invisible(long ms, long minMs) {
         if (ms < minMs) {
-            throw new CallRejectedException(Code.ILLEGAL_INVISIBLE_TIME, "the invisibleTime is too small. min is " + minMs);
+            throw new CallRejectedException(
+                    Code.ILLEGAL_INVISIBLE_TIME, "the invisibleTime is too small. min is " + minMs);
         }
         if (ms > INVISIBLE_MS_MAX) {
             throw new CallRejectedException(

@@ -1,9 +1,9 @@
 package io.ternmq.grpc.receive;
 
-import io.ternmq.shard.lease.Renewal;
 import io.ternmq.grpc.call.GrpcConnection;
 import io.ternmq.grpc.client.ClientSession;
 import io.ternmq.grpc.client.ClientSessions;
+import io.ternmq.shard.lease.Renewal;
 import org.jspecify.annotations.Nullable;
 
 /**

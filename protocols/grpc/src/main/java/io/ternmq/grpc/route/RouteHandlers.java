@@ -13,18 +13,18 @@ import apache.rocketmq.v2.QueryAssignmentResponse;
 import apache.rocketmq.v2.QueryRouteRequest;
 import apache.rocketmq.v2.QueryRouteResponse;
 import io.netty.util.NetUtil;
+import io.ternmq.broker.admin.ShardedTopics;
 import io.ternmq.broker.core.PeerShard;
 import io.ternmq.broker.core.WriteSwitch;
+import io.ternmq.grpc.call.CallRejectedException;
+import io.ternmq.grpc.call.GrpcCall;
+import io.ternmq.grpc.call.Statuses;
+import io.ternmq.grpc.convert.MessageTypes;
+import io.ternmq.grpc.convert.NameRules;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.MessageType;
 import io.ternmq.shard.catalog.TopicConfig;
-import io.ternmq.broker.admin.ShardedTopics;
-import io.ternmq.grpc.call.GrpcCall;
-import io.ternmq.grpc.call.CallRejectedException;
-import io.ternmq.grpc.call.Statuses;
-import io.ternmq.grpc.convert.MessageTypes;
-import io.ternmq.grpc.convert.NameRules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -151,11 +151,13 @@ public final class RouteHandlers {
     }
 
     private Broker broker(Endpoints clientEndpoints) {
-        if (clientEndpoints.getAddressesCount() > ADDRESSES_MAX || clientEndpoints.getSerializedSize() > ENDPOINTS_BYTES_MAX) {
+        if (clientEndpoints.getAddressesCount() > ADDRESSES_MAX
+                || clientEndpoints.getSerializedSize() > ENDPOINTS_BYTES_MAX) {
             throw new CallRejectedException(
                     Code.ILLEGAL_ACCESS_POINT,
-                    "endpoints: " + clientEndpoints.getAddressesCount() + " addresses, " + clientEndpoints.getSerializedSize()
-                            + " bytes (expected: " + ADDRESSES_MAX + " and " + ENDPOINTS_BYTES_MAX + " at most)");
+                    "endpoints: " + clientEndpoints.getAddressesCount() + " addresses, "
+                            + clientEndpoints.getSerializedSize() + " bytes (expected: " + ADDRESSES_MAX + " and "
+                            + ENDPOINTS_BYTES_MAX + " at most)");
         }
         return Broker.newBuilder()
                 .setName(brokerName)

@@ -100,7 +100,8 @@ final class GrpcProduceRequest implements ProduceRequest {
         }
         if (!system.getMessageGroup()
                 .equals(messages.get(0).getSystemProperties().getMessageGroup())) {
-            throw new CallRejectedException(Code.ILLEGAL_MESSAGE_GROUP, "message group of messages sent together is not same");
+            throw new CallRejectedException(
+                    Code.ILLEGAL_MESSAGE_GROUP, "message group of messages sent together is not same");
         }
         if (system.getMessageType() == MessageType.LITE || system.hasLiteTopic()) {
             throw new CallRejectedException(

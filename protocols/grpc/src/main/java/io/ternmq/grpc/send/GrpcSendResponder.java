@@ -2,15 +2,15 @@ package io.ternmq.grpc.send;
 
 import apache.rocketmq.v2.SendMessageResponse;
 import apache.rocketmq.v2.SendResultEntry;
-import io.ternmq.shard.command.EncodedMessage;
-import io.ternmq.shard.command.RejectedException;
 import io.ternmq.broker.send.ProduceCallback;
 import io.ternmq.broker.send.StoredMessages;
-import io.ternmq.shard.timer.RecallHandle;
-import io.ternmq.shard.timer.TimerKey;
 import io.ternmq.grpc.call.GrpcCall;
 import io.ternmq.grpc.call.Statuses;
 import io.ternmq.grpc.convert.TransactionId;
+import io.ternmq.shard.command.EncodedMessage;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.timer.RecallHandle;
+import io.ternmq.shard.timer.TimerKey;
 import java.util.List;
 
 /**
@@ -20,7 +20,12 @@ import java.util.List;
  * @param ids the producer's message ids
  * @param isHalf whether the request is a single transactional (half) message
  */
-record GrpcSendResponder(GrpcCall<SendMessageResponse> call, SendRateLimiter rateLimiter, String brokerName, List<String> ids, boolean isHalf)
+record GrpcSendResponder(
+        GrpcCall<SendMessageResponse> call,
+        SendRateLimiter rateLimiter,
+        String brokerName,
+        List<String> ids,
+        boolean isHalf)
         implements ProduceCallback {
     @Override
     public void onSuccess(StoredMessages stored) {

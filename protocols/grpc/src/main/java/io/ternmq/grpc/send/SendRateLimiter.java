@@ -2,8 +2,8 @@ package io.ternmq.grpc.send;
 
 import apache.rocketmq.v2.Code;
 import io.ternmq.broker.traffic.Throttle;
-import io.ternmq.grpc.call.GrpcCall;
 import io.ternmq.grpc.call.CallRejectedException;
+import io.ternmq.grpc.call.GrpcCall;
 import org.agrona.concurrent.EpochClock;
 
 /**
@@ -28,7 +28,8 @@ final class SendRateLimiter {
     void check(GrpcCall<?> grpcCall) {
         Throttle sending = grpcCall.connection().throttles().sending();
         if (sending != Throttle.UNLIMITED && sending.waitMs(clock.time()) > AHEAD_MS_MAX) {
-            throw new CallRejectedException(Code.TOO_MANY_REQUESTS, "the send rate limit of this connection is exceeded");
+            throw new CallRejectedException(
+                    Code.TOO_MANY_REQUESTS, "the send rate limit of this connection is exceeded");
         }
     }
 

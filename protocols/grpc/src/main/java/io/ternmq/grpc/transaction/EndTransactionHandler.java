@@ -4,13 +4,13 @@ import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.EndTransactionRequest;
 import apache.rocketmq.v2.EndTransactionResponse;
 import io.ternmq.broker.send.ProduceService;
-import io.ternmq.shard.transaction.TransactionEnd;
-import io.ternmq.shard.transaction.TransactionEnd.Verdict;
-import io.ternmq.grpc.call.GrpcCall;
 import io.ternmq.grpc.call.CallCallback;
 import io.ternmq.grpc.call.CallRejectedException;
+import io.ternmq.grpc.call.GrpcCall;
 import io.ternmq.grpc.convert.NameRules;
 import io.ternmq.grpc.convert.TransactionId;
+import io.ternmq.shard.transaction.TransactionEnd;
+import io.ternmq.shard.transaction.TransactionEnd.Verdict;
 
 /** Commits or rolls back a transaction. Callable from any event loop. */
 public final class EndTransactionHandler {
@@ -29,8 +29,7 @@ public final class EndTransactionHandler {
         if (id == null) {
             throw new CallRejectedException(
                     Code.INVALID_TRANSACTION_ID,
-                    "transaction id: '" + request.getTransactionId()
-                            + "' (expected: an id from a send response)");
+                    "transaction id: '" + request.getTransactionId() + "' (expected: an id from a send response)");
         }
         switch (request.getResolution()) {
             case COMMIT -> end(grpcCall, id, topic, Verdict.COMMIT);

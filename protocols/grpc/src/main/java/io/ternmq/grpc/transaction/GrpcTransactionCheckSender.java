@@ -3,12 +3,12 @@ package io.ternmq.grpc.transaction;
 import apache.rocketmq.v2.RecoverOrphanedTransactionCommand;
 import apache.rocketmq.v2.TelemetryCommand;
 import io.ternmq.broker.core.TransactionCheckTransport;
-import io.ternmq.shard.claim.Connection;
-import io.ternmq.shard.record.HalfMessage;
 import io.ternmq.grpc.client.ClientSession;
 import io.ternmq.grpc.convert.MessageConverter;
 import io.ternmq.grpc.convert.TransactionId;
 import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.shard.claim.Connection;
+import io.ternmq.shard.record.HalfMessage;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Sends transaction checks to gRPC producers. */

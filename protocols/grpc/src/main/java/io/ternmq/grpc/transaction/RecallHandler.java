@@ -4,8 +4,8 @@ import apache.rocketmq.v2.RecallMessageRequest;
 import apache.rocketmq.v2.RecallMessageResponse;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.send.RecallService;
-import io.ternmq.grpc.call.GrpcCall;
 import io.ternmq.grpc.call.CallCallback;
+import io.ternmq.grpc.call.GrpcCall;
 import io.ternmq.grpc.call.Statuses;
 import io.ternmq.grpc.convert.NameRules;
 

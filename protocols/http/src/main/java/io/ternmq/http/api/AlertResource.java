@@ -1,12 +1,12 @@
 package io.ternmq.http.api;
 
+import io.ternmq.alert.AlertSilence;
 import io.ternmq.alert.AlertView;
 import io.ternmq.alert.Alerts;
-import io.ternmq.alert.AlertSilence;
 import io.ternmq.alert.channel.Channel;
+import io.ternmq.alert.rule.AlertMetric;
 import io.ternmq.alert.rule.AlertRule;
 import io.ternmq.alert.rule.Reading;
-import io.ternmq.alert.rule.AlertMetric;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Problem;
@@ -87,8 +87,7 @@ public final class AlertResource {
 
         AlertRule rule(String ruleName) {
             if (watch == null) {
-                throw new ProblemException(
-                        Problem.invalidValue("watch", "missing", "a metric such as no-consumer"));
+                throw new ProblemException(Problem.invalidValue("watch", "missing", "a metric such as no-consumer"));
             }
             return new AlertRule(
                     ruleName,
@@ -168,7 +167,8 @@ public final class AlertResource {
                         .audited("alert rule delete", "rule")
                         .responds(
                                 ResponseSchema.of(RuleJson.class),
-                                httpCall -> httpCall.respond(adminService -> RuleJson.of(alerts.deleteRule(httpCall.path("rule"))))),
+                                httpCall -> httpCall.respond(
+                                        adminService -> RuleJson.of(alerts.deleteRule(httpCall.path("rule"))))),
                 Operation.get(ALERTS + "/channels", "Lists notification channels, without their secrets.")
                         .responds(
                                 ResponseSchema.list(ChannelJson.class),
@@ -191,8 +191,8 @@ public final class AlertResource {
                         .audited("alert channel delete", "channel")
                         .responds(
                                 ResponseSchema.of(ChannelJson.class),
-                                httpCall -> httpCall.respond(
-                                        adminService -> ChannelJson.of(alerts.deleteChannel(httpCall.path("channel"))))),
+                                httpCall -> httpCall.respond(adminService ->
+                                        ChannelJson.of(alerts.deleteChannel(httpCall.path("channel"))))),
                 Operation.post(CHANNEL + "/test", "Sends a test notification and returns the result.")
                         .responds(
                                 ResponseSchema.of(TestResult.class),
@@ -216,7 +216,8 @@ public final class AlertResource {
                         .audited("alert silence delete", "silence")
                         .responds(
                                 ResponseSchema.of(SilenceJson.class),
-                                httpCall -> httpCall.respond(adminService -> SilenceJson.of(alerts.unsilence(httpCall.path("silence"))))));
+                                httpCall -> httpCall.respond(
+                                        adminService -> SilenceJson.of(alerts.unsilence(httpCall.path("silence"))))));
     }
 
     private void putChannel(HttpCall httpCall) {

@@ -1,8 +1,8 @@
 package io.ternmq.http.api;
 
+import io.ternmq.broker.admin.AdminService;
 import io.ternmq.broker.admin.Backlog;
 import io.ternmq.broker.admin.DeadLetters;
-import io.ternmq.broker.admin.AdminService;
 import io.ternmq.broker.admin.MessageQuery;
 import io.ternmq.broker.admin.Page;
 import io.ternmq.http.call.HttpCall;
@@ -75,8 +75,7 @@ public final class AttentionResource {
 
     public List<Operation> operations() {
         return List.of(Operation.get(
-                        HttpCall.BASE + "/attention",
-                        "Lists up to 20 issues that need attention, most severe first.")
+                        HttpCall.BASE + "/attention", "Lists up to 20 issues that need attention, most severe first.")
                 .responds(ResponseSchema.list(Attention.class), httpCall -> httpCall.respondList(this::list)));
     }
 
@@ -142,7 +141,13 @@ public final class AttentionResource {
                 .sorted(Comparator.comparingLong(DeadLetters.Summary::left).reversed())
                 .limit(ITEMS_MAX)
                 .map(group -> new Attention(
-                        Kind.DEAD_LETTERS, Severity.WARN, group.group(), null, group.left(), 0, reason(adminService, group)))
+                        Kind.DEAD_LETTERS,
+                        Severity.WARN,
+                        group.group(),
+                        null,
+                        group.left(),
+                        0,
+                        reason(adminService, group)))
                 .toList();
     }
 

@@ -37,8 +37,8 @@ public final class AuditResource {
                 .responds(ResponseSchema.page(Deed.class), httpCall -> {
                     String text = httpCall.get(TEXT);
                     var page = httpCall.page();
-                    httpCall.respondPage(
-                            adminService -> adminService.audit().list(text, page).map(line -> parseEntry(line.body(), line.stored())));
+                    httpCall.respondPage(adminService ->
+                            adminService.audit().list(text, page).map(line -> parseEntry(line.body(), line.stored())));
                 }));
     }
 
@@ -46,7 +46,12 @@ public final class AuditResource {
         try {
             Map<String, Object> members = Json.mapper().readValue(line, MEMBERS);
             members.remove("when");
-            return new Deed(stored, removeText(members, "who"), removeText(members, "action"), removeText(members, "subject"), members);
+            return new Deed(
+                    stored,
+                    removeText(members, "who"),
+                    removeText(members, "action"),
+                    removeText(members, "subject"),
+                    members);
         } catch (IOException other) {
             return new Deed(stored, "?", "?", "", Map.of());
         }

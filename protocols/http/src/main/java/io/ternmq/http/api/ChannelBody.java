@@ -70,7 +70,13 @@ public record ChannelBody(
             }
         }
         return new Channel(
-                channelName, kind, address, newSecret, emptyToNull(keyword), mail, Objects.requireNonNullElse(enabled, true));
+                channelName,
+                kind,
+                address,
+                newSecret,
+                emptyToNull(keyword),
+                mail,
+                Objects.requireNonNullElse(enabled, true));
     }
 
     /** A stored password is never sent to a different mail server than the one it was set for. */

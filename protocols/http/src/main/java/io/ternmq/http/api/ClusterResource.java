@@ -43,21 +43,25 @@ public final class ClusterResource {
                                         broker.cluster().nodes(), nodes -> httpCall.json(Map.of("items", nodes)))),
                 Operation.post(
                                 NODE + "/lead",
-                                "Transfers leadership to a node. Responds before the transfer, which closes all " + "connections; poll the node list to see the new leader.")
+                                "Transfers leadership to a node. Responds before the transfer, which closes all "
+                                        + "connections; poll the node list to see the new leader.")
                         .audited("cluster transfer", "node")
                         .responds(ResponseSchema.of(Cluster.Node.class), this::requestTransfer),
                 Operation.delete(NODE, "Removes a node from the cluster permanently. Stop the node first.")
                         .audited("cluster remove", "node")
                         .responds(
                                 ResponseSchema.NOTHING,
-                                httpCall -> httpCall.then(broker.cluster().remove(httpCall.path("node")), done -> httpCall.noContent())),
+                                httpCall -> httpCall.then(
+                                        broker.cluster().remove(httpCall.path("node")), done -> httpCall.noContent())),
                 Operation.get(WRITES, "Returns whether the server's topics are advertised to producers.")
                         .responds(
                                 ResponseSchema.of(Writes.class),
-                                httpCall -> httpCall.json(new Writes(broker.writes().isOpen()))),
+                                httpCall ->
+                                        httpCall.json(new Writes(broker.writes().isOpen()))),
                 Operation.put(
                                 WRITES,
-                                "Drains the server by withdrawing all topics from RocketMQ producers within 30 seconds, " + "or advertises them again. A restart also advertises them.")
+                                "Drains the server by withdrawing all topics from RocketMQ producers within 30 seconds, "
+                                        + "or advertises them again. A restart also advertises them.")
                         .accepts(Writes.class)
                         .audited("server writes", "")
                         .responds(ResponseSchema.of(Writes.class), this::setWrites));
@@ -82,11 +86,13 @@ public final class ClusterResource {
     }
 
     private void transferLeadership(String address) {
-        CompletableFuture<Void> unused = broker.cluster().transferLeadership(address).whenComplete((done, failure) -> {
-            if (failure != null) {
-                LOG.warn("Leadership transfer to {} failed: {}", address, failure.getMessage());
-            }
-        });
+        CompletableFuture<Void> unused = broker.cluster()
+                .transferLeadership(address)
+                .whenComplete((done, failure) -> {
+                    if (failure != null) {
+                        LOG.warn("Leadership transfer to {} failed: {}", address, failure.getMessage());
+                    }
+                });
     }
 
     private void setWrites(HttpCall httpCall) {

@@ -6,12 +6,12 @@ import io.ternmq.broker.admin.Topics;
 import io.ternmq.http.call.BodyText;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.MessageJson;
-import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
 import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
 import io.ternmq.http.call.RawJson;
+import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.call.ResponseSchema;
 import io.ternmq.http.messaging.SendResource;
 import java.util.List;
@@ -56,9 +56,12 @@ public final class CompatibilityRoutes {
     public List<Operation> operations() {
         return List.of(
                 Operation.get(BROKER + "/info", "LiteMQ alias of /api/v1/server.")
-                        .responds(ResponseSchema.of(ServerResource.Identity.class), httpCall -> httpCall.json(identity)),
+                        .responds(
+                                ResponseSchema.of(ServerResource.Identity.class), httpCall -> httpCall.json(identity)),
                 Operation.get(BROKER + "/stats", "LiteMQ alias of /api/v1/stats.")
-                        .responds(ResponseSchema.of(ServerResource.Stats.class), httpCall -> httpCall.respond(server::stats)),
+                        .responds(
+                                ResponseSchema.of(ServerResource.Stats.class),
+                                httpCall -> httpCall.respond(server::stats)),
                 Operation.get(BROKER + "/topics", "LiteMQ alias of /api/v1/topics.")
                         .with(HttpCall.CURSOR, HttpCall.LIMIT)
                         .responds(ResponseSchema.page(TopicView.class), CompatibilityRoutes::topics),
@@ -70,9 +73,14 @@ public final class CompatibilityRoutes {
                         .audited("topic delete", "topic")
                         .responds(
                                 ResponseSchema.of(TopicView.class),
-                                httpCall -> httpCall.respond(adminService -> adminService.topics().delete(httpCall.path("topic")))),
-                Operation.get(NAME_SERVER + "/stats", "LiteMQ alias of /api/v1/stats; the name server is built into the server.")
-                        .responds(ResponseSchema.of(ServerResource.Stats.class), httpCall -> httpCall.respond(server::stats)),
+                                httpCall -> httpCall.respond(
+                                        adminService -> adminService.topics().delete(httpCall.path("topic")))),
+                Operation.get(
+                                NAME_SERVER + "/stats",
+                                "LiteMQ alias of /api/v1/stats; the name server is built into the server.")
+                        .responds(
+                                ResponseSchema.of(ServerResource.Stats.class),
+                                httpCall -> httpCall.respond(server::stats)),
                 Operation.get(NAME_SERVER + "/brokers", "Lists the brokers advertised to clients, as LiteMQ does.")
                         .responds(
                                 ResponseSchema.list(ServerResource.Identity.class),

@@ -94,8 +94,8 @@ public final class DeadLetterResource {
                 Operation.get(HttpCall.BASE + "/dead-letters", "Lists the groups that have dead letters, with counts.")
                         .responds(
                                 ResponseSchema.list(DeadLetters.Summary.class),
-                                httpCall -> httpCall.respondList(
-                                        adminService -> adminService.deadLetters().summaries())),
+                                httpCall -> httpCall.respondList(adminService ->
+                                        adminService.deadLetters().summaries())),
                 Operation.get(
                                 HttpCall.BASE + "/dead-letters/messages",
                                 "Browses the dead letters of all groups, newest first.")
@@ -115,7 +115,8 @@ public final class DeadLetterResource {
                                                     "",
                                                     List.of(GROUP, TAG, SQL, TEXT),
                                                     Map.of()),
-                                            (adminService, page) -> adminService.deadLetters()
+                                            (adminService, page) -> adminService
+                                                    .deadLetters()
                                                     .search(group, filter, page)
                                                     .map(DeadLetters.DeadLetter::message))
                                     .start("dead-letters");
@@ -142,7 +143,8 @@ public final class DeadLetterResource {
                         .responds(ResponseSchema.of(DeadLetterJson.class), DeadLetterResource::redrive),
                 Operation.post(
                                 OF_GROUP + "/redrive",
-                                "Starts redriving a group's dead letters: the given ones, or all that were not redriven " + "yet. Returns a job that reports progress.")
+                                "Starts redriving a group's dead letters: the given ones, or all that were not redriven "
+                                        + "yet. Returns a job that reports progress.")
                         .accepts(RedriveBody.class)
                         .audited("dlq redrive", "group")
                         .responds(ResponseSchema.of(Jobs.Job.class), DeadLetterResource::redriveAll),
@@ -150,20 +152,25 @@ public final class DeadLetterResource {
                         .audited("dlq purge", "group")
                         .responds(
                                 ResponseSchema.of(DeadLetters.Summary.class),
-                                httpCall -> httpCall.respond(adminService -> adminService.deadLetters().purge(httpCall.path("group")))),
+                                httpCall -> httpCall.respond(adminService ->
+                                        adminService.deadLetters().purge(httpCall.path("group")))),
                 Operation.get(HttpCall.BASE + "/jobs", "Lists running and recently finished jobs.")
                         .responds(
                                 ResponseSchema.list(Jobs.Job.class),
-                                httpCall -> httpCall.respondList(adminService -> adminService.jobs().list())),
+                                httpCall -> httpCall.respondList(
+                                        adminService -> adminService.jobs().list())),
                 Operation.get(HttpCall.BASE + "/jobs/{job}", "Shows a job's progress.")
                         .responds(ResponseSchema.of(Jobs.Job.class), httpCall -> {
                             long id = JOB.parse(httpCall.path("job"));
                             httpCall.respond(adminService -> adminService.jobs().get(id));
                         }),
-                Operation.get(HttpCall.BASE + "/jobs/{job}/outcomes", "Lists the outcomes of a job's first 1,000 steps.")
+                Operation.get(
+                                HttpCall.BASE + "/jobs/{job}/outcomes",
+                                "Lists the outcomes of a job's first 1,000 steps.")
                         .responds(ResponseSchema.list(Jobs.StepOutcome.class), httpCall -> {
                             long id = JOB.parse(httpCall.path("job"));
-                            httpCall.respondList(adminService -> adminService.jobs().outcomes(id));
+                            httpCall.respondList(
+                                    adminService -> adminService.jobs().outcomes(id));
                         }),
                 Operation.delete(HttpCall.BASE + "/jobs/{job}", "Stops a job. Completed steps are not undone.")
                         .audited("job stop", "job")
@@ -182,8 +189,8 @@ public final class DeadLetterResource {
         String group = httpCall.get(GROUP);
         MessageQuery.Filter filter = filter(httpCall);
         Page.Request page = httpCall.page();
-        httpCall.respondPage(
-                adminService -> adminService.deadLetters().search(group, filter, page).map(dead -> DeadLetterJson.of(dead, encoding)));
+        httpCall.respondPage(adminService ->
+                adminService.deadLetters().search(group, filter, page).map(dead -> DeadLetterJson.of(dead, encoding)));
     }
 
     private static void list(HttpCall httpCall) {
@@ -193,7 +200,8 @@ public final class DeadLetterResource {
         int bodyMax = httpCall.get(MessageResource.BODY_MAX, Integer.MAX_VALUE);
         Page.Request page = httpCall.page();
         httpCall.execute(
-                adminService -> adminService.deadLetters().list(httpCall.path("group"), newestFirst, filter, page, bodyMax),
+                adminService ->
+                        adminService.deadLetters().list(httpCall.path("group"), newestFirst, filter, page, bodyMax),
                 found -> httpCall.page(new Page<>(
                         found.items().stream()
                                 .map(dead -> DeadLetterJson.of(dead, encoding))
@@ -225,7 +233,9 @@ public final class DeadLetterResource {
         httpCall.execute(
                 adminService -> ids == null
                         ? adminService.deadLetters().redriveAll(httpCall.path("group"), perSecond, adminService.jobs())
-                        : adminService.deadLetters().redriveSome(httpCall.path("group"), ids, perSecond, adminService.jobs()),
+                        : adminService
+                                .deadLetters()
+                                .redriveSome(httpCall.path("group"), ids, perSecond, adminService.jobs()),
                 job -> httpCall.json(202, job));
     }
 }

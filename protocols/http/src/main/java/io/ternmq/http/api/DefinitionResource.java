@@ -4,10 +4,10 @@ import io.ternmq.alert.Alerts;
 import io.ternmq.alert.channel.Channel;
 import io.ternmq.alert.channel.ChannelKind;
 import io.ternmq.alert.rule.AlertRule;
+import io.ternmq.broker.admin.AdminService;
 import io.ternmq.broker.admin.Definitions;
 import io.ternmq.broker.admin.Definitions.GroupDefinition;
 import io.ternmq.broker.admin.Definitions.TopicDefinition;
-import io.ternmq.broker.admin.AdminService;
 import io.ternmq.broker.admin.ShardAccess;
 import io.ternmq.broker.schedule.ScheduleDefinition;
 import io.ternmq.broker.schedule.ScheduleService;
@@ -62,7 +62,10 @@ public final class DefinitionResource {
                                 DEFINITIONS,
                                 "Exports all topics, groups, schedules and alerts with their settings, without secrets.")
                         .responds(ResponseSchema.of(Document.class), httpCall -> httpCall.respond(this::export)),
-                Operation.post(DEFINITIONS, "Imports a definitions document: creates or updates its entries and leaves everything " + "else unchanged.")
+                Operation.post(
+                                DEFINITIONS,
+                                "Imports a definitions document: creates or updates its entries and leaves everything "
+                                        + "else unchanged.")
                         .accepts(Document.class)
                         .audited("definitions import", "")
                         .responds(ResponseSchema.of(Imported.class), httpCall -> {
@@ -102,8 +105,9 @@ public final class DefinitionResource {
                 channels.add(body.channel(name, alerts.find(name)));
             }
         }
-        Definitions.Imported imported =
-                adminService.definitions().importDocument(new Definitions.Document(document.version, document.topics, document.groups));
+        Definitions.Imported imported = adminService
+                .definitions()
+                .importDocument(new Definitions.Document(document.version, document.topics, document.groups));
         for (int i = 0; i < newSchedules.size(); i++) {
             boolean mayResume = orEmpty(document.schedules).get(i).paused() != null;
             var unused = ShardAccess.await(scheduleService.put(newSchedules.get(i), mayResume));

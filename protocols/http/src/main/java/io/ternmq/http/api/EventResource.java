@@ -1,19 +1,19 @@
 package io.ternmq.http.api;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.ternmq.shard.command.RejectedException;
 import io.ternmq.broker.admin.AdminService;
 import io.ternmq.broker.admin.MessageQuery;
 import io.ternmq.broker.admin.Messages;
 import io.ternmq.http.call.BodyText;
-import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.ClusterReader;
+import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Json;
 import io.ternmq.http.call.MessageJson;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
 import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ResponseSchema;
+import io.ternmq.shard.command.RejectedException;
 import io.vertx.core.http.HttpServerResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -55,7 +55,10 @@ public final class EventResource {
     public List<Operation> operations() {
         return List.of(Operation.get(
                         HttpCall.BASE + "/events",
-                        "Streams events. Every two seconds: 'stats' with the response of /api/v1/stats, and " + "'topic' and 'group' for the requested topic and group. Every second: 'messages' with an " + "array of new messages, their bodies truncated to 4 KiB. The filters and encoding require" + " tail.")
+                        "Streams events. Every two seconds: 'stats' with the response of /api/v1/stats, and "
+                                + "'topic' and 'group' for the requested topic and group. Every second: 'messages' with an "
+                                + "array of new messages, their bodies truncated to 4 KiB. The filters and encoding require"
+                                + " tail.")
                 .with(TOPIC, GROUP, TAIL, KEY, TAG, SQL, TEXT, MessageResource.ENCODING)
                 .responds(ResponseSchema.text(EVENT_STREAM), this::listen));
     }
@@ -115,7 +118,8 @@ public final class EventResource {
                             null,
                             null,
                             null,
-                            new MessageQuery.Filter(httpCall.get(TAG), httpCall.get(SQL), httpCall.get(TEXT), httpCall.get(KEY)),
+                            new MessageQuery.Filter(
+                                    httpCall.get(TAG), httpCall.get(SQL), httpCall.get(TEXT), httpCall.get(KEY)),
                             BODY_BYTES_MAX);
         }
 
@@ -154,10 +158,15 @@ public final class EventResource {
             };
             ClusterReader cluster = httpCall.cluster();
             if (cluster == null) {
-                httpCall.execute(adminService -> adminService.messages().tail(query, cursor, MESSAGES_MAX), this::onLocalMessages, onProblem);
+                httpCall.execute(
+                        adminService -> adminService.messages().tail(query, cursor, MESSAGES_MAX),
+                        this::onLocalMessages,
+                        onProblem);
             } else {
                 httpCall.then(
-                        cluster.get("/topics/{topic}/news", query.topic(), pollQuery()), this::onClusterMessages, onProblem);
+                        cluster.get("/topics/{topic}/news", query.topic(), pollQuery()),
+                        this::onClusterMessages,
+                        onProblem);
             }
         }
 

@@ -1,19 +1,19 @@
 package io.ternmq.http.api;
 
-import io.ternmq.shard.catalog.RetryPolicy;
 import io.ternmq.broker.admin.GroupView;
 import io.ternmq.broker.admin.Groups;
 import io.ternmq.broker.admin.InFlight;
 import io.ternmq.broker.admin.MemberView;
 import io.ternmq.broker.admin.OffsetResets;
 import io.ternmq.http.call.HttpCall;
-import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
 import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
+import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.call.ResponseSchema;
 import io.ternmq.http.call.TimeText;
+import io.ternmq.shard.catalog.RetryPolicy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -114,7 +114,8 @@ public final class GroupResource {
                         .requires(RequiredRole.LOGIN)
                         .responds(
                                 ResponseSchema.of(GroupView.class),
-                                httpCall -> httpCall.respond(adminService -> adminService.groups().get(httpCall.path("group")))),
+                                httpCall -> httpCall.respond(
+                                        adminService -> adminService.groups().get(httpCall.path("group")))),
                 Operation.put(GROUP, "Creates a group, or updates the given properties.")
                         .accepts(GroupBody.class)
                         .audited("group set", "group")
@@ -125,20 +126,24 @@ public final class GroupResource {
                         .requires(RequiredRole.LOGIN)
                         .responds(
                                 ResponseSchema.of(GroupView.class),
-                                httpCall -> httpCall.respond(adminService -> adminService.groups().delete(httpCall.path("group")))),
+                                httpCall -> httpCall.respond(
+                                        adminService -> adminService.groups().delete(httpCall.path("group")))),
                 Operation.get(GROUP + "/members", "Lists the connected members of a group.")
                         .requires(RequiredRole.LOGIN)
                         .responds(
                                 ResponseSchema.list(MemberView.class),
-                                httpCall -> httpCall.respondList(adminService -> adminService.groups().members(httpCall.path("group")))),
+                                httpCall -> httpCall.respondList(
+                                        adminService -> adminService.groups().members(httpCall.path("group")))),
                 Operation.get(GROUP + "/lanes", "Lists the open lanes of a group.")
                         .requires(RequiredRole.LOGIN)
                         .responds(
                                 ResponseSchema.list(Groups.LaneView.class),
-                                httpCall -> httpCall.respondList(adminService -> adminService.groups().lanes(httpCall.path("group")))),
+                                httpCall -> httpCall.respondList(
+                                        adminService -> adminService.groups().lanes(httpCall.path("group")))),
                 Operation.post(
                                 GROUP + "/reset",
-                                "Resets a group's offsets in a topic and notifies its members; with preview, only reports" + " the effect. Rejected while pull consumers that track their own offsets are connected.")
+                                "Resets a group's offsets in a topic and notifies its members; with preview, only reports"
+                                        + " the effect. Rejected while pull consumers that track their own offsets are connected.")
                         .accepts(ResetBody.class)
                         .audited("group reset", "group")
                         .requires(RequiredRole.LOGIN)
@@ -149,16 +154,19 @@ public final class GroupResource {
                         .responds(ResponseSchema.of(GroupView.class), GroupResource::copy),
                 Operation.get(
                                 GROUP + "/in-flight",
-                                "Lists leased messages that are not acknowledged yet, oldest first, with the member that " + "holds each and since when.")
+                                "Lists leased messages that are not acknowledged yet, oldest first, with the member that "
+                                        + "holds each and since when.")
                         .with(HttpCall.LIMIT)
                         .requires(RequiredRole.LOGIN)
                         .responds(ResponseSchema.list(InFlight.Given.class), httpCall -> {
                             int limit = httpCall.get(HttpCall.LIMIT, IN_FLIGHT_DEFAULT);
-                            httpCall.respondList(adminService -> adminService.inFlight().list(httpCall.path("group"), limit));
+                            httpCall.respondList(
+                                    adminService -> adminService.inFlight().list(httpCall.path("group"), limit));
                         }),
                 Operation.post(
                                 GROUP + "/skip",
-                                "Permanently skips a message that the group cannot process: one in flight, or the next " + "one of a partition.")
+                                "Permanently skips a message that the group cannot process: one in flight, or the next "
+                                        + "one of a partition.")
                         .accepts(SkipBody.class)
                         .audited("group skip", "group")
                         .requires(RequiredRole.LOGIN)

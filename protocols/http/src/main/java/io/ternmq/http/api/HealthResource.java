@@ -1,13 +1,13 @@
 package io.ternmq.http.api;
 
-import io.ternmq.shard.ShardStats;
+import io.ternmq.broker.admin.AdminService;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.Follower;
-import io.ternmq.broker.admin.AdminService;
 import io.ternmq.http.call.HttpCall;
-import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.call.Operation;
+import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.call.ResponseSchema;
+import io.ternmq.shard.ShardStats;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,16 +63,21 @@ public final class HealthResource {
         return List.of(
                 Operation.get("/health/live", "Returns 200 while the process is responsive.")
                         .requires(RequiredRole.NOTHING) // probes do not authenticate
-                        .responds(ResponseSchema.of(Health.class), httpCall -> httpCall.json(new Health(Status.UP, List.of()))),
+                        .responds(
+                                ResponseSchema.of(Health.class),
+                                httpCall -> httpCall.json(new Health(Status.UP, List.of()))),
                 Operation.get(
                                 "/health/ready",
-                                "Returns 200 while the server accepts requests, otherwise 503. A full disk or corruption " + "does not make it unready, since consumers are still served.")
+                                "Returns 200 while the server accepts requests, otherwise 503. A full disk or corruption "
+                                        + "does not make it unready, since consumers are still served.")
                         .requires(RequiredRole.NOTHING) // probes do not authenticate
                         .responds(ResponseSchema.of(Health.class), this::ready),
                 Operation.get("/health", "Same as /health/ready.")
                         .requires(RequiredRole.NOTHING) // probes do not authenticate
                         .responds(ResponseSchema.of(Health.class), this::ready),
-                Operation.get(HttpCall.BASE + "/health", "Returns the server's health, with all reasons if it is unhealthy.")
+                Operation.get(
+                                HttpCall.BASE + "/health",
+                                "Returns the server's health, with all reasons if it is unhealthy.")
                         .responds(ResponseSchema.of(Health.class), this::details));
     }
 
@@ -98,7 +103,8 @@ public final class HealthResource {
     @Nullable
     String openAccessWarning() {
         return isRemotelyReachable && !broker.authentication().isRequired()
-                ? "no users: any client that can reach a RocketMQ port has full access; 'tern user create " + "admin --role admin --save admin.credentials' enables authentication"
+                ? "no users: any client that can reach a RocketMQ port has full access; 'tern user create "
+                        + "admin --role admin --save admin.credentials' enables authentication"
                 : null;
     }
 

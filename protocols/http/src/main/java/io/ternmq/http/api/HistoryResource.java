@@ -6,8 +6,8 @@ import io.ternmq.http.call.Parameter;
 import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
 import io.ternmq.http.call.ResponseSchema;
-import io.ternmq.http.history.HistoryMetric;
 import io.ternmq.http.history.History;
+import io.ternmq.http.history.HistoryMetric;
 import java.time.Duration;
 import java.util.List;
 
@@ -16,7 +16,8 @@ public final class HistoryResource {
     private static final Parameter<HistoryMetric> FIGURE = Parameter.oneOf(
             "figure",
             HistoryMetric.class,
-            "The metric: messages per second (sent, given), or the backlog in messages (lag) or " + "seconds (waiting).");
+            "The metric: messages per second (sent, given), or the backlog in messages (lag) or "
+                    + "seconds (waiting).");
     private static final Parameter<String> TOPIC = Parameter.text("topic", "Only this topic.");
     private static final Parameter<String> GROUP = Parameter.text("group", "Only this group.");
     private static final Parameter<String> OF =
@@ -49,7 +50,8 @@ public final class HistoryResource {
     public List<Operation> operations() {
         return List.of(Operation.get(
                         HttpCall.BASE + "/history",
-                        "Returns a key metric over time, for charts without Grafana. There are no points for " + "periods when the server was down.")
+                        "Returns a key metric over time, for charts without Grafana. There are no points for "
+                                + "periods when the server was down.")
                 .with(FIGURE, TOPIC, GROUP, OF, SPAN)
                 .responds(ResponseSchema.list(History.Point.class), this::points));
     }

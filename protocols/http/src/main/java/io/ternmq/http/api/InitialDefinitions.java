@@ -1,11 +1,11 @@
 package io.ternmq.http.api;
 
 import io.ternmq.alert.Alerts;
-import io.ternmq.shard.command.RejectedException;
 import io.ternmq.broker.admin.AdminExecutor;
 import io.ternmq.broker.schedule.ScheduleService;
 import io.ternmq.http.call.Json;
 import io.ternmq.http.call.ProblemException;
+import io.ternmq.shard.command.RejectedException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,15 +23,18 @@ public final class InitialDefinitions {
      * @return whether the file was imported
      * @throws IllegalArgumentException if the file is unreadable or invalid
      */
-    public static boolean importIfEmpty(Path file, AdminExecutor adminExecutor, ScheduleService scheduleService, Alerts alerts) {
-        if (!adminExecutor.callBlocking(adminService -> adminService.definitions().isEmpty())) {
+    public static boolean importIfEmpty(
+            Path file, AdminExecutor adminExecutor, ScheduleService scheduleService, Alerts alerts) {
+        if (!adminExecutor.callBlocking(
+                adminService -> adminService.definitions().isEmpty())) {
             return false;
         }
         DefinitionResource definitions = new DefinitionResource(scheduleService, alerts);
         try {
             DefinitionResource.Document document =
                     Json.read(Files.readAllBytes(file), DefinitionResource.Document.class);
-            DefinitionResource.Imported unused = adminExecutor.callBlocking(adminService -> definitions.importDocument(adminService, document));
+            DefinitionResource.Imported unused =
+                    adminExecutor.callBlocking(adminService -> definitions.importDocument(adminService, document));
             return true;
         } catch (IOException e) {
             throw new IllegalArgumentException(file + ": " + e + " (expected: a readable file)", e);

@@ -1,11 +1,11 @@
 package io.ternmq.http.api;
 
-import io.ternmq.shard.catalog.SettingKey;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
 import io.ternmq.http.call.ResponseSchema;
+import io.ternmq.shard.catalog.SettingKey;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -25,8 +25,8 @@ public final class KeyValueResource {
                 Operation.get(NAMESPACE, "Lists the entries of a namespace, sorted by key.")
                         .responds(
                                 ResponseSchema.list(KeyValue.class),
-                                httpCall -> httpCall.respondList(
-                                        adminService -> adminService.keyValues().in(httpCall.path("namespace")).entrySet().stream()
+                                httpCall -> httpCall.respondList(adminService ->
+                                        adminService.keyValues().in(httpCall.path("namespace")).entrySet().stream()
                                                 .map(entry -> new KeyValue(entry.getKey(), entry.getValue()))
                                                 .toList())),
                 Operation.put(KEY, "Sets the value of a key.")
@@ -48,7 +48,8 @@ public final class KeyValueResource {
             throw new ProblemException(Problem.invalidValue("value", "missing", "a string"));
         }
         SettingKey key = key(httpCall);
-        httpCall.respond(adminService -> new KeyValue(key.key(), adminService.keyValues().put(key, value)));
+        httpCall.respond(
+                adminService -> new KeyValue(key.key(), adminService.keyValues().put(key, value)));
     }
 
     private static void respondRemoved(HttpCall httpCall, boolean existed) {

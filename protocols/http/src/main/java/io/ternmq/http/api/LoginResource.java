@@ -3,15 +3,15 @@ package io.ternmq.http.api;
 import io.ternmq.broker.account.Authentication;
 import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.account.Role;
+import io.ternmq.http.auth.HttpAuthenticator;
+import io.ternmq.http.auth.ServerToken;
+import io.ternmq.http.auth.SessionCookies;
 import io.ternmq.http.call.HttpCall;
-import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
+import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.call.ResponseSchema;
-import io.ternmq.http.auth.SessionCookies;
-import io.ternmq.http.auth.ServerToken;
-import io.ternmq.http.auth.HttpAuthenticator;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +27,11 @@ public final class LoginResource {
     private final Authentication authentication;
 
     /** @param serverToken the server token; null if only local clients can connect */
-    public LoginResource(SessionCookies sessionCookies, HttpAuthenticator httpAuthenticator, @Nullable ServerToken serverToken, Authentication authentication) {
+    public LoginResource(
+            SessionCookies sessionCookies,
+            HttpAuthenticator httpAuthenticator,
+            @Nullable ServerToken serverToken,
+            Authentication authentication) {
         this.sessionCookies = sessionCookies;
         this.httpAuthenticator = httpAuthenticator;
         this.serverToken = serverToken;
@@ -106,7 +110,8 @@ public final class LoginResource {
         if (login.user != null && authentication.isRequired()) {
             String password = Objects.requireNonNullElse(login.password, "");
             httpCall.execute( // hashing a password takes about 100 ms
-                    adminService -> authentication.login(httpCall.client().address(), login.user, password), principal -> {
+                    adminService -> authentication.login(httpCall.client().address(), login.user, password),
+                    principal -> {
                         sessionCookies.begin(new SessionCookies.Session(true, principal.name()), httpCall);
                         httpCall.json(session(principal, principal.name()));
                     });
@@ -114,7 +119,8 @@ public final class LoginResource {
         }
         boolean isAuthenticated = serverToken == null
                 ? !authentication.isRequired()
-                : serverToken.matches(Objects.requireNonNullElse(login.token, "").strip());
+                : serverToken.matches(
+                        Objects.requireNonNullElse(login.token, "").strip());
         if (!isAuthenticated) {
             throw new ProblemException(
                     login.token == null
@@ -123,7 +129,8 @@ public final class LoginResource {
                                     401,
                                     "token-wrong",
                                     "Invalid token",
-                                    "token: incorrect (expected: the content of the file http-token in the server's data " + "directory)"));
+                                    "token: incorrect (expected: the content of the file http-token in the server's data "
+                                            + "directory)"));
         }
         String name = Objects.requireNonNullElse(login.name, "").strip();
         if (name.length() > NAME_CHARS_MAX) {

@@ -1,16 +1,16 @@
 package io.ternmq.http.api;
 
+import io.ternmq.broker.assignment.Assignments;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.ConsumerReport;
 import io.ternmq.broker.core.ConsumerRules;
 import io.ternmq.broker.core.ConsumerTrial;
-import io.ternmq.broker.assignment.Assignments;
 import io.ternmq.http.call.HttpCall;
-import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
 import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
+import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.call.ResponseSchema;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -55,18 +55,21 @@ public final class MemberResource {
         return List.of(
                 Operation.get(
                                 MEMBER,
-                                "Queries a member's state: settings, subscriptions, per-partition state and throughput. " + "gRPC clients only report a thread dump.")
+                                "Queries a member's state: settings, subscriptions, per-partition state and throughput. "
+                                        + "gRPC clients only report a thread dump.")
                         .with(THREADS)
                         .responds(ResponseSchema.of(ConsumerReport.class), MemberResource::describe),
                 Operation.post(
                                 MEMBER + "/consume",
-                                "Makes a member consume a message directly and returns the result. The group's offsets " + "are unchanged.")
+                                "Makes a member consume a message directly and returns the result. The group's offsets "
+                                        + "are unchanged.")
                         .accepts(TrialBody.class)
                         .audited("member consume", "group")
                         .responds(ResponseSchema.of(ConsumerTrial.class), MemberResource::consume),
                 Operation.put(
                                 GROUP + "/mode",
-                                "Sets how a group's RocketMQ push consumers consume a topic: by offset (the default) or " + "by lease.")
+                                "Sets how a group's RocketMQ push consumers consume a topic: by offset (the default) or "
+                                        + "by lease.")
                         .accepts(ModeBody.class)
                         .audited("group mode", "group")
                         .requires(RequiredRole.LOGIN)
@@ -76,7 +79,8 @@ public final class MemberResource {
     private static void describe(HttpCall httpCall) {
         boolean withThreads = httpCall.get(THREADS, false);
         httpCall.execute(
-                adminService -> adminService.members().describe(httpCall.path("group"), httpCall.path("client"), withThreads),
+                adminService ->
+                        adminService.members().describe(httpCall.path("group"), httpCall.path("client"), withThreads),
                 report -> httpCall.then(report, httpCall::json));
     }
 
@@ -86,7 +90,9 @@ public final class MemberResource {
             throw new ProblemException(Problem.invalidValue("topic, id", "missing", "both, of a message"));
         }
         httpCall.execute(
-                adminService -> adminService.members().consume(httpCall.path("group"), httpCall.path("client"), body.topic, body.id),
+                adminService -> adminService
+                        .members()
+                        .consume(httpCall.path("group"), httpCall.path("client"), body.topic, body.id),
                 trial -> httpCall.then(trial, httpCall::json));
     }
 

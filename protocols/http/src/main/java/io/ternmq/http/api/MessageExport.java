@@ -5,8 +5,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ternmq.broker.admin.AdminService;
 import io.ternmq.broker.admin.MessageView;
 import io.ternmq.broker.admin.Page;
-import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.ClusterReader;
+import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Json;
 import io.ternmq.http.call.MessageJson;
 import io.ternmq.http.call.Parameter;
@@ -30,8 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class MessageExport {
     static final Parameter<Format> FORMAT =
             Parameter.oneOf("format", Format.class, "JSON Lines, or CSV for spreadsheets.");
-    static final Parameter<Long> COUNT_MAX =
-            Parameter.count("max", "Maximum number of messages; all by default.");
+    static final Parameter<Long> COUNT_MAX = Parameter.count("max", "Maximum number of messages; all by default.");
 
     static final ResponseSchema SHAPE = ResponseSchema.text("application/jsonl", "text/csv");
 

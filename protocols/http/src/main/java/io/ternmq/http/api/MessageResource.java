@@ -31,8 +31,7 @@ public final class MessageResource {
             "order", Order.class, "The sort order; newest first by default, unless an offset or start time is given.");
     private static final Parameter<Integer> PARTITION =
             Parameter.number("partition", 0, PARTITIONS_MAX, "Only messages of this partition.");
-    private static final Parameter<Long> OFFSET =
-            Parameter.count("offset", "Starts at this offset of the partition.");
+    private static final Parameter<Long> OFFSET = Parameter.count("offset", "Starts at this offset of the partition.");
     private static final Parameter<Instant> FROM =
             Parameter.time("from", "Only messages stored at or after this time.");
     private static final Parameter<Instant> TO = Parameter.time("to", "Only messages stored before this time.");
@@ -62,7 +61,8 @@ public final class MessageResource {
         return List.of(
                 Operation.get(
                                 MESSAGES,
-                                "Browses the messages of a topic. With a filter, a page may be empty and still have a " + "next page, because each request scans a limited number of messages.")
+                                "Browses the messages of a topic. With a filter, a page may be empty and still have a "
+                                        + "next page, because each request scans a limited number of messages.")
                         .with(
                                 ORDER,
                                 PARTITION,
@@ -78,10 +78,19 @@ public final class MessageResource {
                                 HttpCall.CURSOR,
                                 HttpCall.LIMIT)
                         .responds(ResponseSchema.page(MessageJson.class), MessageResource::browse),
-                Operation.get(
-                                MESSAGES + "/export",
-                                "Exports the matching messages of a topic to a file, in order.")
-                        .with(ORDER, PARTITION, OFFSET, FROM, TO, KEY, TAG, SQL, TEXT, MessageExport.FORMAT, MessageExport.COUNT_MAX)
+                Operation.get(MESSAGES + "/export", "Exports the matching messages of a topic to a file, in order.")
+                        .with(
+                                ORDER,
+                                PARTITION,
+                                OFFSET,
+                                FROM,
+                                TO,
+                                KEY,
+                                TAG,
+                                SQL,
+                                TEXT,
+                                MessageExport.FORMAT,
+                                MessageExport.COUNT_MAX)
                         .responds(MessageExport.SHAPE, httpCall -> {
                             MessageQuery query = query(httpCall, BODY_BYTES_MAX);
                             new MessageExport(
@@ -96,12 +105,14 @@ public final class MessageResource {
                                                                     query.newestFirst()
                                                                             ? Order.NEWEST
                                                                             : Order.OLDEST))),
-                                            (adminService, page) -> adminService.messages().browse(query, page))
+                                            (adminService, page) ->
+                                                    adminService.messages().browse(query, page))
                                     .start(httpCall.path("topic"));
                         }),
                 Operation.post(
                                 MESSAGES + "/{id}/resend",
-                                "Resends a message to all groups of its topic, with optional changes. Returns the " + "position of the new message.")
+                                "Resends a message to all groups of its topic, with optional changes. Returns the "
+                                        + "position of the new message.")
                         .accepts(DeadLetterResource.EditBody.class)
                         .audited("message resend", "topic")
                         .responds(ResponseSchema.of(SentMessage.class), httpCall -> {
@@ -109,12 +120,12 @@ public final class MessageResource {
                                             DeadLetterResource.EditBody.class, DeadLetterResource.EditBody.NOTHING)
                                     .edit();
                             httpCall.execute(
-                                    adminService -> adminService.resender().send(httpCall.path("topic"), httpCall.path("id"), edit),
+                                    adminService -> adminService
+                                            .resender()
+                                            .send(httpCall.path("topic"), httpCall.path("id"), edit),
                                     sent -> httpCall.json(201, sent));
                         }),
-                Operation.get(
-                                MESSAGES + "/{id}",
-                                "Shows a message by its message id or offset id.")
+                Operation.get(MESSAGES + "/{id}", "Shows a message by its message id or offset id.")
                         .with(ENCODING)
                         .responds(ResponseSchema.of(MessageJson.class), MessageResource::get));
     }
@@ -132,7 +143,8 @@ public final class MessageResource {
             return;
         }
         MessageQuery query = query(httpCall, bodyMax);
-        httpCall.execute(adminService -> adminService.messages().browse(query, page), found -> page(httpCall, found, encoding));
+        httpCall.execute(
+                adminService -> adminService.messages().browse(query, page), found -> page(httpCall, found, encoding));
     }
 
     private static MessageQuery query(HttpCall httpCall, int bodyMax) {
@@ -162,6 +174,8 @@ public final class MessageResource {
         String topic = httpCall.path("topic");
         String id = httpCall.path("id");
         BodyText.Encoding encoding = httpCall.get(ENCODING);
-        httpCall.execute(adminService -> adminService.messages().get(topic, id), message -> httpCall.json(MessageJson.of(message, encoding)));
+        httpCall.execute(
+                adminService -> adminService.messages().get(topic, id),
+                message -> httpCall.json(MessageJson.of(message, encoding)));
     }
 }

@@ -1,7 +1,7 @@
 package io.ternmq.http.api;
 
-import io.ternmq.broker.admin.TimedMessages;
 import io.ternmq.broker.admin.PendingTransactionAdmin;
+import io.ternmq.broker.admin.TimedMessages;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.MessageJson;
 import io.ternmq.http.call.Operation;
@@ -78,9 +78,10 @@ public final class PendingMessageResource {
                 Operation.get(TIMED + "/counts", "Counts scheduled messages by topic.")
                         .responds(
                                 ResponseSchema.list(TimedCount.class),
-                                httpCall -> httpCall.respondList(adminService -> adminService.timedMessages().counts().entrySet().stream()
-                                        .map(topic -> new TimedCount(topic.getKey(), topic.getValue()))
-                                        .toList())),
+                                httpCall -> httpCall.respondList(
+                                        adminService -> adminService.timedMessages().counts().entrySet().stream()
+                                                .map(topic -> new TimedCount(topic.getKey(), topic.getValue()))
+                                                .toList())),
                 Operation.delete(TIMED + "/{handle}", "Cancels a scheduled message.")
                         .audited("timer cancel", "handle")
                         .responds(
@@ -95,9 +96,7 @@ public final class PendingMessageResource {
                         .accepts(MoveBody.class)
                         .audited("timer move", "handle")
                         .responds(ResponseSchema.NOTHING, PendingMessageResource::move),
-                Operation.get(
-                                TRANSACTIONS,
-                                "Lists pending transactions in the order of their next check.")
+                Operation.get(TRANSACTIONS, "Lists pending transactions in the order of their next check.")
                         .with(HttpCall.LIMIT)
                         .responds(ResponseSchema.list(TransactionJson.class), PendingMessageResource::transactions),
                 Operation.post(
@@ -105,7 +104,9 @@ public final class PendingMessageResource {
                                 "Commits a transaction, making its message visible to consumers.")
                         .audited("transaction commit", "transaction")
                         .responds(ResponseSchema.NOTHING, httpCall -> endTransaction(httpCall, true)),
-                Operation.post(TRANSACTIONS + "/{transaction}/rollback", "Rolls back a transaction, discarding its message.")
+                Operation.post(
+                                TRANSACTIONS + "/{transaction}/rollback",
+                                "Rolls back a transaction, discarding its message.")
                         .audited("transaction rollback", "transaction")
                         .responds(ResponseSchema.NOTHING, httpCall -> endTransaction(httpCall, false)));
     }
@@ -130,8 +131,9 @@ public final class PendingMessageResource {
 
     private static void transactions(HttpCall httpCall) {
         int limit = httpCall.get(HttpCall.LIMIT, LIMIT_DEFAULT);
-        httpCall.respondList(adminService ->
-                adminService.pendingTransactions().list(limit).stream().map(TransactionJson::of).toList());
+        httpCall.respondList(adminService -> adminService.pendingTransactions().list(limit).stream()
+                .map(TransactionJson::of)
+                .toList());
     }
 
     private static void endTransaction(HttpCall httpCall, boolean commit) {

@@ -71,7 +71,8 @@ public record ScheduleBody(
 
     ScheduleDefinition schedule(String scheduleName) {
         if (name != null && !name.equals(scheduleName)) {
-            throw new ProblemException(Problem.invalidValue("name", name, "none, or " + scheduleName + " as in the path"));
+            throw new ProblemException(
+                    Problem.invalidValue("name", name, "none, or " + scheduleName + " as in the path"));
         }
         Map<String, String> all = new LinkedHashMap<>(Objects.requireNonNullElse(properties, Map.of()));
         put(all, PropertyNames.KEYS, key);
@@ -89,7 +90,8 @@ public record ScheduleBody(
 
     private Timing timing() {
         if (every == null) {
-            String expression = Problem.require("cron", cron, "a cron expression, or every with a duration such as 10m");
+            String expression =
+                    Problem.require("cron", cron, "a cron expression, or every with a duration such as 10m");
             requireAbsent("start", start, "cron");
             return ScheduleResource.parseCron(expression, form, timeZone);
         }
@@ -105,7 +107,8 @@ public record ScheduleBody(
 
     private static void requireAbsent(String field, @Nullable Object value, String conflictingField) {
         if (value != null) {
-            throw new ProblemException(Problem.invalidValue(field, value.toString(), "none, as " + conflictingField + " is given"));
+            throw new ProblemException(
+                    Problem.invalidValue(field, value.toString(), "none, as " + conflictingField + " is given"));
         }
     }
 

@@ -3,8 +3,8 @@ package io.ternmq.http.api;
 import io.ternmq.broker.admin.Page;
 import io.ternmq.broker.schedule.CronForm;
 import io.ternmq.broker.schedule.ScheduleDefinition;
-import io.ternmq.broker.schedule.ScheduleView;
 import io.ternmq.broker.schedule.ScheduleService;
+import io.ternmq.broker.schedule.ScheduleView;
 import io.ternmq.broker.schedule.Timing;
 import io.ternmq.broker.schedule.Timing.Cron;
 import io.ternmq.http.call.HttpCall;
@@ -26,11 +26,14 @@ import org.jspecify.annotations.Nullable;
 public final class ScheduleResource {
     private static final String SCHEDULES = HttpCall.BASE + "/schedules";
     private static final String SCHEDULE = SCHEDULES + "/{schedule}";
-    private static final Parameter<String> TEXT = Parameter.text("text", "Only schedules whose names contain this text.");
+    private static final Parameter<String> TEXT =
+            Parameter.text("text", "Only schedules whose names contain this text.");
     private static final Parameter<String> CRON =
             Parameter.text("cron", "A cron expression.").required();
     private static final Parameter<CronForm> FORM = Parameter.oneOf(
-                    "form", CronForm.class, "The cron dialect: weekday 2 is Monday in Quartz and Tuesday in the others.")
+                    "form",
+                    CronForm.class,
+                    "The cron dialect: weekday 2 is Monday in Quartz and Tuesday in the others.")
             .required();
     private static final Parameter<String> ZONE =
             Parameter.text("timeZone", "The time zone, such as Europe/Berlin; the server's by default.");
@@ -50,8 +53,13 @@ public final class ScheduleResource {
                         .with(TEXT, HttpCall.CURSOR, HttpCall.LIMIT)
                         .responds(ResponseSchema.page(ScheduleJson.class), this::list),
                 Operation.get(SCHEDULE, "Shows a schedule, its next fire times and the outcome of its last run.")
-                        .responds(ResponseSchema.of(ScheduleJson.class), httpCall -> respond(httpCall, scheduleService::get)),
-                Operation.put(SCHEDULE, "Creates or replaces a schedule, which sends a message by cron expression or at fixed " + "intervals.")
+                        .responds(
+                                ResponseSchema.of(ScheduleJson.class),
+                                httpCall -> respond(httpCall, scheduleService::get)),
+                Operation.put(
+                                SCHEDULE,
+                                "Creates or replaces a schedule, which sends a message by cron expression or at fixed "
+                                        + "intervals.")
                         .accepts(ScheduleBody.class)
                         .audited("schedule set", "schedule")
                         .responds(ResponseSchema.of(ScheduleJson.class), httpCall -> {
@@ -61,16 +69,24 @@ public final class ScheduleResource {
                         }),
                 Operation.delete(SCHEDULE, "Deletes a schedule. Messages that it has sent are kept.")
                         .audited("schedule delete", "schedule")
-                        .responds(ResponseSchema.of(ScheduleJson.class), httpCall -> respond(httpCall, scheduleService::delete)),
+                        .responds(
+                                ResponseSchema.of(ScheduleJson.class),
+                                httpCall -> respond(httpCall, scheduleService::delete)),
                 Operation.post(SCHEDULE + "/pause", "Pauses a schedule until it is resumed.")
                         .audited("schedule pause", "schedule")
-                        .responds(ResponseSchema.of(ScheduleJson.class), httpCall -> respond(httpCall, scheduleService::pause)),
+                        .responds(
+                                ResponseSchema.of(ScheduleJson.class),
+                                httpCall -> respond(httpCall, scheduleService::pause)),
                 Operation.post(SCHEDULE + "/resume", "Resumes a schedule at its next fire time.")
                         .audited("schedule resume", "schedule")
-                        .responds(ResponseSchema.of(ScheduleJson.class), httpCall -> respond(httpCall, scheduleService::resume)),
+                        .responds(
+                                ResponseSchema.of(ScheduleJson.class),
+                                httpCall -> respond(httpCall, scheduleService::resume)),
                 Operation.post(SCHEDULE + "/run", "Sends a schedule's message now, in addition to its regular runs.")
                         .audited("schedule run", "schedule")
-                        .responds(ResponseSchema.of(ScheduleJson.class), httpCall -> respond(httpCall, scheduleService::run)),
+                        .responds(
+                                ResponseSchema.of(ScheduleJson.class),
+                                httpCall -> respond(httpCall, scheduleService::run)),
                 Operation.get(
                                 HttpCall.BASE + "/schedule-times",
                                 "Returns the next fire times of a cron expression without creating a schedule.")
@@ -98,7 +114,9 @@ public final class ScheduleResource {
 
     private void times(HttpCall httpCall) {
         Timing timing = parseCron(httpCall.require(CRON), httpCall.get(FORM), httpCall.get(ZONE));
-        httpCall.then(scheduleService.next(timing, httpCall.get(COUNT, COUNT_DEFAULT)), times -> httpCall.json(Map.of("items", times)));
+        httpCall.then(
+                scheduleService.next(timing, httpCall.get(COUNT, COUNT_DEFAULT)),
+                times -> httpCall.json(Map.of("items", times)));
     }
 
     static Timing parseCron(String expression, @Nullable CronForm form, @Nullable String zone) {

@@ -1,14 +1,14 @@
 package io.ternmq.http.api;
 
-import io.ternmq.shard.ShardStats;
-import io.ternmq.broker.core.Broker;
+import io.ternmq.broker.admin.AdminService;
 import io.ternmq.broker.admin.Backlog;
 import io.ternmq.broker.admin.ServerStats;
-import io.ternmq.broker.admin.AdminService;
+import io.ternmq.broker.core.Broker;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.ResponseSchema;
 import io.ternmq.http.metrics.Metrics;
+import io.ternmq.shard.ShardStats;
 import io.vertx.core.internal.buffer.BufferInternal;
 import java.time.Instant;
 import java.util.List;
@@ -73,7 +73,9 @@ public final class ServerResource {
                 Operation.get(HttpCall.BASE + "/stats", "Returns the server's throughput and backlog.")
                         .responds(ResponseSchema.of(Stats.class), httpCall -> httpCall.respond(this::stats)),
                 Operation.get(HttpCall.BASE + "/settings", "Lists the settings with the source of each value.")
-                        .responds(ResponseSchema.list(SettingView.class), httpCall -> httpCall.json(Map.of("items", settings))),
+                        .responds(
+                                ResponseSchema.list(SettingView.class),
+                                httpCall -> httpCall.json(Map.of("items", settings))),
                 Operation.get("/metrics", "Returns metrics for Prometheus, in the text or OpenMetrics format.")
                         .responds(ResponseSchema.text("text/plain", "application/openmetrics-text"), this::scrape));
     }
@@ -83,7 +85,9 @@ public final class ServerResource {
         String acceptEncoding = httpCall.request().getHeader("Accept-Encoding");
         httpCall.execute(
                 adminService -> metrics.scrape(
-                        adminService, accept, acceptEncoding != null && GZIP.matcher(acceptEncoding).find()),
+                        adminService,
+                        accept,
+                        acceptEncoding != null && GZIP.matcher(acceptEncoding).find()),
                 exposition -> {
                     if (exposition.isCompressed()) {
                         httpCall.response().putHeader("Content-Encoding", "gzip");

@@ -1,7 +1,7 @@
 package io.ternmq.http.api;
 
-import io.ternmq.broker.admin.Backlog;
 import io.ternmq.broker.admin.AdminService;
+import io.ternmq.broker.admin.Backlog;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.ResponseSchema;
@@ -25,7 +25,8 @@ public final class TopicGroupResource {
                         HttpCall.BASE + "/topics/{topic}/groups", "Lists the groups that have consumed the topic.")
                 .responds(
                         ResponseSchema.list(TopicGroup.class),
-                        httpCall -> httpCall.respondList(adminService -> groups(adminService, httpCall.path("topic")))));
+                        httpCall ->
+                                httpCall.respondList(adminService -> groups(adminService, httpCall.path("topic")))));
     }
 
     private static List<TopicGroup> groups(AdminService adminService, String topic) {

@@ -4,11 +4,11 @@ import io.ternmq.broker.admin.PartitionView;
 import io.ternmq.broker.admin.TopicView;
 import io.ternmq.broker.admin.Topics;
 import io.ternmq.http.call.HttpCall;
-import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
 import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
+import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.call.ResponseSchema;
 import java.util.List;
 import java.util.Map;
@@ -19,8 +19,8 @@ public final class TopicResource {
     private static final String TOPICS = HttpCall.BASE + "/topics";
     private static final String TOPIC = TOPICS + "/{topic}";
     private static final Parameter<String> TEXT = Parameter.text("text", "Only topics whose names contain this text.");
-    private static final Parameter<Boolean> ALL = Parameter.flag(
-            "all", "Also lists retry, dead-letter and system topics.");
+    private static final Parameter<Boolean> ALL =
+            Parameter.flag("all", "Also lists retry, dead-letter and system topics.");
 
     private static final Parameter<Topics.Sort> SORT =
             Parameter.oneOf("sort", Topics.Sort.class, "The sort order; by name by default.");
@@ -64,10 +64,12 @@ public final class TopicResource {
                         .requires(RequiredRole.LOGIN)
                         .responds(
                                 ResponseSchema.of(TopicView.class),
-                                httpCall -> httpCall.respond(adminService -> adminService.topics().get(httpCall.path("topic")))),
+                                httpCall -> httpCall.respond(
+                                        adminService -> adminService.topics().get(httpCall.path("topic")))),
                 Operation.put(
                                 TOPIC,
-                                "Creates a topic, or updates the given properties; partitions can be added while clients " + "are running.")
+                                "Creates a topic, or updates the given properties; partitions can be added while clients "
+                                        + "are running.")
                         .accepts(TopicBody.class)
                         .audited("topic set", "topic")
                         .requires(RequiredRole.LOGIN)
@@ -77,8 +79,11 @@ public final class TopicResource {
                         .requires(RequiredRole.LOGIN)
                         .responds(
                                 ResponseSchema.of(TopicView.class),
-                                httpCall -> httpCall.respond(adminService -> adminService.topics().delete(httpCall.path("topic")))),
-                Operation.get(TOPIC + "/partitions", "Lists the partitions of a topic with their offset and time ranges.")
+                                httpCall -> httpCall.respond(
+                                        adminService -> adminService.topics().delete(httpCall.path("topic")))),
+                Operation.get(
+                                TOPIC + "/partitions",
+                                "Lists the partitions of a topic with their offset and time ranges.")
                         .with(HttpCall.CURSOR, HttpCall.LIMIT)
                         .requires(RequiredRole.LOGIN)
                         .responds(ResponseSchema.page(PartitionView.class), TopicResource::partitions));
@@ -103,7 +108,8 @@ public final class TopicResource {
 
     private static void put(HttpCall httpCall) {
         TopicBody body = httpCall.body(TopicBody.class, TopicBody.NOTHING);
-        httpCall.respond(adminService -> adminService.topics().put(httpCall.path("topic"), body.change(), Topics.Mode.PUT));
+        httpCall.respond(
+                adminService -> adminService.topics().put(httpCall.path("topic"), body.change(), Topics.Mode.PUT));
     }
 
     private static void partitions(HttpCall httpCall) {

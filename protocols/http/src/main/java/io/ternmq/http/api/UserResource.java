@@ -4,20 +4,20 @@ import io.ternmq.broker.account.AccountChange;
 import io.ternmq.broker.account.Grant;
 import io.ternmq.broker.account.Right;
 import io.ternmq.broker.account.Role;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
 import io.ternmq.broker.admin.AccountView;
 import io.ternmq.broker.admin.Accounts;
 import io.ternmq.broker.admin.TokenView;
 import io.ternmq.broker.admin.Topics;
 import io.ternmq.http.call.HttpCall;
-import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
 import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
+import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.call.ResponseSchema;
 import io.ternmq.http.call.TimeText;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -126,29 +126,35 @@ public final class UserResource {
                         .requires(RequiredRole.ADMIN)
                         .responds(
                                 ResponseSchema.list(AccountView.class),
-                                httpCall -> httpCall.respondList(adminService -> adminService.accounts().list())),
+                                httpCall -> httpCall.respondList(
+                                        adminService -> adminService.accounts().list())),
                 Operation.get(USER, "Shows a user; every user may view their own account.")
                         .requires(RequiredRole.LOGIN)
                         .responds(
                                 ResponseSchema.of(AccountView.class),
-                                httpCall -> httpCall.respond(adminService -> adminService.accounts().get(httpCall.path("user")))),
+                                httpCall -> httpCall.respond(
+                                        adminService -> adminService.accounts().get(httpCall.path("user")))),
                 Operation.put(
                                 USER,
-                                "Creates or updates a user. The first user must be an administrator; creating it makes " + "authentication required on all protocols.")
+                                "Creates or updates a user. The first user must be an administrator; creating it makes "
+                                        + "authentication required on all protocols.")
                         .accepts(UserBody.class)
                         .requires(RequiredRole.ADMIN)
                         .responds(ResponseSchema.of(AccountView.class), UserResource::put),
-                Operation.delete(USER, "Deletes a user and the user's tokens. The last administrator cannot be deleted.")
+                Operation.delete(
+                                USER, "Deletes a user and the user's tokens. The last administrator cannot be deleted.")
                         .requires(RequiredRole.ADMIN)
                         .responds(
                                 ResponseSchema.of(AccountView.class),
-                                httpCall -> httpCall.respond(adminService -> adminService.accounts().delete(httpCall.path("user")))),
+                                httpCall -> httpCall.respond(
+                                        adminService -> adminService.accounts().delete(httpCall.path("user")))),
                 Operation.put(GRANTS, "Grants rights to a user, replacing any earlier grant on the same name.")
                         .accepts(GrantBody.class)
                         .requires(RequiredRole.ADMIN)
                         .responds(ResponseSchema.of(AccountView.class), httpCall -> {
                             Grant grant = httpCall.body(GrantBody.class).grant();
-                            httpCall.respond(adminService -> adminService.accounts().grant(httpCall.path("user"), grant));
+                            httpCall.respond(
+                                    adminService -> adminService.accounts().grant(httpCall.path("user"), grant));
                         }),
                 Operation.delete(GRANTS, "Revokes a user's grant on a name.")
                         .with(KIND, PATTERN)
@@ -156,22 +162,27 @@ public final class UserResource {
                         .responds(ResponseSchema.of(AccountView.class), httpCall -> {
                             Grant.Kind kind = httpCall.require(KIND);
                             String pattern = httpCall.require(PATTERN);
-                            httpCall.respond(adminService -> adminService.accounts().revoke(httpCall.path("user"), kind, pattern));
+                            httpCall.respond(adminService ->
+                                    adminService.accounts().revoke(httpCall.path("user"), kind, pattern));
                         }),
                 Operation.get(TOKENS, "Lists API tokens, oldest first, without their secret values.")
                         .with(OF_USER)
                         .requires(RequiredRole.ADMIN)
                         .responds(ResponseSchema.list(TokenView.class), httpCall -> {
                             String user = httpCall.get(OF_USER);
-                            httpCall.respondList(adminService -> adminService.accounts().tokens(user));
+                            httpCall.respondList(
+                                    adminService -> adminService.accounts().tokens(user));
                         }),
                 Operation.post(
                                 TOKENS,
-                                "Creates an API token for a user, to be sent as 'Authorization: Bearer TOKEN'. It is " + "shown only once.")
+                                "Creates an API token for a user, to be sent as 'Authorization: Bearer TOKEN'. It is "
+                                        + "shown only once.")
                         .accepts(TokenBody.class)
                         .requires(RequiredRole.ADMIN)
                         .responds(ResponseSchema.of(NewToken.class), UserResource::createToken),
-                Operation.delete(TOKENS + "/{token}", "Deletes a token by its id; requests that use it are rejected immediately.")
+                Operation.delete(
+                                TOKENS + "/{token}",
+                                "Deletes a token by its id; requests that use it are rejected immediately.")
                         .requires(RequiredRole.ADMIN)
                         .responds(
                                 ResponseSchema.NOTHING,
@@ -196,7 +207,9 @@ public final class UserResource {
         if (body.expiresIn != null && lifetime == null) {
             throw new ProblemException(Problem.invalidValue("expiresIn", body.expiresIn, "a duration such as 90d"));
         }
-        Instant end = lifetime == null ? null : Instant.ofEpochMilli(httpCall.timeMs()).plus(lifetime);
+        Instant end = lifetime == null
+                ? null
+                : Instant.ofEpochMilli(httpCall.timeMs()).plus(lifetime);
         httpCall.execute(
                 adminService -> {
                     Accounts.NewToken created = adminService.accounts().createToken(user, label, end);

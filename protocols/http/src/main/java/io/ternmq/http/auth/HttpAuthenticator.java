@@ -2,10 +2,10 @@ package io.ternmq.http.auth;
 
 import io.ternmq.broker.account.Authentication;
 import io.ternmq.broker.account.Principal;
-import io.ternmq.shard.command.RejectedException;
-import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.CallerIdentity;
+import io.ternmq.http.call.Problem;
 import io.ternmq.protocol.message.HostAddress;
+import io.ternmq.shard.command.RejectedException;
 import io.vertx.core.http.HttpServerRequest;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +22,8 @@ public final class HttpAuthenticator {
     private final Authentication authentication;
 
     /** @param serverToken the server token; null if only local clients can connect */
-    public HttpAuthenticator(@Nullable ServerToken serverToken, SessionCookies sessionCookies, Authentication authentication) {
+    public HttpAuthenticator(
+            @Nullable ServerToken serverToken, SessionCookies sessionCookies, Authentication authentication) {
         this.serverToken = serverToken;
         this.sessionCookies = sessionCookies;
         this.authentication = authentication;

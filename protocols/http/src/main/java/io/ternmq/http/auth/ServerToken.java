@@ -33,8 +33,8 @@ public final class ServerToken {
                     .replace("\uFEFF", "")
                     .strip();
             if (stored.length() < CHARS_MIN) {
-                throw new IOException(
-                        file + ": " + stored.length() + " characters (expected: a secret of at least " + CHARS_MIN + ")");
+                throw new IOException(file + ": " + stored.length() + " characters (expected: a secret of at least "
+                        + CHARS_MIN + ")");
             }
             return new ServerToken(stored);
         }

@@ -1,10 +1,10 @@
 package io.ternmq.http.call;
 
-import io.ternmq.shard.command.RejectedException;
-import io.ternmq.broker.admin.AdminService;
 import io.ternmq.broker.admin.AdminExecutor;
+import io.ternmq.broker.admin.AdminService;
 import io.ternmq.broker.request.Callback;
 import io.ternmq.broker.request.Client;
+import io.ternmq.shard.command.RejectedException;
 import io.vertx.core.Context;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;

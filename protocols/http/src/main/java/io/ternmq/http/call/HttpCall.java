@@ -1,12 +1,12 @@
 package io.ternmq.http.call;
 
 import io.netty.buffer.Unpooled;
-import io.ternmq.shard.command.RejectedException;
-import io.ternmq.broker.admin.Audit;
 import io.ternmq.broker.admin.AdminService;
+import io.ternmq.broker.admin.Audit;
 import io.ternmq.broker.admin.Page;
 import io.ternmq.broker.request.Callback;
 import io.ternmq.broker.request.Client;
+import io.ternmq.shard.command.RejectedException;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -412,7 +412,8 @@ public final class HttpCall {
                 })
                 .whenComplete((written, failure) -> loop.runOnContext(nothing -> {
                     if (failure != null) {
-                        LOG.warn("Failed to write the audit entry to {}: {}: {}", Audit.TOPIC, line, failure.toString());
+                        LOG.warn(
+                                "Failed to write the audit entry to {}: {}: {}", Audit.TOPIC, line, failure.toString());
                     }
                     write(status, type, responseBody);
                 }));
@@ -425,7 +426,8 @@ public final class HttpCall {
                     429,
                     "busy",
                     "Too many responses in flight",
-                    "response: " + responseBody.length() + " bytes (expected: a smaller page, or fewer reads at once)"));
+                    "response: " + responseBody.length()
+                            + " bytes (expected: a smaller page, or fewer reads at once)"));
         }
     }
 

@@ -2,13 +2,13 @@ package io.ternmq.http.call;
 
 import io.netty.channel.EventLoop;
 import io.ternmq.broker.account.Principal;
-import io.ternmq.shard.command.Command;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.ClientLoop;
 import io.ternmq.broker.request.Completion;
 import io.ternmq.broker.request.LoopReplies;
 import io.ternmq.broker.request.MemoryLimit;
 import io.ternmq.protocol.message.HostAddress;
+import io.ternmq.shard.command.Command;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;

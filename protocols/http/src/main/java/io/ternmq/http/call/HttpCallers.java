@@ -2,8 +2,8 @@ package io.ternmq.http.call;
 
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
-import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.account.Principal;
+import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.ClientLoop;
 import io.ternmq.broker.request.MemoryLimit;
@@ -65,7 +65,13 @@ public final class HttpCallers {
     /** Returns a copy of the client with the original sender's address, for a request forwarded by another shard. */
     public static Client of(Client client, HostAddress sender) {
         return client instanceof HttpCaller httpCaller
-                ? new HttpCaller(httpCaller.loop(), httpCaller.shard(), httpCaller.open(), sender, httpCaller.memory(), httpCaller.principalSupplier())
+                ? new HttpCaller(
+                        httpCaller.loop(),
+                        httpCaller.shard(),
+                        httpCaller.open(),
+                        sender,
+                        httpCaller.memory(),
+                        httpCaller.principalSupplier())
                 : client;
     }
 

@@ -1,10 +1,10 @@
 package io.ternmq.http.call;
 
+import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.memory.MemoryAccount;
 import io.ternmq.shard.memory.MemoryBudget;
 import io.ternmq.shard.memory.MemoryUse;
-import io.ternmq.protocol.message.MessageRecordLayout;
 
 /**
  * Charges requests to the memory budget, from their first byte until their response. Two bounded overdrafts keep the

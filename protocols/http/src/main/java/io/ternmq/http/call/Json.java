@@ -220,7 +220,8 @@ public final class Json {
             }
             throw new ProblemException(Problem.invalidValue(
                     "body",
-                    "invalid JSON" + (e instanceof JsonProcessingException json ? ": " + json.getOriginalMessage() : ""),
+                    "invalid JSON"
+                            + (e instanceof JsonProcessingException json ? ": " + json.getOriginalMessage() : ""),
                     "a JSON document in UTF-8"));
         }
     }

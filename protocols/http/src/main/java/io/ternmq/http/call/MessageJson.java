@@ -41,7 +41,8 @@ public record MessageJson(
     public static MessageJson of(MessageView message, BodyText.@Nullable Encoding preferred) {
         boolean isTruncated = message.body().length < message.bodyBytes();
         // A truncated number is still valid JSON, but a different number.
-        BodyText body = BodyText.of(message.body(), isTruncated && preferred == BodyText.Encoding.JSON ? null : preferred);
+        BodyText body =
+                BodyText.of(message.body(), isTruncated && preferred == BodyText.Encoding.JSON ? null : preferred);
         return new MessageJson(
                 message.id(),
                 message.offsetId(),

@@ -48,7 +48,17 @@ public record Operation(
     /** Returns a copy with different parameters and a different handler. */
     public Operation with(List<Parameter<?>> otherParameters, Consumer<HttpCall> otherHandler) {
         return new Operation(
-                method, path, group, summary, otherParameters, body, acceptsRawBody, requiredRole, audit, response, otherHandler);
+                method,
+                path,
+                group,
+                summary,
+                otherParameters,
+                body,
+                acceptsRawBody,
+                requiredRole,
+                audit,
+                response,
+                otherHandler);
     }
 
     public static Builder get(String path, String summary) {
@@ -126,7 +136,17 @@ public record Operation(
             String[] parts = resource.split("/", 3);
             String group = parts.length > 1 && !parts[1].isEmpty() ? parts[1] : "server";
             return new Operation(
-                    method, path, group, summary, parameters, body, acceptsRawBody, requiredRole, audit, response, handler);
+                    method,
+                    path,
+                    group,
+                    summary,
+                    parameters,
+                    body,
+                    acceptsRawBody,
+                    requiredRole,
+                    audit,
+                    response,
+                    handler);
         }
     }
 }

@@ -88,7 +88,11 @@ public record Parameter<T>(
     /** Creates a duration parameter, such as 90s or PT1M30S. */
     public static Parameter<Duration> duration(String name, Duration max, String doc) {
         return new Parameter<>(
-                name, "string", "a duration such as 90s or PT1M30S, at most " + TimeText.formatLimit(max), doc, text -> {
+                name,
+                "string",
+                "a duration such as 90s or PT1M30S, at most " + TimeText.formatLimit(max),
+                doc,
+                text -> {
                     Duration value = TimeText.duration(text);
                     return value == null || value.compareTo(max) > 0 ? null : value;
                 });

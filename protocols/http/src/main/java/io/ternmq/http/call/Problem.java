@@ -53,7 +53,8 @@ public record Problem(
     public static Problem of(RejectedException rejection) {
         ErrorCode errorCode = rejection.errorCode();
         String kind = errorCode.name().toLowerCase(Locale.ROOT).replace('_', '-');
-        String detail = rejection.detail().replaceFirst("^queueId: ", "partition: "); // this API calls queues partitions
+        String detail =
+                rejection.detail().replaceFirst("^queueId: ", "partition: "); // this API calls queues partitions
         Matcher validationError = VALIDATION_ERROR.matcher(detail);
         boolean isValidationError = validationError.matches();
         return new Problem(

@@ -1,8 +1,8 @@
 package io.ternmq.http.history;
 
-import io.ternmq.broker.core.Broker;
-import io.ternmq.broker.admin.Backlog;
 import io.ternmq.broker.admin.AdminService;
+import io.ternmq.broker.admin.Backlog;
+import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.traffic.Traffic;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -94,12 +94,24 @@ public final class History {
         Map<SeriesKey, Double> messages = new HashMap<>();
         Map<SeriesKey, Long> before = totals;
         totals = new HashMap<>();
-        count(before, messages, SeriesKey.all(HistoryMetric.SENT), broker.traffic().sentCount());
-        count(before, messages, SeriesKey.all(HistoryMetric.GIVEN), broker.traffic().deliveredCount());
+        count(
+                before,
+                messages,
+                SeriesKey.all(HistoryMetric.SENT),
+                broker.traffic().sentCount());
+        count(
+                before,
+                messages,
+                SeriesKey.all(HistoryMetric.GIVEN),
+                broker.traffic().deliveredCount());
         broker.traffic().forEachTotal((direction, topic, group, total, bytes) -> {
             if (direction != Traffic.Direction.HANDED_BACK) {
                 boolean isSent = direction == Traffic.Direction.SENT;
-                count(before, messages, new SeriesKey(isSent ? HistoryMetric.SENT : HistoryMetric.GIVEN, topic, group), total);
+                count(
+                        before,
+                        messages,
+                        new SeriesKey(isSent ? HistoryMetric.SENT : HistoryMetric.GIVEN, topic, group),
+                        total);
             }
         });
         return messages;
@@ -141,7 +153,10 @@ public final class History {
             isFailing = false;
         } catch (IOException e) {
             if (!isFailing) {
-                LOG.warn("Failed to write the metrics history to {}, retrying with the next sample: {}", directory, e.toString());
+                LOG.warn(
+                        "Failed to write the metrics history to {}, retrying with the next sample: {}",
+                        directory,
+                        e.toString());
             }
             isFailing = true;
         }

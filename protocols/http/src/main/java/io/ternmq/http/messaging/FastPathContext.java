@@ -2,13 +2,13 @@ package io.ternmq.http.messaging;
 
 import io.netty.channel.Channel;
 import io.ternmq.broker.account.Principal;
-import io.ternmq.shard.command.RejectedException;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.send.ProduceService;
-import io.ternmq.http.call.HttpCallers;
-import io.ternmq.http.call.HttpMemory;
 import io.ternmq.http.auth.CrossSiteFilter;
 import io.ternmq.http.auth.HttpAuthenticator;
+import io.ternmq.http.call.HttpCallers;
+import io.ternmq.http.call.HttpMemory;
+import io.ternmq.shard.command.RejectedException;
 import java.util.function.Supplier;
 import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;

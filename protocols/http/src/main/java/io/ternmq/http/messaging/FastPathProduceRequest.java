@@ -3,10 +3,10 @@ package io.ternmq.http.messaging;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
-import io.ternmq.shard.catalog.Names;
 import io.ternmq.broker.send.ProduceRequest;
 import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.protocol.remoting.FrameBody;
+import io.ternmq.shard.catalog.Names;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** A message whose body is still in the read buffer. Valid for one send. */

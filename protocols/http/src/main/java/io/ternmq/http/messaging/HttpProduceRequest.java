@@ -1,9 +1,9 @@
 package io.ternmq.http.messaging;
 
-import io.ternmq.shard.catalog.Names;
 import io.ternmq.broker.send.ProduceRequest;
 import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.protocol.message.MessageProperties;
+import io.ternmq.shard.catalog.Names;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Adapts messages sent over HTTP to the broker's produce request. Not thread-safe. */

@@ -1,16 +1,16 @@
 package io.ternmq.http.messaging;
 
-import io.ternmq.shard.command.EncodedMessage;
-import io.ternmq.shard.command.RejectedException;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.send.ProduceCallback;
 import io.ternmq.broker.send.ProduceService;
 import io.ternmq.broker.send.StoredMessages;
-import io.ternmq.shard.timer.RecallHandle;
 import io.ternmq.http.call.Problem;
 import io.ternmq.http.messaging.SendResource.Receipt;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.shard.command.EncodedMessage;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.timer.RecallHandle;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +31,8 @@ public final class HttpSendExecutor {
      * @param brokerName goes into the handles of scheduled messages
      * @param shard the shard name for receipts; null with a single shard
      */
-    public HttpSendExecutor(ProduceService produceService, EpochClock clock, String brokerName, @Nullable String shard) {
+    public HttpSendExecutor(
+            ProduceService produceService, EpochClock clock, String brokerName, @Nullable String shard) {
         this.produceService = produceService;
         this.clock = clock;
         this.brokerName = brokerName;

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param isList whether the response is a list
  * @param messages at least one
  */
-public record HttpSendRequest(String topic, int partition, HostAddress sender, boolean isList, List<HttpMessage> messages) {
+public record HttpSendRequest(
+        String topic, int partition, HostAddress sender, boolean isList, List<HttpMessage> messages) {
     /** Returns the key that selects the shard; null if any shard will do. */
     public @Nullable String routingKey() {
         return messages.get(0).routingKey();

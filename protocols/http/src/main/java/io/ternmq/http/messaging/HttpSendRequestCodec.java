@@ -60,7 +60,8 @@ public final class HttpSendRequestCodec {
                         messages(in, in.readInt())));
             }
         } catch (IOException e) {
-            throw new IllegalArgumentException("send requests: " + bytes.length + " bytes (expected: complete requests)", e);
+            throw new IllegalArgumentException(
+                    "send requests: " + bytes.length + " bytes (expected: complete requests)", e);
         }
         return sendRequests;
     }

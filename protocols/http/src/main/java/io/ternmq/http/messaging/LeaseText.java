@@ -1,9 +1,9 @@
 package io.ternmq.http.messaging;
 
-import io.ternmq.shard.lease.LeaseHandle;
-import io.ternmq.shard.lease.QueueRef;
 import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
+import io.ternmq.shard.lease.LeaseHandle;
+import io.ternmq.shard.lease.QueueRef;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 

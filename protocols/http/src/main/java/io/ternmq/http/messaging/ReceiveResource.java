@@ -1,23 +1,23 @@
 package io.ternmq.http.messaging;
 
 import io.ternmq.broker.core.ConsumerRules;
-import io.ternmq.shard.lease.ChangedLease;
-import io.ternmq.shard.lease.LaneMember;
-import io.ternmq.shard.lease.LeaseStatus;
-import io.ternmq.shard.lease.LeaseHandle;
 import io.ternmq.broker.member.Pollers;
 import io.ternmq.broker.member.TopicSubscription;
 import io.ternmq.broker.receive.ConsumeService;
-import io.ternmq.broker.receive.Settlement;
 import io.ternmq.broker.receive.LeaseRequest;
+import io.ternmq.broker.receive.Settlement;
 import io.ternmq.http.call.BodyText;
 import io.ternmq.http.call.HttpCall;
-import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
 import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
+import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.call.ResponseSchema;
+import io.ternmq.shard.lease.ChangedLease;
+import io.ternmq.shard.lease.LaneMember;
+import io.ternmq.shard.lease.LeaseHandle;
+import io.ternmq.shard.lease.LeaseStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -42,15 +42,20 @@ public final class ReceiveResource {
     private static final Parameter<Duration> LEASE_DURATION = Parameter.duration(
             "lease",
             LEASE_MAX,
-            "How long the messages stay invisible to other consumers, unless they are given back; 60s" + " by default.");
+            "How long the messages stay invisible to other consumers, unless they are given back; 60s"
+                    + " by default.");
     private static final Parameter<String> TAGS = Parameter.text(
-            "tag", "Only messages with one of these tags, separated by ||; cannot be combined with sql. The " + "group skips the others.");
+            "tag",
+            "Only messages with one of these tags, separated by ||; cannot be combined with sql. The "
+                    + "group skips the others.");
     private static final Parameter<String> SQL = Parameter.text(
             "sql", "Only messages whose properties match this SQL92 expression. The group skips the others.");
     private static final Parameter<BodyText.Encoding> ENCODING = Parameter.oneOf(
-            "encoding", BodyText.Encoding.class, "The body encoding. By default text for text bodies, otherwise base64.");
-    private static final Parameter<Duration> DELAY = Parameter.duration(
-            "delay", LEASE_MAX, "The delay before redelivery; none by default.");
+            "encoding",
+            BodyText.Encoding.class,
+            "The body encoding. By default text for text bodies, otherwise base64.");
+    private static final Parameter<Duration> DELAY =
+            Parameter.duration("delay", LEASE_MAX, "The delay before redelivery; none by default.");
 
     private final ConsumeService consumeService;
     private final ConsumerRules rules;
@@ -75,16 +80,20 @@ public final class ReceiveResource {
         return List.of(
                 Operation.post(
                                 HttpCall.BASE + "/groups/{group}/take",
-                                "Receives messages for a group. They are invisible to the rest of the group during the " + "lease, and are redelivered unless acknowledged in time.")
+                                "Receives messages for a group. They are invisible to the rest of the group during the "
+                                        + "lease, and are redelivered unless acknowledged in time.")
                         .with(TOPIC, COUNT, WAIT, LEASE_DURATION, TAGS, SQL, ENCODING)
                         .requires(RequiredRole.LOGIN)
                         .responds(ResponseSchema.list(ReceiveResponseBuilder.TakenMessage.class), this::receive),
                 Operation.post(LEASE + "/acknowledge", "Acknowledges a message.")
                         .requires(RequiredRole.LOGIN)
-                        .responds(ResponseSchema.NOTHING, httpCall -> settle(httpCall, Settlement.ACKNOWLEDGED, done -> httpCall.noContent())),
+                        .responds(
+                                ResponseSchema.NOTHING,
+                                httpCall -> settle(httpCall, Settlement.ACKNOWLEDGED, done -> httpCall.noContent())),
                 Operation.post(
                                 LEASE + "/give-back",
-                                "Gives a message back (nack). It is redelivered to the group, and dead-lettered once its " + "retries are exhausted.")
+                                "Gives a message back (nack). It is redelivered to the group, and dead-lettered once its "
+                                        + "retries are exhausted.")
                         .with(DELAY)
                         .requires(RequiredRole.LOGIN)
                         .responds(ResponseSchema.NOTHING, this::nack),
@@ -112,8 +121,11 @@ public final class ReceiveResource {
         long waitMs = httpCall.get(WAIT, Duration.ZERO).toMillis();
         ReceiveResponseBuilder result = new ReceiveResponseBuilder(httpCall, group, leaseMs, httpCall.get(ENCODING));
         httpCall.requireParametersRead();
-        var unused =
-                consumeService.check(httpCall.client(), group, topic, LeaseRequest.ANY_QUEUE); // validate before a group is created or joined
+        var unused = consumeService.check(
+                httpCall.client(),
+                group,
+                topic,
+                LeaseRequest.ANY_QUEUE); // validate before a group is created or joined
         LeaseRequest leaseRequest = new LeaseRequest(
                 group,
                 topic,
@@ -137,7 +149,8 @@ public final class ReceiveResource {
     /** Identifies a consumer by user and host, because its requests arrive over changing connections. */
     private static Pollers.Poller poller(HttpCall httpCall, String group) {
         String ip = httpCall.origin().ip();
-        return new Pollers.Poller(group, (httpCall.callerName().isEmpty() ? PROTOCOL : httpCall.callerName()) + "@" + ip, ip, PROTOCOL);
+        return new Pollers.Poller(
+                group, (httpCall.callerName().isEmpty() ? PROTOCOL : httpCall.callerName()) + "@" + ip, ip, PROTOCOL);
     }
 
     private void nack(HttpCall httpCall) {

@@ -1,17 +1,17 @@
 package io.ternmq.http.messaging;
 
-import io.ternmq.shard.command.RejectedException;
-import io.ternmq.shard.lease.QueueRef;
-import io.ternmq.shard.lease.LeasedMessageSink;
 import io.ternmq.broker.admin.MessageView;
-import io.ternmq.broker.receive.ReceiveOutcome;
 import io.ternmq.broker.receive.ReceiveCollector;
+import io.ternmq.broker.receive.ReceiveOutcome;
 import io.ternmq.broker.request.MemoryLimit;
 import io.ternmq.http.call.BodyText;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.MessageJson;
 import io.ternmq.http.call.Problem;
 import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.lease.LeasedMessageSink;
+import io.ternmq.shard.lease.QueueRef;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,8 +3,8 @@ package io.ternmq.http.messaging;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.HttpCallers;
 import io.ternmq.http.call.Json;
-import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.call.Operation;
+import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.call.ResponseSchema;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
@@ -70,7 +70,10 @@ public final class ShardSendResource {
             for (int i = 0; i < sendRequests.size(); i++) {
                 int at = i;
                 HttpSendRequest sendRequest = sendRequests.get(i);
-                store.store(HttpCallers.of(httpCall.client(), sendRequest.sender()), sendRequest, outcome -> put(at, outcome));
+                store.store(
+                        HttpCallers.of(httpCall.client(), sendRequest.sender()),
+                        sendRequest,
+                        outcome -> put(at, outcome));
             }
         }
 

@@ -1,18 +1,18 @@
 package io.ternmq.http.metrics;
 
-import io.ternmq.shard.ShardStats;
+import io.ternmq.broker.admin.AdminService;
+import io.ternmq.broker.admin.Backlog;
+import io.ternmq.broker.admin.ServerStats;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.Follower;
 import io.ternmq.broker.core.Replicas;
-import io.ternmq.shard.catalog.Catalog;
-import io.ternmq.shard.catalog.Names;
-import io.ternmq.shard.catalog.SettingKey;
-import io.ternmq.broker.admin.Backlog;
-import io.ternmq.broker.admin.ServerStats;
-import io.ternmq.broker.admin.AdminService;
 import io.ternmq.broker.member.ConsumerGroupView;
 import io.ternmq.broker.member.Member;
 import io.ternmq.broker.traffic.Traffic;
+import io.ternmq.shard.ShardStats;
+import io.ternmq.shard.catalog.Catalog;
+import io.ternmq.shard.catalog.Names;
+import io.ternmq.shard.catalog.SettingKey;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -57,15 +57,14 @@ final class BrokerSeries {
         if (replicas.leader().isEmpty()) {
             return;
         }
-        text.gauge("ternmq_cluster_leader", "1 for the cluster's leader")
-                .value(1, "leader", replicas.leader());
-        text.gauge("ternmq_cluster_term", "The Raft term, which increases with each leader change").value(replicas.term());
+        text.gauge("ternmq_cluster_leader", "1 for the cluster's leader").value(1, "leader", replicas.leader());
+        text.gauge("ternmq_cluster_term", "The Raft term, which increases with each leader change")
+                .value(replicas.term());
         List<Follower> followers = replicas.followers();
         text.gauge("ternmq_follower_behind_batches", "Follower lag in Raft log entries");
         followers.forEach(follower -> text.value(follower.behind(), "follower", follower.address()));
         text.gauge(
-                "ternmq_follower_behind_milliseconds",
-                "Age of the oldest Raft log entry that a follower is missing");
+                "ternmq_follower_behind_milliseconds", "Age of the oldest Raft log entry that a follower is missing");
         followers.forEach(follower -> text.value(follower.behindMs(), "follower", follower.address()));
         text.gauge("ternmq_follower_silent_milliseconds", "Time since the last contact with a follower");
         followers.forEach(follower -> text.value(follower.silentMs(), "follower", follower.address()));
@@ -107,7 +106,8 @@ final class BrokerSeries {
                     rest[3] -= bytes;
                 }
                 case HANDED_BACK ->
-                    nacked.add(new Throughput(MetricText.labels("topic", topic, "consumer_group", group), messages, bytes));
+                    nacked.add(new Throughput(
+                            MetricText.labels("topic", topic, "consumer_group", group), messages, bytes));
             }
         });
         if (rest[0] > 0) {
@@ -162,20 +162,13 @@ final class BrokerSeries {
         each(text, shown, labels, Backlog.Lag::messages);
         text.gauge("rocketmq_consumer_ready_messages", "Messages waiting for delivery to a group");
         each(text, shown, labels, Backlog.Lag::ready);
-        text.gauge(
-                "rocketmq_consumer_inflight_messages", "Messages delivered to a group but not acknowledged");
+        text.gauge("rocketmq_consumer_inflight_messages", "Messages delivered to a group but not acknowledged");
         each(text, shown, labels, Backlog.Lag::inFlight);
-        text.gauge(
-                "rocketmq_consumer_lag_latency_milliseconds",
-                "Age of a group's oldest unacknowledged message");
+        text.gauge("rocketmq_consumer_lag_latency_milliseconds", "Age of a group's oldest unacknowledged message");
         each(text, shown, labels, Backlog.Lag::waitingMs);
-        text.gauge(
-                "rocketmq_consumer_queueing_latency_milliseconds",
-                "Age of a group's oldest undelivered message");
+        text.gauge("rocketmq_consumer_queueing_latency_milliseconds", "Age of a group's oldest undelivered message");
         each(text, shown, labels, lag -> lag.ready() == 0 ? 0 : lag.waitingMs());
-        text.gauge(
-                "ternmq_consumer_lag_summed_up",
-                "Group and topic pairs whose lag is summed under " + REST);
+        text.gauge("ternmq_consumer_lag_summed_up", "Group and topic pairs whose lag is summed under " + REST);
         text.value(Math.max(0, lags.size() - PAIRS_MAX));
     }
 
@@ -268,8 +261,7 @@ final class BrokerSeries {
     private void waiting(MetricText text, ServerStats.Waiting waiting) {
         text.gauge("rocketmq_timing_messages", "Scheduled messages that are not due yet");
         waiting.timed().forEach((topic, count) -> text.value(count, "topic", topic));
-        text.gauge("rocketmq_half_messages", "Pending transactional messages")
-                .value(waiting.undecided());
+        text.gauge("rocketmq_half_messages", "Pending transactional messages").value(waiting.undecided());
         text.gauge("ternmq_dead_letters", "Stored dead letters");
         waiting.deadLetters().forEach((group, count) -> text.value(count, "consumer_group", group));
         text.counter("rocketmq_send_to_dlq_messages", "Messages that became dead letters");
@@ -296,8 +288,7 @@ final class BrokerSeries {
                 .value(stats.corruptionCount());
         text.gauge("ternmq_waiting_consumers", "Consumer long polls waiting for a message")
                 .value(stats.waitingConsumers());
-        text.gauge("ternmq_waiting_commands", "Commands queued for the shard")
-                .value(stats.mailboxCount());
+        text.gauge("ternmq_waiting_commands", "Commands queued for the shard").value(stats.mailboxCount());
         text.gauge("ternmq_writable", "1 while messages can be written").value(stats.stoppedReason() == null ? 1 : 0);
     }
 

@@ -15,8 +15,8 @@ import io.netty.buffer.ByteBufOutputStream;
 import io.netty.buffer.Unpooled;
 import io.prometheus.metrics.expositionformats.ExpositionFormatWriter;
 import io.prometheus.metrics.expositionformats.ExpositionFormats;
-import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.admin.AdminService;
+import io.ternmq.broker.core.Broker;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -72,11 +72,13 @@ public final class Metrics {
                 : formats.getPrometheusTextFormatWriter();
         String type = writer.getContentType();
         ByteBuf text = Unpooled.compositeBuffer(Integer.MAX_VALUE); // grows without copying
-        try (OutputStream out = acceptsGzip ? new FastGzip(new ByteBufOutputStream(text)) : new ByteBufOutputStream(text)) {
+        try (OutputStream out =
+                acceptsGzip ? new FastGzip(new ByteBufOutputStream(text)) : new ByteBufOutputStream(text)) {
             MetricText brokerMetrics = new MetricText(out, type.startsWith(OPEN_METRICS), common);
             series.writeTo(brokerMetrics, adminService);
             brokerMetrics.flush();
-            writer.write(out, registry.getPrometheusRegistry().scrape()); // must come last, because it writes the EOF marker
+            writer.write(
+                    out, registry.getPrometheusRegistry().scrape()); // must come last, because it writes the EOF marker
         } catch (IOException e) {
             throw new UncheckedIOException("Failed to write metrics", e);
         }

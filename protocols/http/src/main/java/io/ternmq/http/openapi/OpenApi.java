@@ -56,7 +56,8 @@ public final class OpenApi {
                         "version",
                         version,
                         "description",
-                        "Times are ISO 8601. Errors are RFC 9457 problems that name the field, its value and the " + "expected value."));
+                        "Times are ISO 8601. Errors are RFC 9457 problems that name the field, its value and the "
+                                + "expected value."));
         // Relative to this document, so that it is right under any path prefix.
         document.put("servers", List.of(Map.of("url", "../..")));
         document.put("paths", paths);
@@ -94,7 +95,8 @@ public final class OpenApi {
         operation.parameters().forEach(parameter -> parameters.add(parameter(parameter)));
         described.put("parameters", parameters);
         if (operation.body() != null) {
-            described.put("requestBody", Map.of("content", requestContent(operation.body(), operation.acceptsRawBody())));
+            described.put(
+                    "requestBody", Map.of("content", requestContent(operation.body(), operation.acceptsRawBody())));
         }
         Map<String, Object> problem = Map.of(
                 "description",
@@ -187,7 +189,8 @@ public final class OpenApi {
         }
         Class<?> plain = (Class<?>) type;
         if (plain.isRecord()) {
-            Class<?> existing = schemaTypes.putIfAbsent(plain.getSimpleName(), plain); // register first, since the type may be recursive
+            Class<?> existing = schemaTypes.putIfAbsent(
+                    plain.getSimpleName(), plain); // register first, since the type may be recursive
             if (existing == null) {
                 schemas.put(plain.getSimpleName(), object(plain));
             } else if (existing != plain) {

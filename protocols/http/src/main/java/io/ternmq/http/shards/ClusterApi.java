@@ -23,9 +23,8 @@ import java.util.concurrent.CompletableFuture;
  * another shard is always handled locally. Thread-safe.
  */
 public final class ClusterApi {
-    static final Parameter<String> BROKER = Parameter.text(
-            ShardRequest.BROKER,
-            "Only the shard with this broker name; all shards by default.");
+    static final Parameter<String> BROKER =
+            Parameter.text(ShardRequest.BROKER, "Only the shard with this broker name; all shards by default.");
 
     private static final int HEAP_PART = 8;
 
@@ -83,7 +82,8 @@ public final class ClusterApi {
             return local.with(local.parameters(), httpCall -> handleShardSend(httpCall, local));
         }
         if (!shards.isMetadataShard() && ClusterOperations.isMetadataOperation(local)) {
-            return local.with(local.parameters(), httpCall -> handle(httpCall, local, ClusterOperations::forwardToMetadataShard));
+            return local.with(
+                    local.parameters(), httpCall -> handle(httpCall, local, ClusterOperations::forwardToMetadataShard));
         }
         ClusterOperation strategy = strategies.of(local);
         if (strategy == null) {
@@ -126,7 +126,9 @@ public final class ClusterApi {
                 .thenCompose(
                         at -> { // inside the future, so that a rejection (of a deleted user, for example) fails it too
                             ShardRequest request = ShardRequest.newGet(
-                                    at, ShardToken.encodeCaller(httpCall.client().principal()), held);
+                                    at,
+                                    ShardToken.encodeCaller(httpCall.client().principal()),
+                                    held);
                             return strategies.forRead(path).execute(cluster, request.with(query));
                         })
                 .thenApply(ClusterResponse::json)
@@ -144,7 +146,8 @@ public final class ClusterApi {
         String unusedBroker = httpCall.get(BROKER);
         Class<?> bodyType = local.body();
         if (bodyType != null && httpCall.bodyBytes().length > 0) {
-            Object unusedBody = httpCall.body(bodyType); // validates and meters the body, which the strategies parse again
+            Object unusedBody =
+                    httpCall.body(bodyType); // validates and meters the body, which the strategies parse again
         }
         MemoryLimit.Share held = memory.newShare();
         httpCall.onEnd(held::close);

@@ -1,12 +1,12 @@
 package io.ternmq.http.shards;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.ternmq.shard.timer.RecallHandle;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Json;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
+import io.ternmq.shard.timer.RecallHandle;
 import io.vertx.core.http.HttpMethod;
 import java.util.HashMap;
 import java.util.List;
@@ -79,7 +79,8 @@ final class ClusterOperations {
         RoundRobinReceiver receiver = new RoundRobinReceiver(clockMs);
         put("POST", GROUP + "/take", receiver::receive);
         List.of("acknowledge", "give-back", "extend")
-                .forEach(action -> put("POST", HttpCall.BASE + "/leases/{lease}/" + action, RoundRobinReceiver::settle));
+                .forEach(
+                        action -> put("POST", HttpCall.BASE + "/leases/{lease}/" + action, RoundRobinReceiver::settle));
         topics();
         messages();
         groups();
@@ -89,7 +90,10 @@ final class ClusterOperations {
         put("GET", HttpCall.BASE + "/audit", new MergedAudit());
         put("GET", HttpCall.BASE + "/stats", new MergedObject(STATS));
         put("GET", HttpCall.BASE + "/health", (cluster, request) -> cluster.requestAll(request, MergedHealth::health));
-        put("GET", HttpCall.BASE + "/attention", (cluster, request) -> cluster.requestAll(request, MergedHealth::attention));
+        put(
+                "GET",
+                HttpCall.BASE + "/attention",
+                (cluster, request) -> cluster.requestAll(request, MergedHealth::attention));
         put("GET", HttpCall.BASE + "/history", new MergedHistory());
         put("PUT", HttpCall.BASE + "/server/writes", new BroadcastChange(Merge.first()));
         put(
@@ -136,8 +140,14 @@ final class ClusterOperations {
         put("GET", brokerPath + "/stats", new MergedObject(STATS));
         put("GET", HttpCall.BASE + "/nameserver/stats", new MergedObject(STATS));
         put("GET", brokerPath + "/topics", new PagesByName(TOPIC_VIEW, Map.of()));
-        put("POST", brokerPath + "/topics/{topic}", ReplicatedChange.topic(ClusterOperations::forwardToMetadataShard, TOPIC_VIEW));
-        put("DELETE", brokerPath + "/topics/{topic}", ReplicatedChange.topic(new BroadcastChange(TOPIC_VIEW), TOPIC_VIEW));
+        put(
+                "POST",
+                brokerPath + "/topics/{topic}",
+                ReplicatedChange.topic(ClusterOperations::forwardToMetadataShard, TOPIC_VIEW));
+        put(
+                "DELETE",
+                brokerPath + "/topics/{topic}",
+                ReplicatedChange.topic(new BroadcastChange(TOPIC_VIEW), TOPIC_VIEW));
         put("GET", "/messages", MergedList.all(MergedList.byTime("stored").reversed(), COMPATIBILITY_DEFAULT));
     }
 
@@ -176,7 +186,10 @@ final class ClusterOperations {
         put("PUT", GROUP, ReplicatedChange.group(ClusterOperations::forwardToMetadataShard, GROUP_VIEW));
         put("DELETE", GROUP, ReplicatedChange.group(new BroadcastChange(GROUP_VIEW), GROUP_VIEW));
         put("GET", GROUP + "/members", new MergedMembers());
-        put("GET", GROUP + "/members/{client}", (cluster, request) -> cluster.requestAll(request, ClusterOperations::any));
+        put(
+                "GET",
+                GROUP + "/members/{client}",
+                (cluster, request) -> cluster.requestAll(request, ClusterOperations::any));
         put("POST", GROUP + "/members/{client}/consume", ClusterOperations::consume);
         put("GET", HttpCall.BASE + "/connections", new MergedMembers());
         put("GET", GROUP + "/lanes", MergedList.keyed(Merge.first(), "topic", "lane"));
@@ -221,7 +234,8 @@ final class ClusterOperations {
         JsonNode body = Json.read(request.body().getBytes(), JsonNode.class);
         return body.hasNonNull("partition")
                 ? requireShard(cluster, request)
-                : new BroadcastChange(Merge.first().sum("again", "skipped").all("partitions")).execute(cluster, request);
+                : new BroadcastChange(Merge.first().sum("again", "skipped").all("partitions"))
+                        .execute(cluster, request);
     }
 
     /** Rejects a request that applies to a single shard but does not name it. */
@@ -241,8 +255,9 @@ final class ClusterOperations {
         String message = TOPICS + "/" + ShardRequest.escaped(body.path("topic").asText()) + "/messages/"
                 + ShardRequest.escaped(body.path("id").asText());
         return MessageLookup.find(cluster, request.newGet(message))
-                .thenCompose(found ->
-                        found.isSuccess() ? cluster.request(found.from(), request) : CompletableFuture.completedFuture(found))
+                .thenCompose(found -> found.isSuccess()
+                        ? cluster.request(found.from(), request)
+                        : CompletableFuture.completedFuture(found))
                 .thenApply(ClusterResponse::of);
     }
 

@@ -29,7 +29,8 @@ final class ConcatenatedPages implements ClusterOperation {
                 || Integer.parseInt(position.group(1)) >= cluster.shards().size()) {
             throw new ProblemException(Problem.invalidValue(CURSOR, cursor, "the next value of the previous page"));
         }
-        Page page = new Page(cluster, request, request.limit(HttpCall.LIMIT_DEFAULT), new ArrayList<>(), new ArrayList<>());
+        Page page =
+                new Page(cluster, request, request.limit(HttpCall.LIMIT_DEFAULT), new ArrayList<>(), new ArrayList<>());
         return page.from(Integer.parseInt(position.group(1)), position.group(2));
     }
 

@@ -23,7 +23,9 @@ final class MergedAudit implements ClusterOperation {
     public CompletableFuture<ClusterResponse> execute(Shards cluster, ShardRequest request) {
         ShardRequest lines = request.withPath(HttpCall.BASE + "/topics/" + Audit.TOPIC + "/messages")
                 .with("encoding", "json");
-        return messages.execute(cluster, lines).thenApply(MergedAudit::toEntries).exceptionally(MergedAudit::emptyIfNotFound);
+        return messages.execute(cluster, lines)
+                .thenApply(MergedAudit::toEntries)
+                .exceptionally(MergedAudit::emptyIfNotFound);
     }
 
     private static ClusterResponse toEntries(ClusterResponse found) {

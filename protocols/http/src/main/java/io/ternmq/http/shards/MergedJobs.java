@@ -167,7 +167,8 @@ final class MergedJobs {
             String rest = request.path().substring(jobPath.length());
             List<CompletableFuture<ShardResponse>> futures = cluster.shards().stream()
                     .filter(shard -> jobs.containsKey(shard.broker()))
-                    .map(shard -> cluster.request(shard, request.withPath(prefix + "/" + jobs.get(shard.broker()) + rest)))
+                    .map(shard ->
+                            cluster.request(shard, request.withPath(prefix + "/" + jobs.get(shard.broker()) + rest)))
                     .toList();
             return ShardResponses.whenAll(futures)
                     .thenApplyAsync(responses -> mergeResponses(Long.parseLong(id), responses), cluster.executor());

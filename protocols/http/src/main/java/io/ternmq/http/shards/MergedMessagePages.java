@@ -60,7 +60,8 @@ final class MergedMessagePages implements ClusterOperation {
                 .thenApplyAsync(all -> merge(all, countMax, isNewestFirst, isUnpaged), cluster.executor());
     }
 
-    private static ClusterResponse merge(List<ShardPage> pages, int countMax, boolean isNewestFirst, boolean isUnpaged) {
+    private static ClusterResponse merge(
+            List<ShardPage> pages, int countMax, boolean isNewestFirst, boolean isUnpaged) {
         List<ShardResponse> responses = pages.stream().map(ShardPage::response).toList();
         ShardResponses.check(responses);
         List<ObjectNode> items = new ArrayList<>();

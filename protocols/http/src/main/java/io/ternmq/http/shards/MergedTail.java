@@ -2,8 +2,8 @@ package io.ternmq.http.shards;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.ternmq.shard.catalog.Topic;
 import io.ternmq.broker.admin.Page;
+import io.ternmq.shard.catalog.Topic;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -76,7 +76,10 @@ final class MergedTail implements ClusterOperation {
             }
         }
         messages.sort(Comparator.comparing(ShardPage::stored));
-        return answer(messages, pages.stream().map(ShardPage::resumeCursor).collect(Collectors.joining(SEPARATOR)), responses);
+        return answer(
+                messages,
+                pages.stream().map(ShardPage::resumeCursor).collect(Collectors.joining(SEPARATOR)),
+                responses);
     }
 
     private static ClusterResponse answer(List<ObjectNode> messages, String cursor, List<ShardResponse> responses) {

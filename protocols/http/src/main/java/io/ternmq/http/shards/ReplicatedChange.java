@@ -1,9 +1,9 @@
 package io.ternmq.http.shards;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ternmq.http.call.HttpCall;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.Topic;
-import io.ternmq.http.call.HttpCall;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -44,7 +44,8 @@ record ReplicatedChange(
 
     @Override
     public CompletableFuture<ClusterResponse> execute(Shards cluster, ShardRequest request) {
-        return change.execute(cluster, request).thenCompose(result -> awaitReplication(cluster, request, result, ROUNDS_MAX));
+        return change.execute(cluster, request)
+                .thenCompose(result -> awaitReplication(cluster, request, result, ROUNDS_MAX));
     }
 
     private CompletableFuture<ClusterResponse> awaitReplication(
@@ -59,13 +60,15 @@ record ReplicatedChange(
         if (lagging.isEmpty() && expected != null) {
             return cluster.requestAll(
                     request.newGet(HttpCall.BASE + path + ShardRequest.escaped(name)),
-                    responses -> ClusterResponse.of(result.status(), ShardResponses.merged(responses, view), responses));
+                    responses ->
+                            ClusterResponse.of(result.status(), ShardResponses.merged(responses, view), responses));
         }
         if (lagging.isEmpty() || rounds == 0) {
             return CompletableFuture.completedFuture(ClusterResponse.of(result.status(), json, lagging));
         }
         return CompletableFuture.runAsync(
-                        () -> {}, CompletableFuture.delayedExecutor(ROUND_MS, TimeUnit.MILLISECONDS, cluster.executor()))
+                        () -> {},
+                        CompletableFuture.delayedExecutor(ROUND_MS, TimeUnit.MILLISECONDS, cluster.executor()))
                 .thenCompose(later -> awaitReplication(cluster, request, result, rounds - 1));
     }
 }

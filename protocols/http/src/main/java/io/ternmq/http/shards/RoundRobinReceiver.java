@@ -37,7 +37,8 @@ final class RoundRobinReceiver {
     CompletableFuture<ClusterResponse> receive(Shards cluster, ShardRequest request) {
         Duration wait = TimeText.duration(Objects.requireNonNullElse(request.get(WAIT), "0s"));
         long endMs = clockMs.getAsLong() + (wait == null ? 0 : wait.toMillis());
-        int source = Objects.hash(request.path(), request.get("topic")); // a hash, because the names are not validated yet
+        int source =
+                Objects.hash(request.path(), request.get("topic")); // a hash, because the names are not validated yet
         int first = turns.counter(Integer.toString(source)).getAndIncrement();
         return new Search(cluster, request, endMs, new ArrayList<>()).from(first, 0);
     }
@@ -123,7 +124,9 @@ final class RoundRobinReceiver {
             ObjectNode settled = response.json();
             return settled.has(LEASE)
                     ? ClusterResponse.of(
-                            response.status(), settled.put(LEASE, withShardPrefix(settled.get(LEASE), shard)), List.of())
+                            response.status(),
+                            settled.put(LEASE, withShardPrefix(settled.get(LEASE), shard)),
+                            List.of())
                     : result;
         });
     }

@@ -60,8 +60,8 @@ final class SendBatches {
         Buffer body = Buffer.buffer();
         batch.forEach(pendingSend -> body.appendBytes(pendingSend.encoded));
         MemoryLimit.Share held = new MemoryLimit(RESPONSE_BYTES_MAX, RESPONSE_BYTES_MAX).newShare();
-        ShardRequest request =
-                new ShardRequest(HttpMethod.POST, ShardSendResource.PATH, Map.of(), Map.of(), body, batchKey.caller, held);
+        ShardRequest request = new ShardRequest(
+                HttpMethod.POST, ShardSendResource.PATH, Map.of(), Map.of(), body, batchKey.caller, held);
         var unused = client.request(batchKey.shard, request).whenComplete((response, failure) -> {
             held.close();
             synchronized (queues) {
@@ -97,7 +97,8 @@ final class SendBatches {
     }
 
     private static void complete(List<PendingSend> batch, ShardResponse response) {
-        List<ForwardedResponse> responses = response.isSuccess() ? ShardSendResource.decodeResponses(response.body()) : List.of();
+        List<ForwardedResponse> responses =
+                response.isSuccess() ? ShardSendResource.decodeResponses(response.body()) : List.of();
         for (int i = 0; i < batch.size(); i++) {
             batch.get(i).response.complete(response.isSuccess() ? of(response.from(), responses.get(i)) : response);
         }

@@ -1,7 +1,7 @@
 package io.ternmq.http.shards;
 
-import io.ternmq.shard.command.RejectedException;
 import io.ternmq.broker.request.MemoryLimit;
+import io.ternmq.shard.command.RejectedException;
 import io.ternmq.tls.ClusterCertificateTrust;
 import io.ternmq.tls.ClusterClientKey;
 import io.ternmq.tls.ServerIdentity;
@@ -108,9 +108,10 @@ final class ShardClient {
                     ShardResponse.noResponse(shard, "no leader, or the leader is unreachable"));
         }
         return send(shard, request)
-                .thenCompose(response -> response.isUnavailable() && isRead && clockMs.getAsLong() - nowMs < STALE_MS_MAX
-                        ? send(shard, request)
-                        : CompletableFuture.completedFuture(response))
+                .thenCompose(
+                        response -> response.isUnavailable() && isRead && clockMs.getAsLong() - nowMs < STALE_MS_MAX
+                                ? send(shard, request)
+                                : CompletableFuture.completedFuture(response))
                 .thenApply(this::recordReachability);
     }
 
@@ -139,7 +140,8 @@ final class ShardClient {
             return http.request(options)
                     .compose(open -> open.send(request.body())
                             .compose(httpResponse -> read(shard, open, httpResponse, request.memory()))
-                            .recover(failure -> Future.succeededFuture(ShardResponse.noResponse(shard, describe(failure)))))
+                            .recover(failure ->
+                                    Future.succeededFuture(ShardResponse.noResponse(shard, describe(failure)))))
                     .recover(failure -> Future.succeededFuture(ShardResponse.notDelivered(shard, describe(failure))))
                     .toCompletionStage()
                     .toCompletableFuture();

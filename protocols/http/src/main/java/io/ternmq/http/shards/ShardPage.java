@@ -101,7 +101,9 @@ final class ShardPage {
         if (next.equals(END)) {
             messages.subList(0, consumed).forEach(item -> positions.put(queue(item), after(item)));
         }
-        for (int i = messages.size() - 1; i >= consumed; i--) { // in reverse, so that each queue's first unconsumed message wins
+        for (int i = messages.size() - 1;
+                i >= consumed;
+                i--) { // in reverse, so that each queue's first unconsumed message wins
             positions.put(queue(messages.get(i)), before(messages.get(i)));
         }
         positions.remove(DELETED);

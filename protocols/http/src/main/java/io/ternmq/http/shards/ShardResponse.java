@@ -79,8 +79,11 @@ record ShardResponse(ShardAddress from, int status, String type, Buffer body) {
     /** Returns the shard's error as an exception. */
     ProblemException problem() {
         if (!type.startsWith(Problem.MEDIA_TYPE)) {
-            return new ProblemException(
-                    Problem.of(502, "failed", "A shard of the cluster failed", from.broker() + " responded with status " + status));
+            return new ProblemException(Problem.of(
+                    502,
+                    "failed",
+                    "A shard of the cluster failed",
+                    from.broker() + " responded with status " + status));
         }
         return new ProblemException(Json.read(body.getBytes(), Problem.class));
     }

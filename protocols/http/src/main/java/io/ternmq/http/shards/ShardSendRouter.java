@@ -1,7 +1,5 @@
 package io.ternmq.http.shards;
 
-import io.ternmq.shard.catalog.Topic;
-import io.ternmq.shard.command.RejectedException;
 import io.ternmq.broker.request.MemoryLimit;
 import io.ternmq.broker.send.ProduceRequest;
 import io.ternmq.broker.send.RoundRobin;
@@ -11,6 +9,8 @@ import io.ternmq.http.messaging.HttpSendExecutor;
 import io.ternmq.http.messaging.HttpSendRequest;
 import io.ternmq.http.messaging.HttpSendRequestCodec;
 import io.ternmq.http.messaging.SendRouter;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.command.RejectedException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -136,7 +136,8 @@ final class ShardSendRouter implements SendRouter {
             if (candidates.size() > 1 && !response.isSuccess() && shouldFailOver(response)) {
                 store(httpCall, candidates.subList(1, candidates.size()), forward, storeLocally);
             } else if (response.isOutcomeUnknown()) {
-                httpCall.problem(HttpSendExecutor.unknownOutcome(UNAVAILABLE, target.broker() + ": " + response.body()));
+                httpCall.problem(
+                        HttpSendExecutor.unknownOutcome(UNAVAILABLE, target.broker() + ": " + response.body()));
             } else {
                 ClusterResponse relayed = ClusterResponse.of(response);
                 httpCall.respond(relayed.status(), relayed.type(), relayed.body());

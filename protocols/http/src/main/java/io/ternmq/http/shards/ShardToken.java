@@ -2,11 +2,11 @@ package io.ternmq.http.shards;
 
 import io.ternmq.broker.account.Authentication;
 import io.ternmq.broker.account.Principal;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
+import io.ternmq.http.call.CallerIdentity;
 import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
-import io.ternmq.http.call.CallerIdentity;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import java.nio.charset.StandardCharsets;
@@ -90,7 +90,8 @@ public final class ShardToken {
             try {
                 String text = header.substring(0, header.lastIndexOf('.'));
                 byte[] expected = mac(secret, text, request.method(), request.uri());
-                boolean isAuthentic = MessageDigest.isEqual(Base64.getUrlDecoder().decode(parts[3]), expected);
+                boolean isAuthentic =
+                        MessageDigest.isEqual(Base64.getUrlDecoder().decode(parts[3]), expected);
                 if (isAuthentic && Long.parseLong(parts[0]) > clockMs.getAsLong()) {
                     checkShard(decode(parts[2]));
                     return decodeCaller(decode(parts[1]));
@@ -105,7 +106,10 @@ public final class ShardToken {
     private void checkShard(String target) {
         if (!target.equals(broker)) {
             throw new ProblemException(Problem.of(
-                    WRONG_SHARD, "wrong-shard", "The request reached the wrong shard", broker + " (expected: " + target + ")"));
+                    WRONG_SHARD,
+                    "wrong-shard",
+                    "The request reached the wrong shard",
+                    broker + " (expected: " + target + ")"));
         }
     }
 
@@ -119,7 +123,8 @@ public final class ShardToken {
     private static RejectedException invalidToken() {
         return new RejectedException(
                 ErrorCode.UNAUTHENTICATED,
-                HEADER + ": invalid or expired (expected: none, or the token of a shard of this cluster with a " + "synchronized clock)");
+                HEADER + ": invalid or expired (expected: none, or the token of a shard of this cluster with a "
+                        + "synchronized clock)");
     }
 
     private static byte[] mac(String secret, String text, HttpMethod method, String uri) {

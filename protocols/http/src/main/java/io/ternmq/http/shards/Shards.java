@@ -2,10 +2,10 @@ package io.ternmq.http.shards;
 
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.PeerShard;
-import io.ternmq.shard.catalog.Catalog;
-import io.ternmq.shard.command.RejectedException;
 import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
+import io.ternmq.shard.catalog.Catalog;
+import io.ternmq.shard.command.RejectedException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -50,7 +50,8 @@ record Shards(List<ShardAddress> shards, int localNumber, ShardClient client, Br
     }
 
     /** Sends a request to all shards and merges their responses. */
-    CompletableFuture<ClusterResponse> requestAll(ShardRequest request, Function<List<ShardResponse>, ClusterResponse> merge) {
+    CompletableFuture<ClusterResponse> requestAll(
+            ShardRequest request, Function<List<ShardResponse>, ClusterResponse> merge) {
         return client.request(shards, request).thenApplyAsync(merge, executor);
     }
 

@@ -8,14 +8,14 @@ import io.netty.handler.codec.mqtt.MqttProperties.IntegerProperty;
 import io.netty.handler.codec.mqtt.MqttProperties.StringProperty;
 import io.netty.handler.codec.mqtt.MqttVersion;
 import io.ternmq.broker.account.Principal;
+import io.ternmq.broker.request.Callback;
+import io.ternmq.mqtt.session.MqttSessions;
+import io.ternmq.mqtt.topic.TopicName;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.memory.Charge;
 import io.ternmq.shard.memory.MemoryAccount;
 import io.ternmq.shard.memory.MemoryUse;
-import io.ternmq.broker.request.Callback;
-import io.ternmq.mqtt.session.MqttSessions;
-import io.ternmq.mqtt.topic.TopicName;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
 import java.util.UUID;
@@ -45,9 +45,7 @@ final class ConnectHandler {
         boolean isV5 = header.version() == MqttVersion.MQTT_5.protocolLevel();
         long packetBytesMax = number(header.properties(), MqttProperties.MAXIMUM_PACKET_SIZE, Long.MAX_VALUE);
         client.setProtocolOptions(
-                isV5,
-                packetBytesMax,
-                number(header.properties(), MqttProperties.REQUEST_PROBLEM_INFORMATION, 1) != 0);
+                isV5, packetBytesMax, number(header.properties(), MqttProperties.REQUEST_PROBLEM_INFORMATION, 1) != 0);
         client.charge();
         MemoryAccount memory = mqttConnections.access().broker().memory();
         if (!memory.hasCapacity(MemoryUse.CONNECTIONS, 1)) {
@@ -83,7 +81,8 @@ final class ConnectHandler {
                 user -> openSession(header, clientId, given == null || given.isEmpty(), user, will));
     }
 
-    private static @Nullable String validateClientId(MqttConnectVariableHeader header, String clientId, boolean isAssignedId) {
+    private static @Nullable String validateClientId(
+            MqttConnectVariableHeader header, String clientId, boolean isAssignedId) {
         if (clientId.length() > CLIENT_ID_CHARS_MAX || clientId.chars().anyMatch(Character::isISOControl)) {
             return "client id: " + clientId.length() + " characters (expected: at most " + CLIENT_ID_CHARS_MAX
                     + ", without control characters)";
@@ -114,7 +113,11 @@ final class ConnectHandler {
     }
 
     private void openSession(
-            MqttConnectVariableHeader header, String clientId, boolean isAssignedId, Principal user, @Nullable Will will) {
+            MqttConnectVariableHeader header,
+            String clientId,
+            boolean isAssignedId,
+            Principal user,
+            @Nullable Will will) {
         if (!client.isOpen()) {
             return;
         }
@@ -160,7 +163,9 @@ final class ConnectHandler {
                 client.reply(Packets.connAck(
                         MqttConnectReturnCode.CONNECTION_ACCEPTED,
                         connectResult.sessionPresent(),
-                        client.isV5() ? connAckProperties(expiryS, isAssignedId ? clientId : null) : MqttProperties.NO_PROPERTIES));
+                        client.isV5()
+                                ? connAckProperties(expiryS, isAssignedId ? clientId : null)
+                                : MqttProperties.NO_PROPERTIES));
                 connectResult.session().pump();
                 client.resume();
             }

@@ -1,12 +1,12 @@
 package io.ternmq.mqtt.connection;
 
 import io.ternmq.broker.account.Principal;
+import io.ternmq.broker.request.Callback;
+import io.ternmq.mqtt.session.MqttSession;
+import io.ternmq.mqtt.session.PendingWill;
+import io.ternmq.mqtt.topic.TopicName;
 import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.memory.Charge;
-import io.ternmq.broker.request.Callback;
-import io.ternmq.mqtt.session.PendingWill;
-import io.ternmq.mqtt.session.MqttSession;
-import io.ternmq.mqtt.topic.TopicName;
 import java.util.Objects;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -60,7 +60,9 @@ final class LastWill implements PendingWill, Callback<Boolean> {
                 .refresh(login)
                 .maySend(TopicName.of(due.content().topic()).topic())) {
             clear();
-            mqttConnections.publishing().publish(mqttConnections.access().internalClient(), mqttSession, due.content(), 0, this);
+            mqttConnections
+                    .publishing()
+                    .publish(mqttConnections.access().internalClient(), mqttSession, due.content(), 0, this);
         } else {
             discard();
         }

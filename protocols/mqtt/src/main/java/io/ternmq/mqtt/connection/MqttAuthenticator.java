@@ -1,12 +1,12 @@
 package io.ternmq.mqtt.connection;
 
+import io.ternmq.broker.account.AccessToken;
 import io.ternmq.broker.account.Authentication;
 import io.ternmq.broker.account.Authorizer;
 import io.ternmq.broker.account.Principal;
-import io.ternmq.broker.account.AccessToken;
+import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
-import io.ternmq.protocol.message.HostAddress;
 import java.security.cert.X509Certificate;
 import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
@@ -62,7 +62,9 @@ public final class MqttAuthenticator {
         } else if (name != null) {
             principal = authentication.login(from, name, password == null ? "" : password);
         } else {
-            principal = certificate == null ? Principal.UNAUTHENTICATED : authentication.currentPrincipal(commonName(certificate));
+            principal = certificate == null
+                    ? Principal.UNAUTHENTICATED
+                    : authentication.currentPrincipal(commonName(certificate));
         }
         principal.requireAuthenticated();
         return principal;

@@ -6,13 +6,6 @@ import io.netty.handler.codec.mqtt.MqttMessage;
 import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.netty.handler.ssl.SslHandler;
 import io.ternmq.broker.account.Principal;
-import io.ternmq.shard.claim.Connection;
-import io.ternmq.shard.command.Command;
-import io.ternmq.shard.command.RejectedException;
-import io.ternmq.shard.memory.Charge;
-import io.ternmq.shard.memory.MemoryAccount;
-import io.ternmq.shard.memory.MemoryBudget;
-import io.ternmq.shard.memory.MemoryUse;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.Completion;
 import io.ternmq.broker.request.LoopReplies;
@@ -20,9 +13,16 @@ import io.ternmq.broker.request.MemoryLimit;
 import io.ternmq.mqtt.memory.DeliveryMemory;
 import io.ternmq.mqtt.message.ApplicationMessage;
 import io.ternmq.mqtt.session.MqttDelivery;
-import io.ternmq.mqtt.session.SessionConnection;
 import io.ternmq.mqtt.session.MqttSession;
+import io.ternmq.mqtt.session.SessionConnection;
 import io.ternmq.protocol.message.HostAddress;
+import io.ternmq.shard.claim.Connection;
+import io.ternmq.shard.command.Command;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.memory.Charge;
+import io.ternmq.shard.memory.MemoryAccount;
+import io.ternmq.shard.memory.MemoryBudget;
+import io.ternmq.shard.memory.MemoryUse;
 import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -74,7 +74,9 @@ final class MqttConnection implements Client, Connection, SessionConnection {
         MemoryAccount account = mqttConnections.access().broker().memory();
         this.reader = reader;
         this.writer = new PacketWriter(
-                channel, mqttConnections.sessions().memory(), mqttConnections.sessions().cache());
+                channel,
+                mqttConnections.sessions().memory(),
+                mqttConnections.sessions().cache());
         this.mqttMembership = new MqttMembership(mqttConnections, this);
         this.ownCharge = account.newCharge(MemoryUse.CONNECTIONS);
         this.aliasCharge = account.newCharge(MemoryUse.SUBSCRIPTIONS);
@@ -192,7 +194,8 @@ final class MqttConnection implements Client, Connection, SessionConnection {
     X509Certificate certificate() {
         SslHandler tls = channel.pipeline().get(SslHandler.class);
         try {
-            return tls != null && tls.engine().getSession().getPeerCertificates()[0] instanceof X509Certificate certificate
+            return tls != null
+                            && tls.engine().getSession().getPeerCertificates()[0] instanceof X509Certificate certificate
                     ? certificate
                     : null;
         } catch (SSLPeerUnverifiedException none) {
@@ -257,8 +260,9 @@ final class MqttConnection implements Client, Connection, SessionConnection {
         publishBytes += bytes;
         mqttConnections.requestBytesChanged(bytes);
         MqttConnectionLimits limits = mqttConnections.limits();
-        isThrottled |=
-                publishes >= limits.publishesMax() || publishBytes >= limits.publishBytesMax() || mqttConnections.isFull();
+        isThrottled |= publishes >= limits.publishesMax()
+                || publishBytes >= limits.publishBytesMax()
+                || mqttConnections.isFull();
     }
 
     /** Called once the message is stored or rejected. */
@@ -376,7 +380,9 @@ final class MqttConnection implements Client, Connection, SessionConnection {
         } else if (nowMs - unreadSinceMs > mqttConnections.limits().stalledMs()) {
             close();
         } else if (mqttSession != null && !principal().isAuthenticated()) {
-            end(ReasonCode.NOT_AUTHORIZED, "not authenticated"); // Authentication has since been enabled, or the user was deleted.
+            end(
+                    ReasonCode.NOT_AUTHORIZED,
+                    "not authenticated"); // Authentication has since been enabled, or the user was deleted.
         } else if (isLagging(nowMs - DeliveryMemory.LAG_MS_MAX)) {
             end(
                     ReasonCode.QUOTA_EXCEEDED,

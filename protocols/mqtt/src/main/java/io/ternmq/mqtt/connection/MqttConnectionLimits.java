@@ -26,8 +26,8 @@ public record MqttConnectionLimits(
     private static final int KIB = 1024;
     private static final int MIB = 1024 * KIB;
 
-    public static final MqttConnectionLimits DEFAULT =
-            new MqttConnectionLimits(4_096, 4 * MIB + 64 * KIB, 1_000, 4 * MIB, 48L * MIB, 256 * KIB, 30_000, 10_000, 0);
+    public static final MqttConnectionLimits DEFAULT = new MqttConnectionLimits(
+            4_096, 4 * MIB + 64 * KIB, 1_000, 4 * MIB, 48L * MIB, 256 * KIB, 30_000, 10_000, 0);
 
     public MqttConnectionLimits with(int newConnectionsMax, long newStalledMs, int newTopicAliasesMax) {
         return new MqttConnectionLimits(

@@ -1,13 +1,13 @@
 package io.ternmq.mqtt.connection;
 
 import io.ternmq.broker.core.RateLimitedLog;
+import io.ternmq.mqtt.context.MqttContext;
+import io.ternmq.mqtt.session.MqttSessions;
+import io.ternmq.mqtt.session.PublishService;
+import io.ternmq.mqtt.session.SubscriptionService;
 import io.ternmq.shard.memory.Charge;
 import io.ternmq.shard.memory.MemoryAccount;
 import io.ternmq.shard.memory.MemoryUse;
-import io.ternmq.mqtt.context.MqttContext;
-import io.ternmq.mqtt.session.PublishService;
-import io.ternmq.mqtt.session.MqttSessions;
-import io.ternmq.mqtt.session.SubscriptionService;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -38,7 +38,11 @@ public final class MqttConnections {
     private boolean isFull;
     private int sweeps;
 
-    public MqttConnections(MqttContext mqttContext, MqttConnectionLimits limits, MqttAuthenticator mqttAuthenticator, MqttSessions mqttSessions) {
+    public MqttConnections(
+            MqttContext mqttContext,
+            MqttConnectionLimits limits,
+            MqttAuthenticator mqttAuthenticator,
+            MqttSessions mqttSessions) {
         this.mqttContext = mqttContext;
         this.limits = limits;
         this.mqttAuthenticator = mqttAuthenticator;

@@ -4,8 +4,8 @@ import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.member.Member;
 import io.ternmq.broker.member.Membership;
 import io.ternmq.broker.member.Pollers;
-import io.ternmq.mqtt.tail.LogTailers;
 import io.ternmq.mqtt.session.MqttSession;
+import io.ternmq.mqtt.tail.LogTailers;
 
 /**
  * Registers a connection as a group member for admin views and alerts: as a consumer if it subscribes, and as a

@@ -89,8 +89,8 @@ final class PacketHandler {
         if (isRejected) {
             mqttSession.acknowledged(packetId);
         } else if (!mqttSession.received(packetId)) {
-            client.reply(Packets.reply(
-                    MqttMessageType.PUBREL, packetId, ReasonCode.PACKET_ID_NOT_FOUND, "", client.isV5()));
+            client.reply(
+                    Packets.reply(MqttMessageType.PUBREL, packetId, ReasonCode.PACKET_ID_NOT_FOUND, "", client.isV5()));
         } else {
             client.flush();
         }

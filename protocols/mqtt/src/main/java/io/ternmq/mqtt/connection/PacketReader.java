@@ -13,10 +13,10 @@ import io.netty.handler.codec.mqtt.MqttDecoder;
 import io.netty.handler.codec.mqtt.MqttEncoder;
 import io.netty.handler.codec.mqtt.MqttMessage;
 import io.netty.util.ReferenceCountUtil;
+import io.ternmq.mqtt.memory.DeliveryMemory;
 import io.ternmq.shard.memory.Charge;
 import io.ternmq.shard.memory.MemoryAccount;
 import io.ternmq.shard.memory.MemoryUse;
-import io.ternmq.mqtt.memory.DeliveryMemory;
 import java.io.IOException;
 import java.util.Objects;
 import javax.net.ssl.SSLException;
@@ -334,7 +334,9 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
             if (cause instanceof DecoderException && cause.getCause() instanceof SSLException handshake) {
                 mqttConnections
                         .warnings()
-                        .warn("TLS", "Closed connection from " + client.remoteAddress() + ": " + handshake.getMessage());
+                        .warn(
+                                "TLS",
+                                "Closed connection from " + client.remoteAddress() + ": " + handshake.getMessage());
             } else if (cause instanceof IOException) {
                 LOG.debug("{} disconnected: {}", client.remoteAddress(), cause.getMessage());
             } else {

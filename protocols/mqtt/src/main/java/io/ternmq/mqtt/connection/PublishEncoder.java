@@ -32,7 +32,8 @@ final class PublishEncoder {
      * @param packetId 0 for QoS 0
      * @param secondsLeft the time until the message expires; {@link Long#MAX_VALUE} for never
      */
-    PublishEncoder(MqttDelivery mqttDelivery, ApplicationMessage message, int packetId, boolean isV5, long secondsLeft) {
+    PublishEncoder(
+            MqttDelivery mqttDelivery, ApplicationMessage message, int packetId, boolean isV5, long secondsLeft) {
         this.mqttDelivery = mqttDelivery;
         this.message = message;
         this.packetId = packetId;

@@ -5,13 +5,13 @@ import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.netty.handler.codec.mqtt.MqttProperties;
 import io.netty.handler.codec.mqtt.MqttProperties.IntegerProperty;
 import io.netty.handler.codec.mqtt.MqttPublishMessage;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
-import io.ternmq.shard.memory.MemoryUse;
 import io.ternmq.broker.request.Callback;
 import io.ternmq.mqtt.message.MqttProduceRequest;
 import io.ternmq.mqtt.session.MqttSession;
 import io.ternmq.mqtt.topic.TopicName;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.memory.MemoryUse;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -64,7 +64,10 @@ final class PublishHandler {
         client.presence().published(mqttSession);
         if (problem != null) {
             client.publishStarted(heapBytes);
-            complete(enqueueAcknowledgement(), rejectAction(qos, packetId, ReasonCode.TOPIC_INVALID, problem), heapBytes);
+            complete(
+                    enqueueAcknowledgement(),
+                    rejectAction(qos, packetId, ReasonCode.TOPIC_INVALID, problem),
+                    heapBytes);
         } else if (qos != EXACTLY_ONCE || inFlightIds.add(packetId)) {
             store(mqttSession, packet, topic, target, heapBytes);
         }
@@ -123,7 +126,8 @@ final class PublishHandler {
         return topic == null ? 0 : ALIAS_HEAP_BYTES + (long) Character.BYTES * topic.length();
     }
 
-    private void store(MqttSession mqttSession, MqttPublishMessage packet, String topic, TopicName target, long heapBytes) {
+    private void store(
+            MqttSession mqttSession, MqttPublishMessage packet, String topic, TopicName target, long heapBytes) {
         int qos = packet.fixedHeader().qosLevel().value();
         int packetId = packet.variableHeader().packetId();
         byte[] payload = ByteBufUtil.getBytes(packet.payload());
@@ -140,38 +144,40 @@ final class PublishHandler {
         if (isFirst) {
             client.suspend(0);
         }
-        mqttConnections.publishing().publish(client, mqttSession, content, qos == EXACTLY_ONCE ? packetId : 0, new Callback<>() {
-            @Override
-            public void onSuccess(Boolean stored) {
-                ended(() -> acknowledge(qos, packetId, ReasonCode.SUCCESS, ""));
-            }
+        mqttConnections
+                .publishing()
+                .publish(client, mqttSession, content, qos == EXACTLY_ONCE ? packetId : 0, new Callback<>() {
+                    @Override
+                    public void onSuccess(Boolean stored) {
+                        ended(() -> acknowledge(qos, packetId, ReasonCode.SUCCESS, ""));
+                    }
 
-            @Override
-            public void onRejected(RejectedException rejection) {
-                if (rejection.errorCode() == ErrorCode.STOPPED) {
-                    onUnknown(rejection.detail()); // After reconnecting, the client may reach the leader.
-                    return;
-                }
-                ended(rejectAction(qos, packetId, ReasonCode.of(rejection.errorCode()), rejection.detail()));
-            }
+                    @Override
+                    public void onRejected(RejectedException rejection) {
+                        if (rejection.errorCode() == ErrorCode.STOPPED) {
+                            onUnknown(rejection.detail()); // After reconnecting, the client may reach the leader.
+                            return;
+                        }
+                        ended(rejectAction(qos, packetId, ReasonCode.of(rejection.errorCode()), rejection.detail()));
+                    }
 
-            /** Closes without an acknowledgement, so the client resends the message. */
-            @Override
-            public void onUnknown(String detail) {
-                client.close();
-                ended(() -> {});
-            }
+                    /** Closes without an acknowledgement, so the client resends the message. */
+                    @Override
+                    public void onUnknown(String detail) {
+                        client.close();
+                        ended(() -> {});
+                    }
 
-            private void ended(Runnable send) {
-                if (qos == EXACTLY_ONCE) {
-                    inFlightIds.remove(packetId);
-                }
-                complete(acknowledgement, send, heapBytes);
-                if (isFirst) {
-                    client.resume();
-                }
-            }
-        });
+                    private void ended(Runnable send) {
+                        if (qos == EXACTLY_ONCE) {
+                            inFlightIds.remove(packetId);
+                        }
+                        complete(acknowledgement, send, heapBytes);
+                        if (isFirst) {
+                            client.resume();
+                        }
+                    }
+                });
     }
 
     /**
@@ -179,7 +185,9 @@ final class PublishHandler {
      * closed. With QoS 0 the rejection is only logged.
      */
     private Runnable rejectAction(int qos, int packetId, int reason, String text) {
-        mqttConnections.warnings().warn("refused", "Rejected a message from the MQTT client '" + client.id() + "': " + text);
+        mqttConnections
+                .warnings()
+                .warn("refused", "Rejected a message from the MQTT client '" + client.id() + "': " + text);
         return qos > 0 && !client.isV5()
                 ? () -> client.end(reason, text)
                 : () -> acknowledge(qos, packetId, reason, text);

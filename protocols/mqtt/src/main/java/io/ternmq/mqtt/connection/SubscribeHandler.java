@@ -7,13 +7,13 @@ import io.netty.handler.codec.mqtt.MqttSubscriptionOption;
 import io.netty.handler.codec.mqtt.MqttTopicSubscription;
 import io.netty.handler.codec.mqtt.MqttUnsubscribeMessage;
 import io.ternmq.broker.account.Principal;
-import io.ternmq.shard.command.RejectedException;
 import io.ternmq.broker.request.Callback;
 import io.ternmq.mqtt.session.MqttSession;
 import io.ternmq.mqtt.session.SubscriptionRequest;
 import io.ternmq.mqtt.topic.SharedFilter;
 import io.ternmq.mqtt.topic.TopicFilter;
 import io.ternmq.mqtt.topic.TopicName;
+import io.ternmq.shard.command.RejectedException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -63,8 +63,7 @@ final class SubscribeHandler {
                     }
                 }
                 client.presence().renew(mqttSession);
-                client.reply(
-                        Packets.subAck(packetId, codes, client.reason(text[0], codes.size()), client.isV5()));
+                client.reply(Packets.subAck(packetId, codes, client.reason(text[0], codes.size()), client.isV5()));
                 mqttSession.pump();
                 client.resume();
             }
@@ -133,7 +132,8 @@ final class SubscribeHandler {
             return principal.isAuthenticated() ? null : new FilterError(ReasonCode.NOT_AUTHORIZED, "not authenticated");
         }
         if (!TopicName.isForApplications(topic) || !principal.mayReceiveWithoutGroup(topic)) {
-            return new FilterError(ReasonCode.NOT_AUTHORIZED, "the user may not receive from the topic '" + topic + "'");
+            return new FilterError(
+                    ReasonCode.NOT_AUTHORIZED, "the user may not receive from the topic '" + topic + "'");
         }
         return null;
     }

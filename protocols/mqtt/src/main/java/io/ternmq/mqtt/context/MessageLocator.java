@@ -1,10 +1,10 @@
 package io.ternmq.mqtt.context;
 
 import io.ternmq.broker.core.PeerShardReader;
-import io.ternmq.shard.command.RejectedException;
 import io.ternmq.broker.request.Callback;
-import io.ternmq.shard.tail.FoundRecord;
 import io.ternmq.mqtt.message.MessageLocation;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.tail.FoundRecord;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.stream.IntStream;
@@ -37,7 +37,8 @@ public final class MessageLocator {
     }
 
     /** Reads the peer shards one at a time, each on its own reader threads. */
-    private void readOthers(long[] locations, Iterator<PeerShardReader> others, FoundRecord found, Callback<Boolean> callback) {
+    private void readOthers(
+            long[] locations, Iterator<PeerShardReader> others, FoundRecord found, Callback<Boolean> callback) {
         while (others.hasNext()) {
             PeerShardReader replica = others.next();
             int[] indexes = ofShard(replica.number(), locations);
@@ -78,7 +79,9 @@ public final class MessageLocator {
     }
 
     private static long[] positions(int[] indexes, long[] locations) {
-        return Arrays.stream(indexes).mapToLong(i -> MessageLocation.position(locations[i])).toArray();
+        return Arrays.stream(indexes)
+                .mapToLong(i -> MessageLocation.position(locations[i]))
+                .toArray();
     }
 
     private static FoundRecord renumbered(int[] indexes, FoundRecord found) {

@@ -3,13 +3,13 @@ package io.ternmq.mqtt.context;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
 import io.ternmq.broker.account.Principal;
-import io.ternmq.shard.command.Command;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.ClientLoop;
 import io.ternmq.broker.request.Completion;
 import io.ternmq.broker.request.LoopReplies;
 import io.ternmq.broker.request.MemoryLimit;
 import io.ternmq.protocol.message.HostAddress;
+import io.ternmq.shard.command.Command;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -21,7 +21,8 @@ import java.util.concurrent.TimeUnit;
  * @param address the server's address
  * @param memory unlimited, because readers process each result before reading more
  */
-record MqttInternalClient(EventLoop loop, ClientLoop shard, HostAddress address, MemoryLimit.Share memory) implements Client {
+record MqttInternalClient(EventLoop loop, ClientLoop shard, HostAddress address, MemoryLimit.Share memory)
+        implements Client {
     @Override
     public String id() {
         return "mqtt";

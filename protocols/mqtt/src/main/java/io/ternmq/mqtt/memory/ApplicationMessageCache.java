@@ -1,14 +1,14 @@
 package io.ternmq.mqtt.memory;
 
+import io.ternmq.broker.request.Callback;
+import io.ternmq.mqtt.context.MqttContext;
+import io.ternmq.mqtt.message.ApplicationMessage;
+import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.memory.Charge;
 import io.ternmq.shard.memory.MemoryAccount;
 import io.ternmq.shard.memory.MemoryUse;
-import io.ternmq.broker.request.Callback;
 import io.ternmq.shard.tail.FoundRecord;
-import io.ternmq.mqtt.context.MqttContext;
-import io.ternmq.mqtt.message.ApplicationMessage;
-import io.ternmq.protocol.message.MessageRecord;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -209,7 +209,9 @@ public final class ApplicationMessageCache {
         @Override
         public void onSuccess(Boolean all) {
             loadCount--;
-            for (int i = locations.length - 1; i >= 0; i--) { // Insert the most urgent message last, so that it is not evicted.
+            for (int i = locations.length - 1;
+                    i >= 0;
+                    i--) { // Insert the most urgent message last, so that it is not evicted.
                 ApplicationMessage message = messages[i];
                 if (message != null) {
                     put(message);

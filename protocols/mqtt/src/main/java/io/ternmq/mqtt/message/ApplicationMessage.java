@@ -1,12 +1,12 @@
 package io.ternmq.mqtt.message;
 
-import io.ternmq.shard.catalog.Names;
 import io.ternmq.mqtt.topic.TopicName;
 import io.ternmq.protocol.message.BodyDecompression;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.shard.catalog.Names;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +40,8 @@ public final class ApplicationMessage {
         this.payload = BodyDecompression.decompress(record.sysFlag(), stored, MessageRecordLayout.BODY_BYTES_MAX);
         String originalTopic = originalTopicOf(record);
         this.topic = topicOf(record, originalTopic);
-        this.brokerTopic = originalTopic.equals(RETAINED_TOPIC) ? TopicName.of(topic).topic() : originalTopic;
+        this.brokerTopic =
+                originalTopic.equals(RETAINED_TOPIC) ? TopicName.of(topic).topic() : originalTopic;
         this.publisher = recordProperties.get(MqttRecordProperties.CLIENT);
         this.qos = publisher == null ? QOS_MAX : (int) number(recordProperties.get(MqttRecordProperties.QOS), QOS_MAX);
         this.retained = recordProperties.containsKey(MqttRecordProperties.RETAIN);

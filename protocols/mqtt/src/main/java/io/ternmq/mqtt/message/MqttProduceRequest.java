@@ -1,6 +1,12 @@
 package io.ternmq.mqtt.message;
 
 import io.netty.handler.codec.mqtt.MqttProperties;
+import io.ternmq.broker.send.AtomicBatch;
+import io.ternmq.broker.send.ProduceRequest;
+import io.ternmq.mqtt.topic.TopicName;
+import io.ternmq.protocol.message.MessageFields;
+import io.ternmq.protocol.message.MessageProperties;
+import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.CleanupPolicy;
 import io.ternmq.shard.catalog.Names;
@@ -9,12 +15,6 @@ import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.command.AppendRule;
 import io.ternmq.shard.command.EncodedMessage;
-import io.ternmq.broker.send.AtomicBatch;
-import io.ternmq.broker.send.ProduceRequest;
-import io.ternmq.mqtt.topic.TopicName;
-import io.ternmq.protocol.message.MessageFields;
-import io.ternmq.protocol.message.MessageProperties;
-import io.ternmq.protocol.message.PropertyNames;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -64,7 +64,8 @@ public final class MqttProduceRequest implements ProduceRequest {
      * @param nowMs the publish time
      * @param atomicBatch changes to store atomically with the message; null for none
      */
-    public MqttProduceRequest(Catalog catalog, Content content, String clientId, long nowMs, @Nullable AtomicBatch atomicBatch) {
+    public MqttProduceRequest(
+            Catalog catalog, Content content, String clientId, long nowMs, @Nullable AtomicBatch atomicBatch) {
         this.catalog = catalog;
         this.name = content.topic();
         this.target = TopicName.of(name);

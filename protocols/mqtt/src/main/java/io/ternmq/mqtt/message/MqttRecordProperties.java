@@ -72,7 +72,8 @@ final class MqttRecordProperties {
         Set<String> names = new HashSet<>();
         boolean isLossless = true;
         for (StringPair pair : pairs) {
-            boolean isMapped = names.add(pair.key) && isUserProperty(pair.key) && isText(pair.key) && isText(pair.value);
+            boolean isMapped =
+                    names.add(pair.key) && isUserProperty(pair.key) && isText(pair.key) && isText(pair.value);
             if (isMapped) {
                 stored.put(pair.key, pair.value);
             }

@@ -34,7 +34,8 @@ record InFlightState(long low, long sentTo, SortedSet<Long> done, SortedSet<Long
         if (fields.length != FIELDS) {
             throw new IllegalArgumentException("flight: '" + text + "' (expected: four fields)");
         }
-        return new InFlightState(Long.parseLong(fields[0]), Long.parseLong(fields[1]), numbers(fields[2]), numbers(fields[3]));
+        return new InFlightState(
+                Long.parseLong(fields[0]), Long.parseLong(fields[1]), numbers(fields[2]), numbers(fields[3]));
     }
 
     private static SortedSet<Long> numbers(String list) {
@@ -90,7 +91,9 @@ record InFlightState(long low, long sentTo, SortedSet<Long> done, SortedSet<Long
         if (offset < low) {
             return this;
         }
-        return offset == low ? advancedTo(low + 1, sentTo) : new InFlightState(low, sentTo, with(done, offset), received);
+        return offset == low
+                ? advancedTo(low + 1, sentTo)
+                : new InFlightState(low, sentTo, with(done, offset), received);
     }
 
     private InFlightState advancedTo(long offset, long newSentTo) {

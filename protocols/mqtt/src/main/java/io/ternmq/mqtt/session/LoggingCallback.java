@@ -1,7 +1,7 @@
 package io.ternmq.mqtt.session;
 
-import io.ternmq.shard.command.RejectedException;
 import io.ternmq.broker.request.Callback;
+import io.ternmq.shard.command.RejectedException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -90,7 +90,8 @@ public final class MqttDelivery {
     }
 
     /** Creates a delivery for one member of a shared subscription. */
-    static MqttDelivery ofShared(ApplicationMessage message, int topicId, MqttSessionStore.Options options, Lease lease) {
+    static MqttDelivery ofShared(
+            ApplicationMessage message, int topicId, MqttSessionStore.Options options, Lease lease) {
         MqttDelivery shared = of(
                 message.location(),
                 topicId,

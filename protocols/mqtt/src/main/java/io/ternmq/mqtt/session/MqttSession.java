@@ -38,7 +38,8 @@ public final class MqttSession {
      * @param expiryS the Session Expiry Interval in seconds
      * @param sessionQueue its queue; null unless the session is persistent
      */
-    MqttSession(SessionContext context, String clientId, String owner, long expiryS, @Nullable SessionQueue sessionQueue) {
+    MqttSession(
+            SessionContext context, String clientId, String owner, long expiryS, @Nullable SessionQueue sessionQueue) {
         this.context = context;
         this.clientId = clientId;
         this.owner = owner.intern(); // A fleet of devices often shares one user.
@@ -188,7 +189,8 @@ public final class MqttSession {
     void joinShared(Subscriber subscriber) {
         leaveShared(subscriber.options().filter());
         if (subscriber.isShared() && outbox != null) {
-            SharedSubscriptionMember sharedSubscriptionMember = new SharedSubscriptionMember(context, this, outbox.peer(), subscriber.options());
+            SharedSubscriptionMember sharedSubscriptionMember =
+                    new SharedSubscriptionMember(context, this, outbox.peer(), subscriber.options());
             sharedMembers = sharedMembers.isEmpty() ? new HashMap<>() : sharedMembers;
             sharedMembers.put(subscriber.options().filter(), sharedSubscriptionMember);
             sharedSubscriptionMember.begin();

@@ -1,11 +1,11 @@
 package io.ternmq.mqtt.session;
 
 import io.netty.buffer.ByteBufUtil;
+import io.ternmq.broker.send.AtomicBatch;
+import io.ternmq.mqtt.topic.TopicName;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.SettingKey;
 import io.ternmq.shard.command.EncodedMessage;
-import io.ternmq.broker.send.AtomicBatch;
-import io.ternmq.mqtt.topic.TopicName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -132,7 +132,8 @@ final class MqttSessionStore {
     }
 
     void removeSession(AtomicBatch atomicBatch, String clientId, String queue, Iterable<Integer> received) {
-        AtomicBatch unused = atomicBatch.remove(key(SESSION + clientId))
+        AtomicBatch unused = atomicBatch
+                .remove(key(SESSION + clientId))
                 .remove(key(FLIGHT + clientId))
                 .deleteTopic(queue);
         received.forEach(packetId -> removeReceived(atomicBatch, queue, packetId));
@@ -143,9 +144,10 @@ final class MqttSessionStore {
      *
      * @param stored receives the entry on the shard thread when the batch is applied
      */
-    void putRetained(AtomicBatch atomicBatch, String topic, EncodedMessage message, Consumer<RetainedIndex.Entry> stored) {
-        AtomicBatch unused =
-                atomicBatch.putComputed(key(RETAINED + topic), TopicName.of(topic).topic(), home -> {
+    void putRetained(
+            AtomicBatch atomicBatch, String topic, EncodedMessage message, Consumer<RetainedIndex.Entry> stored) {
+        AtomicBatch unused = atomicBatch.putComputed(
+                key(RETAINED + topic), TopicName.of(topic).topic(), home -> {
                     RetainedIndex.Entry entry = new RetainedIndex.Entry(message.position(), TopicIds.of(home));
                     stored.accept(entry);
                     return entry.text();

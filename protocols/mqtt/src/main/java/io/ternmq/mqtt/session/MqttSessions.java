@@ -1,6 +1,13 @@
 package io.ternmq.mqtt.session;
 
 import io.ternmq.broker.account.Principal;
+import io.ternmq.broker.request.Callback;
+import io.ternmq.broker.send.AtomicBatch;
+import io.ternmq.mqtt.context.MqttContext;
+import io.ternmq.mqtt.memory.ApplicationMessageCache;
+import io.ternmq.mqtt.memory.DeliveryMemory;
+import io.ternmq.mqtt.tail.CrossShardBridges;
+import io.ternmq.mqtt.tail.LogTailers;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.command.ErrorCode;
@@ -8,13 +15,6 @@ import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.memory.Charge;
 import io.ternmq.shard.memory.MemoryAccount;
 import io.ternmq.shard.memory.MemoryUse;
-import io.ternmq.broker.request.Callback;
-import io.ternmq.broker.send.AtomicBatch;
-import io.ternmq.mqtt.context.MqttContext;
-import io.ternmq.mqtt.tail.LogTailers;
-import io.ternmq.mqtt.tail.CrossShardBridges;
-import io.ternmq.mqtt.memory.DeliveryMemory;
-import io.ternmq.mqtt.memory.ApplicationMessageCache;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -75,7 +75,8 @@ public final class MqttSessions {
         this.trackedByPersistent = account.newCharge(MemoryUse.METADATA);
         this.trackedByOthers = account.newCharge(MemoryUse.SUBSCRIPTIONS);
         this.tailers = new LogTailers(mqttContext, new SubscriptionRouter(context, subscriptions));
-        rows.forEach(MqttSessionStore.RETAINED, (topic, text) -> retainedIndex.put(topic, RetainedIndex.Entry.parse(text)));
+        rows.forEach(
+                MqttSessionStore.RETAINED, (topic, text) -> retainedIndex.put(topic, RetainedIndex.Entry.parse(text)));
         rows.forEach(MqttSessionStore.SESSION, this::restore);
         restoreReceived();
     }
@@ -106,8 +107,11 @@ public final class MqttSessions {
     private void restore(String clientId, String text) {
         MqttSessionStore.Row row = MqttSessionStore.parse(text);
         String flight = rows.flight(clientId);
-        long end =
-                mqttContext.receiving().offsets().range(mqttContext.internalClient(), row.queue(), 0).end();
+        long end = mqttContext
+                .receiving()
+                .offsets()
+                .range(mqttContext.internalClient(), row.queue(), 0)
+                .end();
         MqttSession mqttSession = registerPersistent(
                 clientId,
                 row.user(),
@@ -126,10 +130,15 @@ public final class MqttSessions {
         mqttSession.disconnected(mqttContext.nowMs());
     }
 
-    private MqttSession registerPersistent(String clientId, String user, long expiryS, String queue, InFlightState inFlightState, long end) {
+    private MqttSession registerPersistent(
+            String clientId, String user, long expiryS, String queue, InFlightState inFlightState, long end) {
         Topic stored = mqttContext.broker().catalog().topic(queue);
         SessionQueue sessionQueue = new SessionQueue(
-                context, clientId, stored == null ? queue : stored.name(), inFlightState, end); // Reuses the catalog's name string to save memory.
+                context,
+                clientId,
+                stored == null ? queue : stored.name(),
+                inFlightState,
+                end); // Reuses the catalog's name string to save memory.
         MqttSession mqttSession = new MqttSession(context, clientId, user, expiryS, sessionQueue);
         sessions.put(clientId, mqttSession);
         persistentCount++;
@@ -151,7 +160,13 @@ public final class MqttSessions {
      * @param inFlightMax the client's Receive Maximum
      * @param peer the client's connection
      */
-    public record ConnectRequest(String clientId, Principal user, boolean isCleanStart, long expiryS, int inFlightMax, SessionConnection peer) {}
+    public record ConnectRequest(
+            String clientId,
+            Principal user,
+            boolean isCleanStart,
+            long expiryS,
+            int inFlightMax,
+            SessionConnection peer) {}
 
     /**
      * The result of a CONNECT.
@@ -180,7 +195,8 @@ public final class MqttSessions {
             return;
         }
         boolean resumes = existing != null && isOwn && existing.isPersistent() && !connectRequest.isCleanStart();
-        String partitionsProblem = context.account().partitionsProblem(resumes || connectRequest.expiryS() == 0 ? 0 : 1);
+        String partitionsProblem =
+                context.account().partitionsProblem(resumes || connectRequest.expiryS() == 0 ? 0 : 1);
         if (partitionsProblem != null) {
             callback.onRejected(new RejectedException(ErrorCode.BUSY, partitionsProblem));
             return;
@@ -214,9 +230,16 @@ public final class MqttSessions {
             }
             String queue = newQueue();
             AtomicBatch unused = atomicBatch.createTopic(TopicConfig.of(queue, 1));
-            mqttSession = registerPersistent(connectRequest.clientId(), connectRequest.user().identity(), expiryS, queue, InFlightState.initial(), 0);
+            mqttSession = registerPersistent(
+                    connectRequest.clientId(),
+                    connectRequest.user().identity(),
+                    expiryS,
+                    queue,
+                    InFlightState.initial(),
+                    0);
         } else if (mqttSession == null) {
-            mqttSession = new MqttSession(context, connectRequest.clientId(), connectRequest.user().identity(), 0, null);
+            mqttSession = new MqttSession(
+                    context, connectRequest.clientId(), connectRequest.user().identity(), 0, null);
             sessions.put(connectRequest.clientId(), mqttSession);
         }
         MqttSession found = mqttSession;
@@ -257,7 +280,12 @@ public final class MqttSessions {
         return mqttSession.owner().isEmpty() || user.identity().isEmpty() || user.hasIdentity(mqttSession.owner());
     }
 
-    private void attach(ConnectRequest connectRequest, MqttSession mqttSession, long expiryS, boolean sessionPresent, Callback<ConnectResult> callback) {
+    private void attach(
+            ConnectRequest connectRequest,
+            MqttSession mqttSession,
+            long expiryS,
+            boolean sessionPresent,
+            Callback<ConnectResult> callback) {
         if (sessions.get(connectRequest.clientId()) != mqttSession) {
             connectRequest.peer().end(SessionConnection.CloseReason.TAKEN_OVER);
             return;
@@ -265,7 +293,10 @@ public final class MqttSessions {
         SessionConnection previous = mqttSession.connection();
         mqttSession.connected(connectRequest.peer(), expiryS, connectRequest.inFlightMax());
         if (previous != null) {
-            previous.end(SessionConnection.CloseReason.TAKEN_OVER); // Only after attaching the new connection, or the session might end with the old one.
+            previous.end(
+                    SessionConnection.CloseReason
+                            .TAKEN_OVER); // Only after attaching the new connection, or the session might end with the
+            // old one.
         }
         mqttSession.discardWill();
         callback.onSuccess(new ConnectResult(mqttSession, sessionPresent));

@@ -71,7 +71,11 @@ final class Outbox implements ApplicationMessageCache.Loader {
      * @param inFlightMax the client's Receive Maximum
      * @param sessionQueue the session's queue; null unless the session is persistent
      */
-    Outbox(SessionContext context, SessionConnection sessionConnection, int inFlightMax, @Nullable SessionQueue sessionQueue) {
+    Outbox(
+            SessionContext context,
+            SessionConnection sessionConnection,
+            int inFlightMax,
+            @Nullable SessionQueue sessionQueue) {
         this.context = context;
         this.sessionConnection = sessionConnection;
         this.inFlightMax = inFlightMax;
@@ -368,7 +372,8 @@ final class Outbox implements ApplicationMessageCache.Loader {
         charge();
         MqttDelivery queued = waiting.peek();
         return (queued != null && queued.sinceMs() < beforeMs)
-                || (!sent.isEmpty() && sent.values().iterator().next().mqttDelivery.sinceMs() < beforeMs);
+                || (!sent.isEmpty()
+                        && sent.values().iterator().next().mqttDelivery.sinceMs() < beforeMs);
     }
 
     private void shrink() {
@@ -381,7 +386,8 @@ final class Outbox implements ApplicationMessageCache.Loader {
 
     private void charge() {
         long capacityBytes = largestCount > RETAINED_CAPACITY ? (long) Long.BYTES * largestCount : 0;
-        long bytes = isClosed ? 0 : deliveryBytes + capacityBytes + (sessionQueue == null ? 0 : sessionQueue.aheadBytes());
+        long bytes =
+                isClosed ? 0 : deliveryBytes + capacityBytes + (sessionQueue == null ? 0 : sessionQueue.aheadBytes());
         context.memory().add(bytes - chargedBytes);
         chargedBytes = bytes;
     }

@@ -1,11 +1,6 @@
 package io.ternmq.mqtt.session;
 
 import io.ternmq.broker.core.RateLimitedLog;
-import io.ternmq.shard.command.EncodedMessage;
-import io.ternmq.shard.command.RejectedException;
-import io.ternmq.shard.memory.Charge;
-import io.ternmq.shard.memory.MemoryAccount;
-import io.ternmq.shard.memory.MemoryUse;
 import io.ternmq.broker.request.Callback;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.send.AtomicBatch;
@@ -13,6 +8,11 @@ import io.ternmq.broker.send.ProduceCallback;
 import io.ternmq.broker.send.StoredMessages;
 import io.ternmq.mqtt.context.MqttContext;
 import io.ternmq.mqtt.message.MqttProduceRequest;
+import io.ternmq.shard.command.EncodedMessage;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.memory.Charge;
+import io.ternmq.shard.memory.MemoryAccount;
+import io.ternmq.shard.memory.MemoryUse;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,7 +44,11 @@ public final class PublishService {
      * @param packetId the packet id for QoS 2; 0 otherwise
      */
     public void publish(
-            Client from, MqttSession mqttSession, MqttProduceRequest.Content content, int packetId, Callback<Boolean> callback) {
+            Client from,
+            MqttSession mqttSession,
+            MqttProduceRequest.Content content,
+            int packetId,
+            Callback<Boolean> callback) {
         if (packetId == 0) {
             store(from, mqttSession, content, packetId, callback);
         } else if (mqttSession.received().contains(packetId)) {
@@ -58,14 +62,24 @@ public final class PublishService {
     }
 
     private void store(
-            Client from, MqttSession mqttSession, MqttProduceRequest.Content content, int packetId, Callback<Boolean> callback) {
+            Client from,
+            MqttSession mqttSession,
+            MqttProduceRequest.Content content,
+            int packetId,
+            Callback<Boolean> callback) {
         RejectedException error = packetId == 0 ? null : checkPacketIdMemory(mqttSession);
         Charge reserved = mqttContext.broker().memory().newCharge(MemoryUse.METADATA);
         if (error == null && content.isRetained() && content.payload().length > 0) {
             error = mqttSessions.reserveRetained(content.topic(), reserved);
         }
         if (error == null) {
-            store(from, mqttSession, content, packetId, content.isRetained(), new ReservationCallback<>(reserved, callback));
+            store(
+                    from,
+                    mqttSession,
+                    content,
+                    packetId,
+                    content.isRetained(),
+                    new ReservationCallback<>(reserved, callback));
         } else if (content.qos() == 0 || from == mqttContext.internalClient()) {
             // A rejection of a will or a QoS 0 message cannot be reported, so at least deliver it to current
             // subscribers.
@@ -82,8 +96,8 @@ public final class PublishService {
     private @Nullable RejectedException checkPacketIdMemory(MqttSession mqttSession) {
         MemoryAccount memory = mqttContext.broker().memory();
         MemoryUse use = Subscriptions.useOf(mqttSession);
-        boolean fits =
-                mqttSession.received().size() < UNRELEASED_MAX_WHILE_FULL || memory.hasCapacity(use, MqttDelivery.HEAP_BYTES);
+        boolean fits = mqttSession.received().size() < UNRELEASED_MAX_WHILE_FULL
+                || memory.hasCapacity(use, MqttDelivery.HEAP_BYTES);
         return fits ? null : RejectedException.overBudget(memory, use);
     }
 
@@ -99,8 +113,8 @@ public final class PublishService {
         if (packetId > 0 && sessionQueue != null) {
             mqttSessions.rows().putReceived(atomicBatch, sessionQueue.topic(), packetId);
         }
-        MqttProduceRequest draft =
-                new MqttProduceRequest(mqttContext.broker().catalog(), content, mqttSession.clientId(), mqttContext.nowMs(), atomicBatch);
+        MqttProduceRequest draft = new MqttProduceRequest(
+                mqttContext.broker().catalog(), content, mqttSession.clientId(), mqttContext.nowMs(), atomicBatch);
         Runnable updateRetained = retains ? retain(draft, content, atomicBatch) : () -> {};
         mqttContext.sending().send(from, draft, new ProduceCallback() {
             @Override
@@ -161,7 +175,11 @@ public final class PublishService {
         }
         AtomicBatch atomicBatch = mqttContext.sending().newBatch();
         mqttSessions.rows().removeReceived(atomicBatch, sessionQueue.topic(), packetId);
-        mqttContext.sending()
-                .store(mqttContext.internalClient(), atomicBatch, callback.after(stored -> callback.onSuccess(mqttSession.removeReceived(packetId))));
+        mqttContext
+                .sending()
+                .store(
+                        mqttContext.internalClient(),
+                        atomicBatch,
+                        callback.after(stored -> callback.onSuccess(mqttSession.removeReceived(packetId))));
     }
 }

@@ -1,8 +1,8 @@
 package io.ternmq.mqtt.session;
 
+import io.ternmq.broker.request.Callback;
 import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.memory.Charge;
-import io.ternmq.broker.request.Callback;
 
 /**
  * Releases a memory reservation when its request completes. The reservation covers the time until the shard has stored

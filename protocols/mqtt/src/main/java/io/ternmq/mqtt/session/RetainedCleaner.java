@@ -1,11 +1,11 @@
 package io.ternmq.mqtt.session;
 
-import io.ternmq.shard.command.RejectedException;
 import io.ternmq.broker.request.Callback;
 import io.ternmq.broker.send.AtomicBatch;
 import io.ternmq.mqtt.context.MqttContext;
 import io.ternmq.mqtt.message.MqttProduceRequest;
 import io.ternmq.mqtt.topic.TopicName;
+import io.ternmq.shard.command.RejectedException;
 import java.util.HashMap;
 import java.util.Map;
 

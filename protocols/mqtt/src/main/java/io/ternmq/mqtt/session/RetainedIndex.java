@@ -1,9 +1,9 @@
 package io.ternmq.mqtt.session;
 
+import io.ternmq.mqtt.topic.TopicFilter;
 import io.ternmq.shard.memory.Charge;
 import io.ternmq.shard.memory.MemoryAccount;
 import io.ternmq.shard.memory.MemoryUse;
-import io.ternmq.mqtt.topic.TopicFilter;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package io.ternmq.mqtt.session;
 
-import io.ternmq.shard.memory.MemoryAccount;
 import io.ternmq.mqtt.context.MqttContext;
-import io.ternmq.mqtt.tail.CrossShardBridges;
-import io.ternmq.mqtt.memory.DeliveryMemory;
 import io.ternmq.mqtt.memory.ApplicationMessageCache;
+import io.ternmq.mqtt.memory.DeliveryMemory;
+import io.ternmq.mqtt.tail.CrossShardBridges;
+import io.ternmq.shard.memory.MemoryAccount;
 
 /**
  * The services shared by all sessions.

@@ -1,17 +1,17 @@
 package io.ternmq.mqtt.session;
 
-import io.ternmq.shard.command.RejectedException;
 import io.ternmq.broker.member.TopicSubscription;
-import io.ternmq.shard.memory.MemoryUse;
-import io.ternmq.broker.receive.ResponseCollector;
 import io.ternmq.broker.receive.OffsetReadRequest;
 import io.ternmq.broker.receive.OffsetReadResult;
+import io.ternmq.broker.receive.ResponseCollector;
 import io.ternmq.broker.request.Callback;
 import io.ternmq.broker.send.AtomicBatch;
 import io.ternmq.log.RecordSink;
 import io.ternmq.mqtt.context.MqttContext;
 import io.ternmq.mqtt.tail.LogTailers;
 import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.memory.MemoryUse;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -296,8 +296,10 @@ final class SessionQueue implements ResponseCollector<RecordSink, OffsetReadResu
         isReading = true;
         readingFrom = readTo;
         MqttContext mqttContext = context.mqttContext();
-        TopicSubscription everything = TopicSubscription.parse(topic, TopicSubscription.TYPE_TAG, TopicSubscription.EVERYTHING, 0);
-        mqttContext.receiving()
+        TopicSubscription everything =
+                TopicSubscription.parse(topic, TopicSubscription.TYPE_TAG, TopicSubscription.EVERYTHING, 0);
+        mqttContext
+                .receiving()
                 .read(
                         mqttContext.internalClient(),
                         new OffsetReadRequest(
@@ -318,8 +320,8 @@ final class SessionQueue implements ResponseCollector<RecordSink, OffsetReadResu
     public RecordSink begin(int bytesExpected, boolean isQuick) {
         readResult = new ArrayList<>();
         MessageRecord record = new MessageRecord();
-        return (buffer, index, length, offset) ->
-                readResult.add(MqttDelivery.decode(record.wrap(buffer, index, length).body(), offset));
+        return (buffer, index, length, offset) -> readResult.add(
+                MqttDelivery.decode(record.wrap(buffer, index, length).body(), offset));
     }
 
     @Override

@@ -1,28 +1,28 @@
 package io.ternmq.mqtt.session;
 
+import io.ternmq.broker.member.Pollers;
+import io.ternmq.broker.member.TopicSubscription;
+import io.ternmq.broker.receive.LeaseRequest;
+import io.ternmq.broker.receive.ReceiveCollector;
+import io.ternmq.broker.receive.ReceiveOutcome;
+import io.ternmq.broker.receive.Settlement;
+import io.ternmq.broker.request.Callback;
+import io.ternmq.mqtt.context.MqttContext;
+import io.ternmq.mqtt.message.ApplicationMessage;
+import io.ternmq.mqtt.message.ApplicationMessageBatch;
+import io.ternmq.mqtt.tail.CrossShardBridge;
+import io.ternmq.mqtt.topic.SharedFilter;
+import io.ternmq.mqtt.topic.TopicFilter;
+import io.ternmq.protocol.filter.RecordFilter;
+import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.lease.ChangedLease;
 import io.ternmq.shard.lease.LaneMember;
 import io.ternmq.shard.lease.LeaseHandle;
-import io.ternmq.shard.lease.QueueRef;
 import io.ternmq.shard.lease.LeasedMessageSink;
-import io.ternmq.broker.member.Pollers;
-import io.ternmq.broker.member.TopicSubscription;
-import io.ternmq.broker.receive.Settlement;
-import io.ternmq.broker.receive.LeaseRequest;
-import io.ternmq.broker.receive.ReceiveOutcome;
-import io.ternmq.broker.receive.ReceiveCollector;
-import io.ternmq.broker.request.Callback;
-import io.ternmq.mqtt.context.MqttContext;
-import io.ternmq.mqtt.tail.CrossShardBridge;
-import io.ternmq.mqtt.message.ApplicationMessage;
-import io.ternmq.mqtt.message.ApplicationMessageBatch;
-import io.ternmq.mqtt.topic.SharedFilter;
-import io.ternmq.mqtt.topic.TopicFilter;
-import io.ternmq.protocol.filter.RecordFilter;
-import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.shard.lease.QueueRef;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -56,7 +56,11 @@ final class SharedSubscriptionMember implements ReceiveCollector {
     private boolean isReceiving;
     private volatile boolean isEnded;
 
-    SharedSubscriptionMember(SessionContext context, MqttSession mqttSession, SessionConnection sessionConnection, MqttSessionStore.Options options) {
+    SharedSubscriptionMember(
+            SessionContext context,
+            MqttSession mqttSession,
+            SessionConnection sessionConnection,
+            MqttSessionStore.Options options) {
         this.context = context;
         this.mqttContext = context.mqttContext();
         this.batch = new ApplicationMessageBatch(context.account(), BYTES_MAX, false);
@@ -81,10 +85,14 @@ final class SharedSubscriptionMember implements ReceiveCollector {
     /** Counts the client as a member of the group for the next minute, so that alerts and views see it. */
     void renewMembership() {
         if (mqttContext.broker().authorizer().mayDeliver(sessionConnection.principal(), topic, shared.group())) {
-            mqttContext.broker()
+            mqttContext
+                    .broker()
                     .membership()
                     .pollers()
-                    .seen(new Pollers.Poller(shared.group(), mqttSession.clientId(), sessionConnection.remoteAddress(), "mqtt"), 0);
+                    .seen(
+                            new Pollers.Poller(
+                                    shared.group(), mqttSession.clientId(), sessionConnection.remoteAddress(), "mqtt"),
+                            0);
         }
     }
 
@@ -94,12 +102,16 @@ final class SharedSubscriptionMember implements ReceiveCollector {
         }
         isReceiving = true;
         if (context.memory().isTight()
-                || !mqttContext.broker().authorizer().mayDeliver(sessionConnection.principal(), topic, shared.group())) {
+                || !mqttContext
+                        .broker()
+                        .authorizer()
+                        .mayDeliver(sessionConnection.principal(), topic, shared.group())) {
             receiveLater();
             return;
         }
         GroupConfig group = mqttContext.broker().catalog().group(shared.group());
-        mqttContext.receiving()
+        mqttContext
+                .receiving()
                 .receive(
                         mqttContext.internalClient(),
                         new LeaseRequest(
@@ -131,7 +143,8 @@ final class SharedSubscriptionMember implements ReceiveCollector {
     private RecordFilter matcher() {
         MessageRecord record = new MessageRecord();
         TopicFilter filter = shared.filter();
-        return (buffer, index, length) -> filter.matches(ApplicationMessage.topicOf(record.wrap(buffer, index, length)));
+        return (buffer, index, length) ->
+                filter.matches(ApplicationMessage.topicOf(record.wrap(buffer, index, length)));
     }
 
     @Override
@@ -150,7 +163,8 @@ final class SharedSubscriptionMember implements ReceiveCollector {
                     popTimeMs);
             ApplicationMessage message = ApplicationMessage.of(record);
             boolean unused = batch.add(message); // If it does not fit, it is read again at delivery time.
-            readResult.add(MqttDelivery.ofShared(message, context.topicIds().of(message), options, new HeldLease(handle)));
+            readResult.add(
+                    MqttDelivery.ofShared(message, context.topicIds().of(message), options, new HeldLease(handle)));
             bytes += lease.length();
             return LeasedMessageSink.Result.TAKEN;
         };
@@ -215,7 +229,10 @@ final class SharedSubscriptionMember implements ReceiveCollector {
 
     private void settle(LeaseHandle lease, Settlement settlement) {
         heldCount--;
-        mqttContext.receiving().settlements().settle(mqttContext.internalClient(), lease, settlement, new SettleCallback());
+        mqttContext
+                .receiving()
+                .settlements()
+                .settle(mqttContext.internalClient(), lease, settlement, new SettleCallback());
         receive();
     }
 

@@ -11,7 +11,12 @@ package io.ternmq.mqtt.session;
  * @param identifier the Subscription Identifier; 0 for none
  */
 public record SubscriptionRequest(
-        String filter, int qos, boolean isNoLocal, boolean isRetainAsPublished, RetainHandling retainHandling, int identifier) {
+        String filter,
+        int qos,
+        boolean isNoLocal,
+        boolean isRetainAsPublished,
+        RetainHandling retainHandling,
+        int identifier) {
     /** When retained messages are sent to a subscriber. */
     public enum RetainHandling {
         /** On every SUBSCRIBE. */

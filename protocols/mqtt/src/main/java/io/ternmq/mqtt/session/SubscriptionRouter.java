@@ -1,15 +1,15 @@
 package io.ternmq.mqtt.session;
 
-import io.ternmq.shard.command.EncodedMessage;
-import io.ternmq.shard.command.RejectedException;
-import io.ternmq.shard.memory.MemoryUse;
 import io.ternmq.broker.request.Callback;
 import io.ternmq.broker.send.AtomicBatch;
 import io.ternmq.mqtt.context.MqttContext;
-import io.ternmq.mqtt.tail.TailListener;
-import io.ternmq.mqtt.tail.TailSource;
 import io.ternmq.mqtt.memory.DeliveryMemory;
 import io.ternmq.mqtt.message.ApplicationMessage;
+import io.ternmq.mqtt.tail.TailListener;
+import io.ternmq.mqtt.tail.TailSource;
+import io.ternmq.shard.command.EncodedMessage;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.memory.MemoryUse;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -83,7 +83,9 @@ final class SubscriptionRouter implements TailListener {
     private void route(TailSource from, List<ApplicationMessage> messages, int[] topicIds, int begin, Runnable next) {
         if (context.memory().isTight()
                 || (referenceBytes > 0 && !context.account().hasCapacity(MemoryUse.DELIVERIES, REFERENCES_BYTES_MAX))) {
-            mqttContext.internalClient().later(DeliveryMemory.RETRY_MS, () -> route(from, messages, topicIds, begin, next));
+            mqttContext
+                    .internalClient()
+                    .later(DeliveryMemory.RETRY_MS, () -> route(from, messages, topicIds, begin, next));
             return;
         }
         List<QueuedReference> references = new ArrayList<>();
@@ -171,7 +173,10 @@ final class SubscriptionRouter implements TailListener {
         while (begin + stored.size() < all.size() && atomicBatch.bytes() < BATCH_BYTES_MAX) {
             QueuedReference reference = all.get(begin + stored.size());
             stored.add(atomicBatch.add(
-                    Objects.requireNonNull(reference.session.queue()).topic(), reference.delivery.encode(), "", Map.of()));
+                    Objects.requireNonNull(reference.session.queue()).topic(),
+                    reference.delivery.encode(),
+                    "",
+                    Map.of()));
         }
         int end = begin + stored.size();
         List<QueuedReference> references = all.subList(begin, end);

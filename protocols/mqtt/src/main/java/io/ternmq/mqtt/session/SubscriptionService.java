@@ -1,6 +1,11 @@
 package io.ternmq.mqtt.session;
 
 import io.ternmq.broker.account.Principal;
+import io.ternmq.broker.request.Callback;
+import io.ternmq.broker.send.AtomicBatch;
+import io.ternmq.mqtt.context.MqttContext;
+import io.ternmq.mqtt.topic.SharedFilter;
+import io.ternmq.mqtt.topic.TopicName;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.EncodedMessage;
@@ -8,11 +13,6 @@ import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.memory.Charge;
 import io.ternmq.shard.memory.MemoryUse;
-import io.ternmq.broker.request.Callback;
-import io.ternmq.broker.send.AtomicBatch;
-import io.ternmq.mqtt.context.MqttContext;
-import io.ternmq.mqtt.topic.SharedFilter;
-import io.ternmq.mqtt.topic.TopicName;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -57,7 +57,8 @@ public final class SubscriptionService {
         subscribe(mqttSession, all, callback, WAITS_MAX);
     }
 
-    private void subscribe(MqttSession mqttSession, List<SubscriptionRequest> all, Callback<List<String>> callback, int waitsLeft) {
+    private void subscribe(
+            MqttSession mqttSession, List<SubscriptionRequest> all, Callback<List<String>> callback, int waitsLeft) {
         if (!mqttSessions.isActive(mqttSession)) {
             callback.onUnknown("the session has ended");
         } else if (mqttSessions.tailers().isReady() && (waitsLeft == 0 || hasMemoryForRetained(all))) {
@@ -73,12 +74,13 @@ public final class SubscriptionService {
     /** When many clients subscribe at once, those whose retained messages do not fit wait for the others' to drain. */
     private boolean hasMemoryForRetained(List<SubscriptionRequest> all) {
         long count = all.stream()
-                        .anyMatch(requested ->
-                                requested.filter().contains("#") || requested.filter().contains("+"))
+                        .anyMatch(requested -> requested.filter().contains("#")
+                                || requested.filter().contains("+"))
                 ? mqttSessions.retained().count()
                 : 0;
         long bytesMax = context.account().budget().reservedBytes(MemoryUse.DELIVERIES) / 2;
-        return context.account().hasCapacity(MemoryUse.DELIVERIES, Math.min(bytesMax, count * RetainedMatches.MATCH_BYTES));
+        return context.account()
+                .hasCapacity(MemoryUse.DELIVERIES, Math.min(bytesMax, count * RetainedMatches.MATCH_BYTES));
     }
 
     /** Removes subscriptions. The result says, for each filter in order, whether it existed. */
@@ -122,7 +124,8 @@ public final class SubscriptionService {
 
         void start(List<SubscriptionRequest> all) {
             for (SubscriptionRequest requested : all) {
-                if (!mqttSessions.isActive(mqttSession)) { // The client was too slow for its retained messages and was disconnected.
+                if (!mqttSessions.isActive(
+                        mqttSession)) { // The client was too slow for its retained messages and was disconnected.
                     onUnknown("the session has ended");
                     return;
                 }
@@ -130,7 +133,8 @@ public final class SubscriptionService {
                     add(requested);
                     rejections.add("");
                 } catch (RejectedException rejection) {
-                    rejections.add(rejection.detail().intern()); // One packet can produce thousands of identical strings.
+                    rejections.add(
+                            rejection.detail().intern()); // One packet can produce thousands of identical strings.
                 }
             }
             mqttSessions.store(groups, after(stored -> storeSession()));
@@ -144,7 +148,8 @@ public final class SubscriptionService {
             }
             boolean wantsRetained = !subscriber.isShared()
                     && (requested.retainHandling() == SubscriptionRequest.RetainHandling.ALWAYS
-                            || (requested.retainHandling() == SubscriptionRequest.RetainHandling.WHEN_NEW && before == null));
+                            || (requested.retainHandling() == SubscriptionRequest.RetainHandling.WHEN_NEW
+                                    && before == null));
             List<String> retainedTopics = wantsRetained ? admitRetained(subscriber) : List.of();
             if (subscriber.isShared()) {
                 startGroup(subscriber);
@@ -180,7 +185,9 @@ public final class SubscriptionService {
                     + (subscriber.isShared() ? groupBytes(subscriber) : 0);
             MemoryUse use = Subscriptions.useOf(mqttSession);
             if (!context.account()
-                    .hasCapacity(use, Subscriptions.heapBytesMax(subscriber) + (mqttSession.isPersistent() ? storedBytes : 0))) {
+                    .hasCapacity(
+                            use,
+                            Subscriptions.heapBytesMax(subscriber) + (mqttSession.isPersistent() ? storedBytes : 0))) {
                 throw RejectedException.overBudget(context.account(), use);
             }
             if (!rowReserve.tryAdd(storedBytes)) {
@@ -251,7 +258,8 @@ public final class SubscriptionService {
                 return;
             }
             Map<MqttDelivery, EncodedMessage> references = new LinkedHashMap<>();
-            mqttSessions.tailers()
+            mqttSessions
+                    .tailers()
                     .persistOffsets(
                             atomicBatch -> {
                                 mqttSessions.putRow(mqttSession, atomicBatch);

@@ -1,10 +1,10 @@
 package io.ternmq.mqtt.session;
 
+import io.ternmq.mqtt.topic.FilterTree;
+import io.ternmq.mqtt.topic.SharedFilter;
 import io.ternmq.shard.memory.Charge;
 import io.ternmq.shard.memory.MemoryAccount;
 import io.ternmq.shard.memory.MemoryUse;
-import io.ternmq.mqtt.topic.FilterTree;
-import io.ternmq.mqtt.topic.SharedFilter;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;

@@ -1,9 +1,9 @@
 package io.ternmq.mqtt.session;
 
+import io.ternmq.mqtt.message.ApplicationMessage;
+import io.ternmq.mqtt.message.MessageLocation;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.Topic;
-import io.ternmq.mqtt.message.MessageLocation;
-import io.ternmq.mqtt.message.ApplicationMessage;
 
 /**
  * Distinguishes a topic from a deleted one with the same name. A topic's id is the number of its first queue in the

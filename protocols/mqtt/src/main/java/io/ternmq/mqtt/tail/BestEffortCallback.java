@@ -1,7 +1,7 @@
 package io.ternmq.mqtt.tail;
 
-import io.ternmq.shard.command.RejectedException;
 import io.ternmq.broker.request.Callback;
+import io.ternmq.shard.command.RejectedException;
 import java.util.function.Consumer;
 
 /** A callback that ignores failures, for requests that are retried anyway. */

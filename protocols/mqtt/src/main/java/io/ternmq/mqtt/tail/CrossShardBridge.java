@@ -1,18 +1,18 @@
 package io.ternmq.mqtt.tail;
 
+import io.ternmq.broker.receive.Offsets;
+import io.ternmq.broker.request.Callback;
+import io.ternmq.broker.send.AtomicBatch;
+import io.ternmq.mqtt.context.MqttContext;
+import io.ternmq.mqtt.message.ApplicationMessage;
+import io.ternmq.mqtt.topic.SharedFilter;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.catalog.TopicTemplate;
 import io.ternmq.shard.command.RejectedException;
-import io.ternmq.broker.receive.Offsets;
 import io.ternmq.shard.record.CommittedOffset;
-import io.ternmq.broker.request.Callback;
 import io.ternmq.shard.retry.SendBackCopier;
-import io.ternmq.broker.send.AtomicBatch;
-import io.ternmq.mqtt.context.MqttContext;
-import io.ternmq.mqtt.message.ApplicationMessage;
-import io.ternmq.mqtt.topic.SharedFilter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,8 +53,12 @@ public final class CrossShardBridge implements TailListener {
         this.shared = shared;
         this.retryTopic = Names.retryTopic(shared.group());
         this.shards = mqttContext.broker().localReplicas().stream()
-                .map(copy ->
-                        new PeerShardTailer(mqttContext, copy, filters, this, CrossShardBridges.checkpointKey(copy.number(), shared.group())))
+                .map(copy -> new PeerShardTailer(
+                        mqttContext,
+                        copy,
+                        filters,
+                        this,
+                        CrossShardBridges.checkpointKey(copy.number(), shared.group())))
                 .toList();
     }
 
@@ -96,16 +100,17 @@ public final class CrossShardBridge implements TailListener {
     /** Counts the copies left over from earlier members. */
     private void countBacklog() {
         Offsets offsets = mqttContext.receiving().offsets();
-        offsets.backlog(mqttContext.internalClient(), shared.group(), retryTopic, new RetryingCallback<>(this::countBacklog) {
-            @Override
-            public void onSuccess(Long copies) {
-                if (copies == Offsets.NONE) {
-                    initRetryTopic();
-                } else {
-                    startTailing(copies);
-                }
-            }
-        });
+        offsets.backlog(
+                mqttContext.internalClient(), shared.group(), retryTopic, new RetryingCallback<>(this::countBacklog) {
+                    @Override
+                    public void onSuccess(Long copies) {
+                        if (copies == Offsets.NONE) {
+                            initRetryTopic();
+                        } else {
+                            startTailing(copies);
+                        }
+                    }
+                });
     }
 
     /**
@@ -117,13 +122,16 @@ public final class CrossShardBridge implements TailListener {
         List<CommittedOffset> starts = IntStream.range(0, config.queueCount())
                 .mapToObj(queueId -> new CommittedOffset(shared.group(), retryTopic, queueId, 0))
                 .toList();
-        AtomicBatch atomicBatch = mqttContext.sending().newBatch().createTopic(config).setOffsets(starts);
-        mqttContext.sending().store(mqttContext.internalClient(), atomicBatch, new RetryingCallback<>(this::countBacklog) {
-            @Override
-            public void onSuccess(AtomicBatch stored) {
-                startTailing(0);
-            }
-        });
+        AtomicBatch atomicBatch =
+                mqttContext.sending().newBatch().createTopic(config).setOffsets(starts);
+        mqttContext
+                .sending()
+                .store(mqttContext.internalClient(), atomicBatch, new RetryingCallback<>(this::countBacklog) {
+                    @Override
+                    public void onSuccess(AtomicBatch stored) {
+                        startTailing(0);
+                    }
+                });
     }
 
     private void startTailing(long initialBacklog) {
@@ -141,10 +149,12 @@ public final class CrossShardBridge implements TailListener {
         AtomicBatch atomicBatch = mqttContext.sending().newBatch();
         shards.forEach(shard -> shard.checkpoint(atomicBatch));
         if (!atomicBatch.isEmpty()) {
-            mqttContext.sending().store(mqttContext.internalClient(), atomicBatch, new RetryingCallback<>(this::checkpointAll) {
-                @Override
-                public void onSuccess(AtomicBatch stored) {}
-            });
+            mqttContext
+                    .sending()
+                    .store(mqttContext.internalClient(), atomicBatch, new RetryingCallback<>(this::checkpointAll) {
+                        @Override
+                        public void onSuccess(AtomicBatch stored) {}
+                    });
         }
     }
 
@@ -224,12 +234,14 @@ public final class CrossShardBridge implements TailListener {
     }
 
     private void copy(TailSource from, ApplicationMessage last, List<ApplicationMessage> matching, Runnable next) {
-        long[] locations = matching.stream().mapToLong(ApplicationMessage::location).toArray();
+        long[] locations =
+                matching.stream().mapToLong(ApplicationMessage::location).toArray();
         SendBackCopier.@Nullable Copy[] copies = new SendBackCopier.@Nullable Copy[locations.length];
         GroupConfig group = group();
         SendBackCopier sendBackCopier = new SendBackCopier();
         long nowMs = mqttContext.nowMs();
-        mqttContext.locator()
+        mqttContext
+                .locator()
                 .read(
                         locations,
                         (i, record) -> copies[i] = sendBackCopier.forward(record, group, nowMs),
@@ -241,7 +253,8 @@ public final class CrossShardBridge implements TailListener {
                         });
     }
 
-    private void store(TailSource from, ApplicationMessage last, SendBackCopier.@Nullable Copy[] copies, Runnable next) {
+    private void store(
+            TailSource from, ApplicationMessage last, SendBackCopier.@Nullable Copy[] copies, Runnable next) {
         AtomicBatch atomicBatch = mqttContext.sending().newBatch();
         int count = 0;
         for (SendBackCopier.Copy copy : copies) {
@@ -252,17 +265,22 @@ public final class CrossShardBridge implements TailListener {
         }
         from.checkpointAfter(last, atomicBatch);
         int copied = count;
-        mqttContext.sending().store(mqttContext.internalClient(), atomicBatch, new RetryingCallback<>(() -> store(from, last, copies, next)) {
-            @Override
-            public void onSuccess(AtomicBatch stored) {
-                backlog += copied;
-                if (backlog < BACKLOG_MAX || members == 0) {
-                    next.run();
-                } else {
-                    paused.add(next);
-                }
-            }
-        });
+        mqttContext
+                .sending()
+                .store(
+                        mqttContext.internalClient(),
+                        atomicBatch,
+                        new RetryingCallback<>(() -> store(from, last, copies, next)) {
+                            @Override
+                            public void onSuccess(AtomicBatch stored) {
+                                backlog += copied;
+                                if (backlog < BACKLOG_MAX || members == 0) {
+                                    next.run();
+                                } else {
+                                    paused.add(next);
+                                }
+                            }
+                        });
     }
 
     /** Retries a step after a short delay if it is rejected. */

@@ -1,10 +1,10 @@
 package io.ternmq.mqtt.tail;
 
-import io.ternmq.shard.catalog.Catalog;
-import io.ternmq.shard.catalog.SettingKey;
 import io.ternmq.broker.send.AtomicBatch;
 import io.ternmq.mqtt.context.MqttContext;
 import io.ternmq.mqtt.topic.SharedFilter;
+import io.ternmq.shard.catalog.Catalog;
+import io.ternmq.shard.catalog.SettingKey;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -36,7 +36,8 @@ public final class CrossShardBridges {
         byGroup.values().removeIf(CrossShardBridge::isIdle);
         byGroup.values().forEach(CrossShardBridge::sweep);
         sweeps++;
-        if (sweeps % SWEEPS_PER_CLEANING == 0 && !mqttContext.broker().localReplicas().isEmpty()) {
+        if (sweeps % SWEEPS_PER_CLEANING == 0
+                && !mqttContext.broker().localReplicas().isEmpty()) {
             removeCheckpointsOfDeletedGroups();
         }
     }

@@ -1,14 +1,14 @@
 package io.ternmq.mqtt.tail;
 
-import io.ternmq.shard.catalog.Permission;
-import io.ternmq.shard.catalog.Topic;
-import io.ternmq.shard.command.RejectedException;
 import io.ternmq.broker.receive.Offsets;
-import io.ternmq.shard.record.CommittedOffset;
 import io.ternmq.broker.request.Callback;
 import io.ternmq.broker.send.AtomicBatch;
 import io.ternmq.mqtt.context.MqttContext;
 import io.ternmq.mqtt.topic.TopicFilter;
+import io.ternmq.shard.catalog.Permission;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.record.CommittedOffset;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -54,11 +54,14 @@ public final class LogTailers {
         this.mqttContext = mqttContext;
         this.reads = new QueueReads(mqttContext, listener, this::onAdvanced);
         this.peerShards = mqttContext.broker().localReplicas().stream()
-                .map(copy -> new PeerShardTailer(mqttContext, copy, filters, listener, CHECKPOINT_PREFIX + copy.number()))
+                .map(copy ->
+                        new PeerShardTailer(mqttContext, copy, filters, listener, CHECKPOINT_PREFIX + copy.number()))
                 .toList();
-        mqttContext.broker()
+        mqttContext
+                .broker()
                 .catalog()
-                .addTopicListener(topic -> mqttContext.internalClient().replies().run(() -> onTopicChanged(topic)));
+                .addTopicListener(
+                        topic -> mqttContext.internalClient().replies().run(() -> onTopicChanged(topic)));
     }
 
     /** Returns whether no future message would be missed. Briefly false during startup. */
@@ -74,7 +77,8 @@ public final class LogTailers {
     public void addFilter(TopicFilter filter, boolean isPersistent) {
         boolean isCovered = (isPersistent ? persistentFilters : filters).includesAll();
         List<Topic> topics = isCovered ? List.of() : topics(filter);
-        topics.forEach(topic -> tail(topic, Start.BEGIN)); // First catch up on a just-created topic for the existing subscribers.
+        topics.forEach(topic ->
+                tail(topic, Start.BEGIN)); // First catch up on a just-created topic for the existing subscribers.
         List<Topic> newlyPersistent = isPersistent
                 ? topics.stream()
                         .filter(topic -> !persistentFilters.include(topic.name()))

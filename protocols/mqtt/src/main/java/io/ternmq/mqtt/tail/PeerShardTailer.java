@@ -1,12 +1,12 @@
 package io.ternmq.mqtt.tail;
 
 import io.ternmq.broker.core.PeerShardReader;
-import io.ternmq.shard.catalog.SettingKey;
 import io.ternmq.broker.send.AtomicBatch;
-import io.ternmq.shard.tail.LogTail;
 import io.ternmq.mqtt.context.MqttContext;
-import io.ternmq.mqtt.message.MessageLocation;
 import io.ternmq.mqtt.message.ApplicationMessage;
+import io.ternmq.mqtt.message.MessageLocation;
+import io.ternmq.shard.catalog.SettingKey;
+import io.ternmq.shard.tail.LogTail;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -49,7 +49,12 @@ final class PeerShardTailer implements TailSource {
      *
      * @param checkpointKey the settings key of its checkpoint
      */
-    PeerShardTailer(MqttContext mqttContext, PeerShardReader replica, SubscriptionCounts filters, TailListener listener, String checkpointKey) {
+    PeerShardTailer(
+            MqttContext mqttContext,
+            PeerShardReader replica,
+            SubscriptionCounts filters,
+            TailListener listener,
+            String checkpointKey) {
         this.mqttContext = mqttContext;
         this.replica = replica;
         this.filters = filters;
@@ -101,13 +106,17 @@ final class PeerShardTailer implements TailSource {
             return;
         }
         long from = processedTo;
-        boolean isSubmitted = mqttContext.readers(replica)
+        boolean isSubmitted = mqttContext
+                .readers(replica)
                 .submit(
                         mqttContext.internalClient().replies(),
                         scratch -> {
                             List<ApplicationMessage> messages = new ArrayList<>();
                             long end = replica.read(
-                                    tail, from, record -> messages.add(ApplicationMessage.of(record, replica.number())), scratch);
+                                    tail,
+                                    from,
+                                    record -> messages.add(ApplicationMessage.of(record, replica.number())),
+                                    scratch);
                             messages.sort(Comparator.comparingLong(ApplicationMessage::location));
                             return () -> onRead(messages, end);
                         },
@@ -127,7 +136,8 @@ final class PeerShardTailer implements TailSource {
         } else if (messages.isEmpty()) {
             if (end < processedTo) { // A quorum was lost permanently, and the tail of the log with it.
                 LOG.warn(
-                        "The log of shard {} was truncated; MQTT delivery continues from its new end", replica.number());
+                        "The log of shard {} was truncated; MQTT delivery continues from its new end",
+                        replica.number());
             }
             processedTo = end;
             schedulePoll(replica.isRemote() ? REMOTE_POLL_MS : POLL_MS + tail.queueCount() / QUEUES_PER_MS);
@@ -160,7 +170,9 @@ final class PeerShardTailer implements TailSource {
 
     /** Returns whether the position is more than the given number of bytes past the checkpoint. */
     boolean hasAdvanced(long bytes) {
-        return !isRouting && processedTo != UNKNOWN && (checkpointedTo == UNKNOWN || processedTo - checkpointedTo > bytes);
+        return !isRouting
+                && processedTo != UNKNOWN
+                && (checkpointedTo == UNKNOWN || processedTo - checkpointedTo > bytes);
     }
 
     boolean isRunning() {

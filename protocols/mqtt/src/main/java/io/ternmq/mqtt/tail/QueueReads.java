@@ -1,21 +1,21 @@
 package io.ternmq.mqtt.tail;
 
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
 import io.ternmq.broker.member.TopicSubscription;
-import io.ternmq.shard.memory.MemoryUse;
-import io.ternmq.broker.receive.ResponseCollector;
-import io.ternmq.broker.receive.Offsets;
 import io.ternmq.broker.receive.OffsetReadRequest;
 import io.ternmq.broker.receive.OffsetReadResult;
-import io.ternmq.shard.record.CommittedOffset;
+import io.ternmq.broker.receive.Offsets;
+import io.ternmq.broker.receive.ResponseCollector;
 import io.ternmq.broker.send.AtomicBatch;
-import io.ternmq.shard.tail.QueueWatch;
 import io.ternmq.log.RecordSink;
 import io.ternmq.mqtt.context.MqttContext;
 import io.ternmq.mqtt.message.ApplicationMessage;
 import io.ternmq.mqtt.message.ApplicationMessageBatch;
 import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.memory.MemoryUse;
+import io.ternmq.shard.record.CommittedOffset;
+import io.ternmq.shard.tail.QueueWatch;
 import java.util.List;
 import java.util.function.IntConsumer;
 import org.agrona.collections.Int2ObjectHashMap;
@@ -143,7 +143,10 @@ final class QueueReads {
     private boolean hasSlot() {
         return active.isEmpty()
                 || (active.size() < ACTIVE_MAX
-                        && mqttContext.broker().memory().hasCapacity(MemoryUse.DELIVERIES, CONCURRENT_READS_FREE_BYTES_MIN));
+                        && mqttContext
+                                .broker()
+                                .memory()
+                                .hasCapacity(MemoryUse.DELIVERIES, CONCURRENT_READS_FREE_BYTES_MIN));
     }
 
     private void start(int queueNo) {
@@ -191,14 +194,20 @@ final class QueueReads {
                 read();
                 return;
             }
-            mqttContext.receiving()
+            mqttContext
+                    .receiving()
                     .offsets()
-                    .committed(mqttContext.internalClient(), LogTailers.GROUP, topic.name(), queueId, after((Long stored) -> {
-                        // A queue without a stored offset was empty or did not exist when the subscription was
-                        // created.
-                        topic.offset(queueId, stored == Offsets.NONE ? 0 : stored);
-                        read();
-                    }));
+                    .committed(
+                            mqttContext.internalClient(),
+                            LogTailers.GROUP,
+                            topic.name(),
+                            queueId,
+                            after((Long stored) -> {
+                                // A queue without a stored offset was empty or did not exist when the subscription was
+                                // created.
+                                topic.offset(queueId, stored == Offsets.NONE ? 0 : stored);
+                                read();
+                            }));
         }
 
         private void read() {

@@ -1,9 +1,9 @@
 package io.ternmq.mqtt.tail;
 
-import io.ternmq.shard.catalog.TopicConfig;
-import io.ternmq.shard.tail.TopicSelection;
 import io.ternmq.mqtt.topic.TopicFilter;
 import io.ternmq.mqtt.topic.TopicName;
+import io.ternmq.shard.catalog.TopicConfig;
+import io.ternmq.shard.tail.TopicSelection;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;

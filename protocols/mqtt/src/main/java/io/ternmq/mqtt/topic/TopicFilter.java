@@ -74,7 +74,8 @@ public record TopicFilter(List<String> levels) {
             }
             int slash = topic.indexOf(TopicName.SEPARATOR, from);
             int end = slash < 0 ? topic.length() : slash;
-            boolean isSame = level.equals(SINGLE_LEVEL) || (level.length() == end - from && topic.startsWith(level, from));
+            boolean isSame =
+                    level.equals(SINGLE_LEVEL) || (level.length() == end - from && topic.startsWith(level, from));
             if (!isSame) {
                 return false;
             }

@@ -2,17 +2,17 @@ package io.ternmq.remoting.admin;
 
 import io.ternmq.broker.account.AccountChange;
 import io.ternmq.broker.account.Grant;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
 import io.ternmq.broker.admin.AccountView;
 import io.ternmq.broker.admin.Accounts;
 import io.ternmq.broker.admin.Topics;
 import io.ternmq.protocol.remoting.RemotingFrame;
-import io.ternmq.remoting.context.RemotingContext;
 import io.ternmq.remoting.body.AclBody;
 import io.ternmq.remoting.body.JsonArray;
 import io.ternmq.remoting.body.UserRow;
 import io.ternmq.remoting.connection.Exchange;
+import io.ternmq.remoting.context.RemotingContext;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
 import java.util.List;
 import java.util.Objects;
 
@@ -49,7 +49,8 @@ public final class AclRequests {
 
     public void getUser(Exchange exchange, RemotingFrame request) {
         String name = request.getRequired("username");
-        context.query(exchange, adminService -> UserRow.of(adminService.accounts().get(name)));
+        context.query(
+                exchange, adminService -> UserRow.of(adminService.accounts().get(name)));
     }
 
     /** Lists the users whose names contain the filter text. */
@@ -96,7 +97,8 @@ public final class AclRequests {
 
     public void getAcl(Exchange exchange, RemotingFrame request) {
         String name = AclBody.user(request.getRequired("subject"));
-        context.query(exchange, adminService -> AclBody.of(adminService.accounts().get(name)));
+        context.query(
+                exchange, adminService -> AclBody.of(adminService.accounts().get(name)));
     }
 
     /** Lists the ACLs that match both the subject filter and the resource filter (substring match). */
@@ -108,8 +110,7 @@ public final class AclRequests {
                 adminService -> new JsonArray(adminService.accounts().list().stream()
                         .filter(user -> ("User:" + user.name()).contains(subject))
                         .filter(user -> user.grants().stream()
-                                .anyMatch(
-                                        grant -> AclBody.resource(grant).contains(resource)))
+                                .anyMatch(grant -> AclBody.resource(grant).contains(resource)))
                         .map(AclBody::of)
                         .toList()));
     }

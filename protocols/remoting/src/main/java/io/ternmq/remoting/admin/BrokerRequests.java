@@ -1,17 +1,17 @@
 package io.ternmq.remoting.admin;
 
 import io.netty.buffer.Unpooled;
-import io.ternmq.shard.catalog.SettingKey;
-import io.ternmq.broker.traffic.Throughput;
 import io.ternmq.broker.traffic.Meter;
+import io.ternmq.broker.traffic.Throughput;
 import io.ternmq.broker.traffic.Traffic.Direction;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.ResponseCode;
-import io.ternmq.remoting.context.RemotingContext;
-import io.ternmq.remoting.context.BrokerIdentity;
 import io.ternmq.remoting.body.JsonBody;
 import io.ternmq.remoting.body.JsonObjectBody;
 import io.ternmq.remoting.connection.Exchange;
+import io.ternmq.remoting.context.BrokerIdentity;
+import io.ternmq.remoting.context.RemotingContext;
+import io.ternmq.shard.catalog.SettingKey;
 import java.nio.charset.StandardCharsets;
 import java.util.function.ToLongFunction;
 
@@ -31,7 +31,8 @@ public final class BrokerRequests {
         context.runAdmin(
                 exchange,
                 adminService -> adminService.serverStats().oldestMs(),
-                oldestMs -> exchange.succeed(JsonObjectBody.of("table", BrokerRuntimeStats.of(context, startedMs, oldestMs))));
+                oldestMs -> exchange.succeed(
+                        JsonObjectBody.of("table", BrokerRuntimeStats.of(context, startedMs, oldestMs))));
     }
 
     public void settings(Exchange exchange, RemotingFrame request) {
@@ -80,7 +81,11 @@ public final class BrokerRequests {
         long sum = unit.applyAsLong(throughput);
         return JsonObjectBody.of("avgpt", throughput.calls() == 0 ? 0.0 : (double) sum / throughput.calls())
                 .with("sum", sum)
-                .with("tps", throughput.messages() == 0 ? 0.0 : throughput.messagesPerSecond() * sum / throughput.messages());
+                .with(
+                        "tps",
+                        throughput.messages() == 0
+                                ? 0.0
+                                : throughput.messagesPerSecond() * sum / throughput.messages());
     }
 
     public void putValue(Exchange exchange, RemotingFrame request) {
@@ -102,7 +107,8 @@ public final class BrokerRequests {
         SettingKey key = key(request);
         context.runAdmin(exchange, adminService -> adminService.keyValues().get(key), value -> {
             if (value.isEmpty()) {
-                exchange.respond(ResponseCode.QUERY_NOT_FOUND, "no value for '" + key.key() + "' in " + key.namespace());
+                exchange.respond(
+                        ResponseCode.QUERY_NOT_FOUND, "no value for '" + key.key() + "' in " + key.namespace());
             } else {
                 exchange.begin(ResponseCode.SUCCESS, null).field("value", value.get());
                 exchange.end();

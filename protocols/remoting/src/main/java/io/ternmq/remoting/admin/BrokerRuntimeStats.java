@@ -1,14 +1,14 @@
 package io.ternmq.remoting.admin;
 
-import io.ternmq.shard.ShardStats;
-import io.ternmq.broker.core.DiskUse;
 import io.ternmq.broker.admin.AdminExecutor;
+import io.ternmq.broker.core.DiskUse;
 import io.ternmq.broker.traffic.Latencies;
-import io.ternmq.broker.traffic.PastTotals.Sample;
 import io.ternmq.broker.traffic.PastTotals.Rates;
+import io.ternmq.broker.traffic.PastTotals.Sample;
 import io.ternmq.broker.traffic.Traffic;
 import io.ternmq.protocol.remoting.RemotingVersion;
 import io.ternmq.remoting.context.RemotingContext;
+import io.ternmq.shard.ShardStats;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

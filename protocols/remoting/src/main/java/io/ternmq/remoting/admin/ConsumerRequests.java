@@ -4,7 +4,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.ternmq.broker.core.InspectableConsumer;
-import io.ternmq.shard.command.RejectedException;
 import io.ternmq.broker.member.ConsumerGroupView;
 import io.ternmq.broker.member.Member;
 import io.ternmq.broker.request.Completion;
@@ -14,13 +13,14 @@ import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.protocol.remoting.SignedContent;
-import io.ternmq.remoting.context.RemotingContext;
-import io.ternmq.remoting.body.NonStandardJson;
 import io.ternmq.remoting.body.JsonBody;
 import io.ternmq.remoting.body.JsonObjectBody;
+import io.ternmq.remoting.body.NonStandardJson;
 import io.ternmq.remoting.connection.ClientCall;
-import io.ternmq.remoting.connection.RemotingConnection;
 import io.ternmq.remoting.connection.Exchange;
+import io.ternmq.remoting.connection.RemotingConnection;
+import io.ternmq.remoting.context.RemotingContext;
+import io.ternmq.shard.command.RejectedException;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -62,7 +62,11 @@ public final class ConsumerRequests {
         for (int i = 0; i < request.fieldCount(); i++) {
             fields.put(request.fieldName(i), request.fieldValue(i));
         }
-        fields.keySet().removeAll(SignedContent.SIGNATURE_FIELDS); // These are the caller's credentials, which the consumer must not see.
+        fields.keySet()
+                .removeAll(
+                        SignedContent
+                                .SIGNATURE_FIELDS); // These are the caller's credentials, which the consumer must not
+        // see.
         String messageId = request.get("msgId");
         int code = request.code();
         if (code == RequestCode.CONSUME_MESSAGE_DIRECTLY && messageId != null) {
@@ -107,7 +111,9 @@ public final class ConsumerRequests {
         return JsonObjectBody.of("order", false)
                 .with("autoCommit", true)
                 .with("consumeResult", verdict == InspectableConsumer.Verdict.CONSUMED ? "CR_SUCCESS" : "CR_LATER")
-                .with("remark", verdict == InspectableConsumer.Verdict.UNSUPPORTED ? "not supported" : "from gRPC client")
+                .with(
+                        "remark",
+                        verdict == InspectableConsumer.Verdict.UNSUPPORTED ? "not supported" : "from gRPC client")
                 .with("spentTimeMills", 0);
     }
 

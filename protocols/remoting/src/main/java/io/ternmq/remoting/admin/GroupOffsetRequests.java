@@ -1,17 +1,17 @@
 package io.ternmq.remoting.admin;
 
-import io.ternmq.shard.catalog.GroupConfig;
-import io.ternmq.shard.catalog.TopicConfig;
+import io.ternmq.broker.admin.AdminService;
 import io.ternmq.broker.admin.Consumption;
 import io.ternmq.broker.admin.Consumption.PartitionOffsets;
-import io.ternmq.broker.admin.AdminService;
 import io.ternmq.broker.admin.OffsetResets;
 import io.ternmq.protocol.remoting.RemotingFrame;
-import io.ternmq.remoting.context.RemotingContext;
 import io.ternmq.remoting.body.JsonBody;
 import io.ternmq.remoting.body.JsonObjectBody;
 import io.ternmq.remoting.body.QueueName;
 import io.ternmq.remoting.connection.Exchange;
+import io.ternmq.remoting.context.RemotingContext;
+import io.ternmq.shard.catalog.GroupConfig;
+import io.ternmq.shard.catalog.TopicConfig;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -41,8 +41,13 @@ public final class GroupOffsetRequests {
                 adminService -> stats(
                         adminService,
                         group,
-                        adminService.consumption()
-                                .of(group, requested.isEmpty() ? adminService.consumption().consumed(group) : requested)));
+                        adminService
+                                .consumption()
+                                .of(
+                                        group,
+                                        requested.isEmpty()
+                                                ? adminService.consumption().consumed(group)
+                                                : requested)));
     }
 
     private static List<String> requestedTopics(@Nullable String topic, @Nullable String topicList) {
@@ -63,7 +68,8 @@ public final class GroupOffsetRequests {
                 for (String topic : adminService.consumption().consumed(group.name())) {
                     List<PartitionOffsets> queues = adminService.consumption().of(group.name(), List.of(topic));
                     if (!queues.isEmpty()
-                            && (!orderedOnly || adminService.topics().config(topic).ordered())) {
+                            && (!orderedOnly
+                                    || adminService.topics().config(topic).ordered())) {
                         topics.add(stats(adminService, group.name(), queues));
                         lag += queues.stream().mapToLong(PartitionOffsets::lag).sum();
                     }
@@ -167,7 +173,9 @@ public final class GroupOffsetRequests {
         String from = request.getRequired("srcGroup");
         String to = request.getRequired("destGroup");
         String topic = request.get("topic");
-        context.update(exchange, adminService -> adminService.resets().copy(from, to, topic == null || topic.isBlank() ? null : topic));
+        context.update(
+                exchange,
+                adminService -> adminService.resets().copy(from, to, topic == null || topic.isBlank() ? null : topic));
     }
 
     /**
@@ -188,15 +196,18 @@ public final class GroupOffsetRequests {
                 !isExact && timeMs == TO_THE_END ? OffsetResets.Edge.LATEST : null,
                 isExact || timeMs == TO_THE_END ? null : Instant.ofEpochMilli(timeMs),
                 isExact ? offset : null);
-        context.runAdmin(exchange, adminService -> adminService.resets().resetReaders(group, target, isForced || isExact), result -> {
-            Map<QueueName, Long> offsets = new LinkedHashMap<>();
-            Map<Integer, Long> partitionOffsets = new LinkedHashMap<>();
-            result.partitions().forEach(queue -> {
-                offsets.put(context.queue(topic, queue.partition()), queue.to());
-                partitionOffsets.put(queue.partition(), queue.to());
-            });
-            context.broker().consumerInspector().resetOffsets(group, topic, partitionOffsets);
-            exchange.succeed(JsonObjectBody.of("offsetTable", offsets));
-        });
+        context.runAdmin(
+                exchange,
+                adminService -> adminService.resets().resetReaders(group, target, isForced || isExact),
+                result -> {
+                    Map<QueueName, Long> offsets = new LinkedHashMap<>();
+                    Map<Integer, Long> partitionOffsets = new LinkedHashMap<>();
+                    result.partitions().forEach(queue -> {
+                        offsets.put(context.queue(topic, queue.partition()), queue.to());
+                        partitionOffsets.put(queue.partition(), queue.to());
+                    });
+                    context.broker().consumerInspector().resetOffsets(group, topic, partitionOffsets);
+                    exchange.succeed(JsonObjectBody.of("offsetTable", offsets));
+                });
     }
 }

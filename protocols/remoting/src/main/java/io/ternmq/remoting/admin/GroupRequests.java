@@ -1,19 +1,19 @@
 package io.ternmq.remoting.admin;
 
-import io.ternmq.shard.catalog.GroupConfig;
-import io.ternmq.shard.catalog.RetryPolicy;
 import io.ternmq.broker.member.ConsumerGroupView;
 import io.ternmq.broker.member.Member;
 import io.ternmq.broker.member.TopicSubscription;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.ResponseCode;
-import io.ternmq.remoting.context.RemotingContext;
 import io.ternmq.remoting.body.ConsumerEnumNames;
 import io.ternmq.remoting.body.GroupRow;
 import io.ternmq.remoting.body.JsonBody;
 import io.ternmq.remoting.body.JsonObjectBody;
 import io.ternmq.remoting.body.SubscriptionJson;
 import io.ternmq.remoting.connection.Exchange;
+import io.ternmq.remoting.context.RemotingContext;
+import io.ternmq.shard.catalog.GroupConfig;
+import io.ternmq.shard.catalog.RetryPolicy;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -79,7 +79,8 @@ public final class GroupRequests {
 
     public void get(Exchange exchange, RemotingFrame request) {
         String group = request.getRequired("group");
-        context.query(exchange, adminService -> GroupRow.of(adminService.groups().config(group)));
+        context.query(
+                exchange, adminService -> GroupRow.of(adminService.groups().config(group)));
     }
 
     public void list(Exchange exchange, RemotingFrame request) {
@@ -96,7 +97,9 @@ public final class GroupRequests {
     public void consumersOfTopic(Exchange exchange, RemotingFrame request) {
         String topic = request.getRequired("topic");
         context.query(
-                exchange, adminService -> JsonObjectBody.of("groupList", adminService.consumption().groups(topic)));
+                exchange,
+                adminService -> JsonObjectBody.of(
+                        "groupList", adminService.consumption().groups(topic)));
     }
 
     /** Lists the topics that a group consumes. */
@@ -104,8 +107,11 @@ public final class GroupRequests {
         String group = request.getRequired("group");
         context.query(
                 exchange,
-                adminService -> JsonObjectBody.of("brokerAddr", context.identity().address())
-                        .with("topicList", new TreeSet<>(adminService.consumption().topics(group))));
+                adminService -> JsonObjectBody.of(
+                                "brokerAddr", context.identity().address())
+                        .with(
+                                "topicList",
+                                new TreeSet<>(adminService.consumption().topics(group))));
     }
 
     public void subscription(Exchange exchange, RemotingFrame request) {
@@ -165,7 +171,8 @@ public final class GroupRequests {
 
     private static List<JsonObjectBody> connections(List<Member> members) {
         return members.stream()
-                .map(member -> JsonObjectBody.of("clientAddr", member.connection().remoteAddress())
+                .map(member -> JsonObjectBody.of(
+                                "clientAddr", member.connection().remoteAddress())
                         .with("clientId", member.clientId())
                         .with("language", member.language())
                         .with("version", member.version()))

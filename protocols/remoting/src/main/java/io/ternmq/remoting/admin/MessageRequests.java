@@ -4,15 +4,15 @@ import io.netty.buffer.ByteBuf;
 import io.ternmq.broker.admin.AdminService;
 import io.ternmq.broker.admin.MessageKeyQuery;
 import io.ternmq.broker.receive.LeaseRequest;
-import io.ternmq.shard.timer.NextTimers;
-import io.ternmq.shard.timer.RecallHandle;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.ResponseCode;
-import io.ternmq.remoting.context.RemotingContext;
-import io.ternmq.remoting.context.RecordBuffer;
 import io.ternmq.remoting.body.JsonBody;
 import io.ternmq.remoting.body.JsonObjectBody;
 import io.ternmq.remoting.connection.Exchange;
+import io.ternmq.remoting.context.RecordBuffer;
+import io.ternmq.remoting.context.RemotingContext;
+import io.ternmq.shard.timer.NextTimers;
+import io.ternmq.shard.timer.RecallHandle;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -55,7 +55,8 @@ public final class MessageRequests {
                 (records, rest) -> {
                     if (!records.isReadable()) {
                         records.release();
-                        exchange.respond(ResponseCode.QUERY_NOT_FOUND, "no message with that key or tag in the time range");
+                        exchange.respond(
+                                ResponseCode.QUERY_NOT_FOUND, "no message with that key or tag in the time range");
                         return;
                     }
                     exchange.begin(ResponseCode.SUCCESS, null)
@@ -80,14 +81,17 @@ public final class MessageRequests {
      * none.
      */
     void byPosition(Exchange exchange, long position, Consumer<ByteBuf> next) {
-        readRecords(exchange, (adminService, records) -> adminService.messages().read(position, records) ? 1L : 0L, (record, found) -> {
-            if (found > 0) {
-                next.accept(record);
-            } else {
-                record.release();
-                exchange.respond(ResponseCode.SYSTEM_ERROR, "no message at position " + position);
-            }
-        });
+        readRecords(
+                exchange,
+                (adminService, records) -> adminService.messages().read(position, records) ? 1L : 0L,
+                (record, found) -> {
+                    if (found > 0) {
+                        next.accept(record);
+                    } else {
+                        record.release();
+                        exchange.respond(ResponseCode.SYSTEM_ERROR, "no message at position " + position);
+                    }
+                });
     }
 
     /** Returns messages from the group's committed offset on, including in-flight ones, without delivering them. */
@@ -99,7 +103,8 @@ public final class MessageRequests {
         context.receiving().check(exchange.connection(), group, topic, queueId);
         readRecords(
                 exchange,
-                (adminService, records) -> adminService.messages()
+                (adminService, records) -> adminService
+                        .messages()
                         .peek(
                                 group,
                                 topic,
@@ -172,7 +177,8 @@ public final class MessageRequests {
         long nowMs = context.clock().time();
         context.query(exchange, adminService -> {
             Map<String, JsonBody> counts = new LinkedHashMap<>();
-            adminService.timedMessages()
+            adminService
+                    .timedMessages()
                     .counts()
                     .forEach((topic, count) ->
                             counts.put(topic, JsonObjectBody.of("count", count).with("timeStamp", nowMs)));

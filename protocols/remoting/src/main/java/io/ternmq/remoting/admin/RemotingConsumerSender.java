@@ -1,10 +1,9 @@
 package io.ternmq.remoting.admin;
 
 import io.netty.buffer.ByteBuf;
-import io.ternmq.broker.core.ConsumerRequestSender;
 import io.ternmq.broker.core.ConsumerReport;
+import io.ternmq.broker.core.ConsumerRequestSender;
 import io.ternmq.broker.core.ConsumerTrial;
-import io.ternmq.shard.claim.Connection;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.OffsetMessageId;
 import io.ternmq.protocol.remoting.LanguageCode;
@@ -18,6 +17,7 @@ import io.ternmq.remoting.body.JsonObjectBody;
 import io.ternmq.remoting.body.QueueName;
 import io.ternmq.remoting.connection.ClientCall;
 import io.ternmq.remoting.connection.RemotingConnection;
+import io.ternmq.shard.claim.Connection;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -48,7 +48,13 @@ public final class RemotingConsumerSender implements ConsumerRequestSender {
     public void describe(Target consumer, boolean withThreads, Consumer<@Nullable ConsumerReport> callback) {
         Map<String, String> fields = fields(consumer);
         fields.put("jstackEnable", Boolean.toString(withThreads));
-        call(consumer, RequestCode.GET_CONSUMER_RUNNING_INFO, fields, new byte[0], ConsumerReportBody::report, callback);
+        call(
+                consumer,
+                RequestCode.GET_CONSUMER_RUNNING_INFO,
+                fields,
+                new byte[0],
+                ConsumerReportBody::report,
+                callback);
     }
 
     @Override
@@ -58,7 +64,13 @@ public final class RemotingConsumerSender implements ConsumerRequestSender {
         fields.put("brokerName", brokerName);
         fields.put("topic", message.topic());
         fields.put("msgId", new OffsetMessageId(message.storeHost(), message.position()).encode());
-        call(consumer, RequestCode.CONSUME_MESSAGE_DIRECTLY, fields, record, ConsumerReportBody::consumeResult, callback);
+        call(
+                consumer,
+                RequestCode.CONSUME_MESSAGE_DIRECTLY,
+                fields,
+                record,
+                ConsumerReportBody::consumeResult,
+                callback);
     }
 
     private static Map<String, String> fields(Target consumer) {
@@ -76,10 +88,13 @@ public final class RemotingConsumerSender implements ConsumerRequestSender {
             Function<ByteBuf, T> reader,
             Consumer<@Nullable T> callback) {
         ((RemotingConnection) consumer.member().connection())
-                .call(new ClientCall(code, fields, body), response -> callback.accept(read(consumer, response, reader)));
+                .call(
+                        new ClientCall(code, fields, body),
+                        response -> callback.accept(read(consumer, response, reader)));
     }
 
-    private static <T> @Nullable T read(Target consumer, @Nullable RemotingFrame response, Function<ByteBuf, T> reader) {
+    private static <T> @Nullable T read(
+            Target consumer, @Nullable RemotingFrame response, Function<ByteBuf, T> reader) {
         if (response == null || response.code() != ResponseCode.SUCCESS) {
             return null;
         }
@@ -100,7 +115,8 @@ public final class RemotingConsumerSender implements ConsumerRequestSender {
         Map<String, String> fields =
                 Map.of("topic", topic, "group", consumer.group(), "timestamp", "0", "isForce", "true");
         boolean readsObjectsAsKeys = !consumer.member().language().equals(LanguageCode.name(LanguageCode.CPP));
-        byte[] body = JsonObjectBody.of("offsetTable", readsObjectsAsKeys ? table(topic, offsets) : list(topic, offsets))
+        byte[] body = JsonObjectBody.of(
+                        "offsetTable", readsObjectsAsKeys ? table(topic, offsets) : list(topic, offsets))
                 .toBytes();
         ((RemotingConnection) consumer.member().connection())
                 .callOneway(new ClientCall(RequestCode.RESET_CONSUMER_CLIENT_OFFSET, fields, body));

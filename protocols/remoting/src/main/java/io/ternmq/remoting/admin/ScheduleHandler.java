@@ -2,16 +2,16 @@ package io.ternmq.remoting.admin;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
 import io.ternmq.broker.request.Completion;
 import io.ternmq.broker.schedule.ScheduleRequests;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.remoting.RemotingFrame;
-import io.ternmq.remoting.context.RemotingContext;
 import io.ternmq.remoting.body.JsonObjectBody;
 import io.ternmq.remoting.connection.Exchange;
 import io.ternmq.remoting.connection.RemotingHandler;
+import io.ternmq.remoting.context.RemotingContext;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -36,7 +36,12 @@ public final class ScheduleHandler implements RemotingHandler {
         String name = Objects.requireNonNullElse(request.get("name"), "");
         CompletableFuture<List<Map<String, String>>> unused = context.broker()
                 .genericRequests()
-                .dispatch(exchange.connection().principal(), ScheduleRequests.SUBJECT, action, name, fields(request.body()))
+                .dispatch(
+                        exchange.connection().principal(),
+                        ScheduleRequests.SUBJECT,
+                        action,
+                        name,
+                        fields(request.body()))
                 .whenComplete((found, failure) -> {
                     Completion respond = failure == null
                             ? () -> exchange.succeed(JsonObjectBody.of("schedules", found))

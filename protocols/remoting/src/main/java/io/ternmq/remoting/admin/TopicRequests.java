@@ -1,20 +1,20 @@
 package io.ternmq.remoting.admin;
 
-import io.ternmq.shard.catalog.Topic;
-import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.broker.admin.Messages;
 import io.ternmq.broker.admin.PartitionView;
 import io.ternmq.broker.member.TopicSubscription;
 import io.ternmq.broker.traffic.Traffic;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.ResponseCode;
-import io.ternmq.remoting.context.RemotingContext;
 import io.ternmq.remoting.body.JsonBody;
 import io.ternmq.remoting.body.JsonObjectBody;
 import io.ternmq.remoting.body.QueueName;
 import io.ternmq.remoting.body.SubscriptionJson;
 import io.ternmq.remoting.body.TopicRow;
 import io.ternmq.remoting.connection.Exchange;
+import io.ternmq.remoting.context.RemotingContext;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.catalog.TopicConfig;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -57,7 +57,8 @@ public final class TopicRequests {
                     Topic existing = context.catalog().topic(row.name());
                     Map<String, String> attributes =
                             existing == null ? Map.of() : existing.config().attributes();
-                    TopicConfig unused = adminService.topics()
+                    TopicConfig unused = adminService
+                            .topics()
                             .put(new TopicConfig(
                                     row.name(),
                                     row.readQueues(),
@@ -78,7 +79,8 @@ public final class TopicRequests {
 
     public void get(Exchange exchange, RemotingFrame request) {
         String topic = request.getRequired("topic");
-        context.query(exchange, adminService -> TopicRow.of(adminService.topics().config(topic)));
+        context.query(
+                exchange, adminService -> TopicRow.of(adminService.topics().config(topic)));
     }
 
     public void list(Exchange exchange, RemotingFrame request) {
@@ -133,9 +135,11 @@ public final class TopicRequests {
         int count = Math.max(1, Math.min(request.getInt("count"), INDEX_ROWS_MAX));
         String group =
                 Objects.requireNonNullElse(request.get("consumerGroup"), "").trim();
-        TopicSubscription topicSubscription = group.isEmpty() ? null : context.membership().subscription(group, topic);
-        String remark =
-                !group.isEmpty() && topicSubscription == null ? "no consumer of the group '" + group + "' is online" : null;
+        TopicSubscription topicSubscription =
+                group.isEmpty() ? null : context.membership().subscription(group, topic);
+        String remark = !group.isEmpty() && topicSubscription == null
+                ? "no consumer of the group '" + group + "' is online"
+                : null;
         context.query(exchange, adminService -> {
             Messages.Indexed found = adminService.messages().index(topic, queueId, from, count);
             return JsonObjectBody.of("filterData", remark)
@@ -146,13 +150,16 @@ public final class TopicRequests {
                             found.messages().stream()
                                     .map(message -> row(message, topicSubscription))
                                     .toList())
-                    .with("subscriptionData", topicSubscription == null ? null : SubscriptionJson.of(topicSubscription));
+                    .with(
+                            "subscriptionData",
+                            topicSubscription == null ? null : SubscriptionJson.of(topicSubscription));
         });
     }
 
     private static JsonBody row(Messages.IndexedMessage message, @Nullable TopicSubscription topicSubscription) {
         boolean exists = message.sizeBytes() > 0;
-        return JsonObjectBody.of("eval", exists && topicSubscription != null && topicSubscription.mayMatch(message.tagHash()))
+        return JsonObjectBody.of(
+                        "eval", exists && topicSubscription != null && topicSubscription.mayMatch(message.tagHash()))
                 .with("msg", exists ? null : "the message at this offset no longer exists")
                 .with("physicOffset", message.position())
                 .with("physicSize", message.sizeBytes())

@@ -55,7 +55,8 @@ public final class AclBody {
                 case "actions" -> actions.addAll(JsonStreams.readArray(value, JsonParser::getText));
                 case "sourceIps" -> {
                     if (!JsonStreams.readArray(value, JsonParser::getText).isEmpty()) {
-                        throw new BodyFormatException("sourceIps: not empty (expected: empty, permissions by source IP are not supported)");
+                        throw new BodyFormatException(
+                                "sourceIps: not empty (expected: empty, permissions by source IP are not supported)");
                     }
                 }
                 case "decision" -> {
@@ -80,7 +81,8 @@ public final class AclBody {
                             ? resource
                             : resource.substring(0, colon).toLowerCase(Locale.ROOT) + resource.substring(colon));
         } catch (IllegalArgumentException unknown) {
-            throw new BodyFormatException("resource: " + resource + " (expected: Topic:NAME or Group:NAME; a trailing * matches by prefix)");
+            throw new BodyFormatException(
+                    "resource: " + resource + " (expected: Topic:NAME or Group:NAME; a trailing * matches by prefix)");
         }
     }
 
@@ -103,7 +105,9 @@ public final class AclBody {
             }
         }
         if (rights.isEmpty()) {
-            throw new BodyFormatException("actions: " + actions + " (expected: one of Pub, Sub, Create, Update, Delete, All; use the role reader for " + "read-only access)");
+            throw new BodyFormatException("actions: " + actions
+                    + " (expected: one of Pub, Sub, Create, Update, Delete, All; use the role reader for "
+                    + "read-only access)");
         }
         return rights;
     }
@@ -122,7 +126,9 @@ public final class AclBody {
                         .with("decision", "Allow"))
                 .toList();
         return JsonObjectBody.of("subject", USER + user.name())
-                .with("policies", List.of(JsonObjectBody.of("policyType", "Custom").with("entries", entries)));
+                .with(
+                        "policies",
+                        List.of(JsonObjectBody.of("policyType", "Custom").with("entries", entries)));
     }
 
     /** Formats the grant's resource in RocketMQ's notation. */

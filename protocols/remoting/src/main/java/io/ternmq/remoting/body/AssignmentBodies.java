@@ -25,7 +25,8 @@ public final class AssignmentBodies {
             throw new BodyFormatException("topic and consumerGroup: '" + builder.topic + "' and '" + builder.group
                     + "' (expected: a topic and a group)");
         }
-        return new Assignments.AssignmentRequest(builder.topic, builder.group, builder.clientId, builder.strategy, builder.isBroadcasting);
+        return new Assignments.AssignmentRequest(
+                builder.topic, builder.group, builder.clientId, builder.strategy, builder.isBroadcasting);
     }
 
     public static Mode mode(ByteBuf body) {

@@ -43,7 +43,13 @@ public final class BatchAcknowledgeBody {
                     "acks: '" + builder.group + "' and '" + builder.topic + "' (expected: a group in c, a topic in t)");
         }
         return new Row(
-                builder.group, builder.topic, builder.mark, builder.startOffset, builder.queueId, builder.popTimeMs, builder.offsets);
+                builder.group,
+                builder.topic,
+                builder.mark,
+                builder.startOffset,
+                builder.queueId,
+                builder.popTimeMs,
+                builder.offsets);
     }
 
     /** Accepts both short and long field names. Clients write the short ones. */

@@ -3,12 +3,12 @@ package io.ternmq.remoting.body;
 import com.fasterxml.jackson.core.JsonParser;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.ternmq.broker.core.InspectableConsumer.Verdict;
 import io.ternmq.broker.core.ConsumerReport;
 import io.ternmq.broker.core.ConsumerReport.Held;
 import io.ternmq.broker.core.ConsumerReport.Pace;
 import io.ternmq.broker.core.ConsumerReport.Wanted;
 import io.ternmq.broker.core.ConsumerTrial;
+import io.ternmq.broker.core.InspectableConsumer.Verdict;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -41,8 +41,8 @@ public final class ConsumerReportBody {
         read(plain.append('}').toString(), builder::field);
         List<Held> held = new ArrayList<>();
         for (String table : List.of("mqTable", "mqPopTable")) {
-            List<String> parts =
-                    NonStandardJson.keysAndValues(Objects.requireNonNullElse(NonStandardJson.extract(text, table), "{}"));
+            List<String> parts = NonStandardJson.keysAndValues(
+                    Objects.requireNonNullElse(NonStandardJson.extract(text, table), "{}"));
             for (int i = 0; i + 1 < parts.size(); i += 2) {
                 held.add(queueState(fields(parts.get(i)), fields(parts.get(i + 1))));
             }
@@ -122,7 +122,8 @@ public final class ConsumerReportBody {
                 case "subscriptionSet" ->
                     JsonStreams.readArray(value, new SubscriptionJson.Reader())
                             .forEach(one -> subscriptions.add(new Wanted(one.topic(), one.expression())));
-                case "statusTable" -> JsonStreams.readFields(value, (topic, status) -> topicRates.add(rates(topic, status)));
+                case "statusTable" ->
+                    JsonStreams.readFields(value, (topic, status) -> topicRates.add(rates(topic, status)));
                 default -> {}
             }
         }

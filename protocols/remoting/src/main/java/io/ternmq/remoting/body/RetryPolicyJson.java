@@ -27,7 +27,9 @@ final class RetryPolicyJson {
         }
         return JsonObjectBody.of(
                         "customizedRetryPolicy",
-                        policy instanceof RetryPolicy.Custom custom ? JsonObjectBody.of("next", custom.delaysMs()) : null)
+                        policy instanceof RetryPolicy.Custom custom
+                                ? JsonObjectBody.of("next", custom.delaysMs())
+                                : null)
                 .with("type", CUSTOMIZED);
     }
 

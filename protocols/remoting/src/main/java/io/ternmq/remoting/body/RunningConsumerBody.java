@@ -21,7 +21,8 @@ public final class RunningConsumerBody {
             String object = "{\"" + SUBSCRIPTIONS + "\":" + set + "}";
             JsonStreams.readObject(
                     Unpooled.copiedBuffer(object, StandardCharsets.UTF_8),
-                    (field, value) -> subscriptions.addAll(JsonStreams.readArray(value, new SubscriptionJson.Reader())));
+                    (field, value) ->
+                            subscriptions.addAll(JsonStreams.readArray(value, new SubscriptionJson.Reader())));
         }
         return subscriptions;
     }

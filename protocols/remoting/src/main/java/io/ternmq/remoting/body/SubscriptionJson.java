@@ -35,7 +35,9 @@ public final class SubscriptionJson {
 
     public static JsonBody of(TopicSubscription topicSubscription) {
         return JsonObjectBody.of("classFilterMode", false)
-                .with("codeSet", IntStream.of(topicSubscription.tagHashes()).boxed().toList())
+                .with(
+                        "codeSet",
+                        IntStream.of(topicSubscription.tagHashes()).boxed().toList())
                 .with("expressionType", topicSubscription.expressionType())
                 .with("subString", topicSubscription.expression())
                 .with("subVersion", topicSubscription.version())

@@ -2,12 +2,12 @@ package io.ternmq.remoting.client;
 
 import io.ternmq.broker.assignment.Assignments;
 import io.ternmq.protocol.remoting.RemotingFrame;
-import io.ternmq.remoting.context.RemotingContext;
 import io.ternmq.remoting.body.AssignmentBodies;
 import io.ternmq.remoting.body.JsonObjectBody;
 import io.ternmq.remoting.body.QueueName;
 import io.ternmq.remoting.connection.Exchange;
 import io.ternmq.remoting.connection.ExchangeCallback;
+import io.ternmq.remoting.context.RemotingContext;
 
 /** Handles server-side queue assignment, for consumers that do not rebalance on the client. */
 public final class AssignmentRequests {

@@ -1,7 +1,6 @@
 package io.ternmq.remoting.client;
 
 import io.ternmq.broker.core.GroupAutoCreator;
-import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.broker.member.ConsumerJoin;
 import io.ternmq.broker.member.ConsumerKind;
 import io.ternmq.broker.member.Member;
@@ -9,10 +8,11 @@ import io.ternmq.broker.member.TopicSubscription;
 import io.ternmq.protocol.remoting.LanguageCode;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.ResponseCode;
-import io.ternmq.remoting.context.RemotingContext;
 import io.ternmq.remoting.body.HeartbeatRequestBody;
 import io.ternmq.remoting.connection.Exchange;
 import io.ternmq.remoting.connection.RemotingHandler;
+import io.ternmq.remoting.context.RemotingContext;
+import io.ternmq.shard.catalog.GroupConfig;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -62,7 +62,8 @@ public final class HeartbeatHandler implements RemotingHandler {
     }
 
     /** Returns false and sends an error response if the client would exceed the membership limits. */
-    private boolean mayJoin(Exchange exchange, Map<String, List<TopicSubscription>> consumers, HeartbeatRequestBody heartbeat) {
+    private boolean mayJoin(
+            Exchange exchange, Map<String, List<TopicSubscription>> consumers, HeartbeatRequestBody heartbeat) {
         String rejectionReason = context.membership()
                 .checkJoinLimits(exchange.connection(), heartbeat.clientId(), consumers, heartbeat.producerGroups());
         if (rejectionReason != null) {
@@ -87,7 +88,8 @@ public final class HeartbeatHandler implements RemotingHandler {
         exchange.end();
     }
 
-    private boolean joinConsumers(HeartbeatRequestBody heartbeat, HeartbeatRequestBody.Consumer consumer, Member member) {
+    private boolean joinConsumers(
+            HeartbeatRequestBody heartbeat, HeartbeatRequestBody.Consumer consumer, Member member) {
         GroupConfig group = context.catalog().group(consumer.group());
         if (group == null) {
             return false;

@@ -2,19 +2,19 @@ package io.ternmq.remoting.client;
 
 import io.ternmq.broker.core.ConsumerRules;
 import io.ternmq.broker.core.QueueLocking;
-import io.ternmq.shard.catalog.Topic;
 import io.ternmq.broker.member.QueueLocks.Locked;
 import io.ternmq.broker.member.QueueLocks.LockedQueue;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
-import io.ternmq.remoting.context.RemotingContext;
 import io.ternmq.remoting.body.JsonObjectBody;
 import io.ternmq.remoting.body.LockBody;
 import io.ternmq.remoting.body.QueueName;
 import io.ternmq.remoting.connection.Exchange;
 import io.ternmq.remoting.connection.ExchangeCallback;
 import io.ternmq.remoting.connection.RemotingHandler;
+import io.ternmq.remoting.context.RemotingContext;
+import io.ternmq.shard.catalog.Topic;
 import java.util.List;
 
 /** Locks and unlocks queues for ordered consumers. */

@@ -1,16 +1,16 @@
 package io.ternmq.remoting.client;
 
 import io.ternmq.broker.core.StoreTimes;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
 import io.ternmq.broker.receive.Offsets;
-import io.ternmq.shard.record.CommittedOffset;
 import io.ternmq.broker.request.Callback;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.ResponseCode;
-import io.ternmq.remoting.context.RemotingContext;
 import io.ternmq.remoting.connection.Exchange;
 import io.ternmq.remoting.connection.ExchangeCallback;
+import io.ternmq.remoting.context.RemotingContext;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.record.CommittedOffset;
 import java.util.function.Consumer;
 
 /** Handles consumers' requests for committed offsets and queue offsets. */
@@ -30,7 +30,8 @@ public final class OffsetRequests {
                 request.getRequired("topic"),
                 request.getInt("queueId"),
                 request.getLong("commitOffset"));
-        offsets.commit(exchange.connection(), offset, new ExchangeCallback<>(exchange, committed -> exchange.succeed()));
+        offsets.commit(
+                exchange.connection(), offset, new ExchangeCallback<>(exchange, committed -> exchange.succeed()));
     }
 
     /**
@@ -54,7 +55,8 @@ public final class OffsetRequests {
                         "the group '" + group + "' has no offset for queue " + queueId + " of '" + topic + "'");
             }
         };
-        offsets.committed(exchange.connection(), group, topic, queueId, new ExchangeCallback<>(exchange, callback, false));
+        offsets.committed(
+                exchange.connection(), group, topic, queueId, new ExchangeCallback<>(exchange, callback, false));
     }
 
     /** Returns a queue's first offset. Like the other offset queries, returns 0 for an unknown queue. */

@@ -1,12 +1,12 @@
 package io.ternmq.remoting.client;
 
-import io.ternmq.shard.lease.LaneMember;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.ResponseCode;
-import io.ternmq.remoting.context.RemotingContext;
 import io.ternmq.remoting.connection.Exchange;
 import io.ternmq.remoting.connection.RemotingHandler;
+import io.ternmq.remoting.context.RemotingContext;
 import io.ternmq.remoting.lease.LaneFields;
+import io.ternmq.shard.lease.LaneMember;
 
 /** Removes a client from its groups or, if the request names a lane, from that lane of a group and topic. */
 public final class UnregisterHandler implements RemotingHandler {

@@ -1,8 +1,8 @@
 package io.ternmq.remoting.connection;
 
+import io.ternmq.broker.request.MemoryLimit;
 import io.ternmq.shard.memory.MemoryAccount;
 import io.ternmq.shard.memory.MemoryUse;
-import io.ternmq.broker.request.MemoryLimit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;

@@ -1,15 +1,15 @@
 package io.ternmq.remoting.connection;
 
-import io.ternmq.broker.core.RateLimitedLog;
 import io.ternmq.broker.account.Authentication;
 import io.ternmq.broker.account.Principal;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
+import io.ternmq.broker.core.RateLimitedLog;
 import io.ternmq.protocol.remoting.BadFieldException;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.remoting.body.BodyFormatException;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
 import java.util.Map;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.slf4j.Logger;
@@ -34,7 +34,8 @@ public final class Dispatcher {
         if (rejection.errorCode() == ErrorCode.NOT_PERMITTED || rejection.errorCode() == ErrorCode.UNAUTHENTICATED) {
             warnings.warn(
                     rejection.errorCode().name(),
-                    "Rejected request from " + connection.remoteAddress() + " (" + connection.id() + "): " + rejection.detail());
+                    "Rejected request from " + connection.remoteAddress() + " (" + connection.id() + "): "
+                            + rejection.detail());
         }
     }
 
@@ -83,7 +84,8 @@ public final class Dispatcher {
         } catch (RejectedException rejection) {
             exchange.reject(rejection);
         } catch (RuntimeException e) {
-            LOG.error("Request {} from {} failed", request, exchange.connection().remoteAddress(), e);
+            LOG.error(
+                    "Request {} from {} failed", request, exchange.connection().remoteAddress(), e);
             exchange.respondIfOpen(ResponseCode.SYSTEM_ERROR, "internal error: " + e);
         }
     }

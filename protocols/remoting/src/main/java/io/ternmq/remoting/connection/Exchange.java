@@ -2,13 +2,13 @@ package io.ternmq.remoting.connection;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.ternmq.shard.command.RejectedException;
 import io.ternmq.broker.request.LoopReplies;
 import io.ternmq.protocol.remoting.HeaderFormat;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RemotingFrameEncoder;
 import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.remoting.body.JsonBody;
+import io.ternmq.shard.command.RejectedException;
 import org.jspecify.annotations.Nullable;
 
 /**

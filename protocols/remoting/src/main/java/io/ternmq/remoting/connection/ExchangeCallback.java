@@ -1,7 +1,7 @@
 package io.ternmq.remoting.connection;
 
-import io.ternmq.shard.command.RejectedException;
 import io.ternmq.broker.request.Callback;
+import io.ternmq.shard.command.RejectedException;
 import java.util.function.Consumer;
 
 /**
@@ -11,7 +11,8 @@ import java.util.function.Consumer;
  * @param respondOnRejection whether a rejection is sent to the client; if false, there is no response
  * @param <T> the result type
  */
-public record ExchangeCallback<T>(Exchange exchange, Consumer<T> done, boolean respondOnRejection) implements Callback<T> {
+public record ExchangeCallback<T>(Exchange exchange, Consumer<T> done, boolean respondOnRejection)
+        implements Callback<T> {
     /** Creates a callback that sends rejections to the client. */
     public ExchangeCallback(Exchange exchange, Consumer<T> done) {
         this(exchange, done, true);

@@ -2,10 +2,10 @@ package io.ternmq.remoting.connection;
 
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
-import io.ternmq.shard.command.Command;
 import io.ternmq.broker.request.ClientLoop;
 import io.ternmq.broker.request.LoopReplies;
 import io.ternmq.protocol.remoting.RemotingFrameEncoder;
+import io.ternmq.shard.command.Command;
 import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -40,7 +40,10 @@ public final class LoopContext {
      *     commands
      */
     public LoopContext(
-            EventLoop loop, AdmissionControl admissionControl, Dispatcher dispatcher, Function<Runnable, ClientLoop> shard) {
+            EventLoop loop,
+            AdmissionControl admissionControl,
+            Dispatcher dispatcher,
+            Function<Runnable, ClientLoop> shard) {
         this.loop = loop;
         this.admissionControl = admissionControl;
         this.dispatcher = dispatcher;

@@ -43,7 +43,9 @@ public final class MetadataShardForwarder implements RemotingHandler {
      * @param localHandler the handler to use on the metadata shard
      */
     public MetadataShardForwarder(
-            Supplier<Optional<PeerShard>> metadataShard, Supplier<Optional<SslContext>> tls, RemotingHandler localHandler) {
+            Supplier<Optional<PeerShard>> metadataShard,
+            Supplier<Optional<SslContext>> tls,
+            RemotingHandler localHandler) {
         this.metadataShard = metadataShard;
         this.tls = tls;
         this.localHandler = localHandler;

@@ -5,8 +5,6 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.util.concurrent.Future;
 import io.ternmq.broker.account.Principal;
-import io.ternmq.shard.claim.Connection;
-import io.ternmq.shard.command.Command;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.Completion;
 import io.ternmq.broker.request.LoopReplies;
@@ -18,6 +16,8 @@ import io.ternmq.protocol.remoting.HeaderFormat;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RemotingFrameEncoder;
 import io.ternmq.protocol.remoting.RequestCode;
+import io.ternmq.shard.claim.Connection;
+import io.ternmq.shard.command.Command;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.Map;
@@ -81,7 +81,10 @@ public final class RemotingConnection implements Connection, Client {
      * @param receiver processes the client's frames
      */
     RemotingConnection(
-            Channel channel, LoopContext loop, HostAddress peer, BiConsumer<RemotingConnection, RemotingFrame> receiver) {
+            Channel channel,
+            LoopContext loop,
+            HostAddress peer,
+            BiConsumer<RemotingConnection, RemotingFrame> receiver) {
         this.receiver = receiver;
         this.channel = channel;
         this.loop = loop;
@@ -245,7 +248,9 @@ public final class RemotingConnection implements Connection, Client {
 
     @Override
     public void membersChanged(String group) {
-        if (changedGroups.add(group)) { // Otherwise a notification is already pending. Thousands of members may join or leave at once.
+        if (changedGroups.add(
+                group)) { // Otherwise a notification is already pending. Thousands of members may join or leave at
+            // once.
             execute(this::notifyMembershipChanges);
         }
     }
@@ -272,7 +277,8 @@ public final class RemotingConnection implements Connection, Client {
             int opaque = calls.nextOpaque();
             if (!isOpen() || !calls.register(opaque, listener)) {
                 listener.onComplete(null);
-            } else if (sendWhenWritable(call, () -> loop.encoder().beginRequest(HeaderFormat.JSON, opaque, call.code()))) {
+            } else if (sendWhenWritable(
+                    call, () -> loop.encoder().beginRequest(HeaderFormat.JSON, opaque, call.code()))) {
                 Future<?> unused = schedule(() -> calls.fail(opaque), ClientCall.RESPONSE_TIMEOUT_MS);
             } else {
                 calls.fail(opaque);

@@ -4,8 +4,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.DecoderException;
 import io.ternmq.broker.core.RateLimitedLog;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
 import io.ternmq.broker.member.Membership;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.message.MessageRecordLayout;
@@ -13,6 +11,8 @@ import io.ternmq.protocol.remoting.MalformedFrameException;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RemotingFrameDecoder;
 import io.ternmq.protocol.remoting.ResponseCode;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import javax.net.ssl.SSLException;
@@ -113,13 +113,18 @@ public final class RemotingConnectionHandler extends ChannelInboundHandlerAdapte
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         if (cause instanceof MalformedFrameException) {
-            warnings.warn("garbage", "Closed connection from " + ctx.channel().remoteAddress() + ": " + cause.getMessage());
+            warnings.warn(
+                    "garbage", "Closed connection from " + ctx.channel().remoteAddress() + ": " + cause.getMessage());
         } else if (cause instanceof DecoderException && cause.getCause() instanceof SSLException handshake) {
-            warnings.warn("TLS", "Closed connection from " + ctx.channel().remoteAddress() + ": " + handshake.getMessage());
+            warnings.warn(
+                    "TLS", "Closed connection from " + ctx.channel().remoteAddress() + ": " + handshake.getMessage());
         } else if (cause instanceof IOException) {
             LOG.debug("{} disconnected: {}", ctx.channel().remoteAddress(), cause.getMessage());
         } else {
-            LOG.warn("Closed connection from {} after an unexpected error", ctx.channel().remoteAddress(), cause);
+            LOG.warn(
+                    "Closed connection from {} after an unexpected error",
+                    ctx.channel().remoteAddress(),
+                    cause);
         }
         ctx.close();
     }

@@ -1,7 +1,7 @@
 package io.ternmq.remoting.connection;
 
-import io.ternmq.shard.catalog.Rate;
 import io.ternmq.protocol.remoting.WireLimits;
+import io.ternmq.shard.catalog.Rate;
 
 /**
  * The limits of remoting connections.

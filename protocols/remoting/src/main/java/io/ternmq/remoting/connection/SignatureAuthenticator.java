@@ -2,9 +2,9 @@ package io.ternmq.remoting.connection;
 
 import io.ternmq.broker.account.Authentication;
 import io.ternmq.broker.account.Principal;
-import io.ternmq.shard.command.RejectedException;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.SignedContent;
+import io.ternmq.shard.command.RejectedException;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 

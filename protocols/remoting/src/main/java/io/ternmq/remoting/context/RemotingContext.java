@@ -1,12 +1,11 @@
 package io.ternmq.remoting.context;
 
+import io.ternmq.broker.admin.AdminExecutor;
+import io.ternmq.broker.admin.AdminService;
+import io.ternmq.broker.assignment.Assignments;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.ConsumerRules;
 import io.ternmq.broker.core.CreationRules;
-import io.ternmq.broker.assignment.Assignments;
-import io.ternmq.shard.catalog.Catalog;
-import io.ternmq.broker.admin.AdminService;
-import io.ternmq.broker.admin.AdminExecutor;
 import io.ternmq.broker.member.Membership;
 import io.ternmq.broker.receive.ConsumeService;
 import io.ternmq.broker.send.ProduceOptions;
@@ -16,6 +15,7 @@ import io.ternmq.remoting.body.JsonBody;
 import io.ternmq.remoting.body.QueueName;
 import io.ternmq.remoting.connection.Exchange;
 import io.ternmq.remoting.connection.ExchangeCallback;
+import io.ternmq.shard.catalog.Catalog;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.agrona.concurrent.EpochClock;

@@ -1,15 +1,15 @@
 package io.ternmq.remoting.lease;
 
-import io.ternmq.shard.lease.ChangedLease;
-import io.ternmq.shard.lease.LeaseStatus;
 import io.ternmq.broker.receive.Settlement;
 import io.ternmq.broker.receive.SettlementService;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.ResponseCode;
-import io.ternmq.remoting.context.RemotingContext;
 import io.ternmq.remoting.connection.Exchange;
 import io.ternmq.remoting.connection.ExchangeCallback;
 import io.ternmq.remoting.connection.RemotingHandler;
+import io.ternmq.remoting.context.RemotingContext;
+import io.ternmq.shard.lease.ChangedLease;
+import io.ternmq.shard.lease.LeaseStatus;
 
 /**
  * Changes a lease's deadline, either to extend processing or to schedule a retry. TernMQ's client specifies which,

@@ -1,8 +1,8 @@
 package io.ternmq.remoting.lease;
 
-import io.ternmq.shard.lease.LaneMember;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.remoting.connection.RemotingConnection;
+import io.ternmq.shard.lease.LaneMember;
 import org.jspecify.annotations.Nullable;
 
 /**

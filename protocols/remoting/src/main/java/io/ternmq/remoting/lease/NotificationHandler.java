@@ -5,10 +5,10 @@ import io.ternmq.broker.receive.LeaseRequest;
 import io.ternmq.broker.receive.ReceiveOutcome;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.ResponseCode;
-import io.ternmq.remoting.context.RemotingContext;
 import io.ternmq.remoting.connection.Exchange;
 import io.ternmq.remoting.connection.ExchangeCallback;
 import io.ternmq.remoting.connection.RemotingHandler;
+import io.ternmq.remoting.context.RemotingContext;
 
 /** Notifies a client when messages are available, without delivering them. */
 public final class NotificationHandler implements RemotingHandler {
@@ -44,17 +44,19 @@ public final class NotificationHandler implements RemotingHandler {
                 null,
                 null);
         context.receiving()
-                .awaitAvailable(exchange.connection(), poll, new ExchangeCallback<>(exchange, end -> respond(exchange, end)));
+                .awaitAvailable(
+                        exchange.connection(), poll, new ExchangeCallback<>(exchange, end -> respond(exchange, end)));
     }
 
     /** Returns the number of a group's pending long polls on all queues of a topic. */
     public void countWaiting(Exchange exchange, RemotingFrame request) {
         String group = request.getRequired("consumerGroup");
         String topic = request.getRequired("topic");
-        context.receiving().countWaiting(exchange.connection(), group, topic, new ExchangeCallback<>(exchange, count -> {
-            exchange.begin(ResponseCode.SUCCESS, null).field("pollingNum", count);
-            exchange.end();
-        }));
+        context.receiving()
+                .countWaiting(exchange.connection(), group, topic, new ExchangeCallback<>(exchange, count -> {
+                    exchange.begin(ResponseCode.SUCCESS, null).field("pollingNum", count);
+                    exchange.end();
+                }));
     }
 
     private static void respond(Exchange exchange, ReceiveOutcome.Kind end) {

@@ -1,23 +1,24 @@
 package io.ternmq.remoting.lease;
 
-import io.ternmq.shard.lease.LeaseStatus;
-import io.ternmq.shard.lease.LeaseHandle;
-import io.ternmq.shard.lease.QueueRef;
 import io.ternmq.broker.receive.Settlement;
 import io.ternmq.broker.receive.SettlementService;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
-import io.ternmq.remoting.context.RemotingContext;
 import io.ternmq.remoting.body.BatchAcknowledgeBody;
 import io.ternmq.remoting.connection.Exchange;
 import io.ternmq.remoting.connection.ExchangeCallback;
 import io.ternmq.remoting.connection.RemotingHandler;
+import io.ternmq.remoting.context.RemotingContext;
+import io.ternmq.shard.lease.LeaseHandle;
+import io.ternmq.shard.lease.LeaseStatus;
+import io.ternmq.shard.lease.QueueRef;
 import java.util.List;
 
 /** Acknowledges leased messages, singly or in batches. */
 public final class PopAckHandler implements RemotingHandler {
-    private static final String TOO_LATE = "the receipt handle is stale: the message was redelivered or its lease was renewed";
+    private static final String TOO_LATE =
+            "the receipt handle is stale: the message was redelivered or its lease was renewed";
     private static final String UNKNOWN = "the group has no such message, or it is already acknowledged";
 
     private final RemotingContext context;

@@ -1,13 +1,13 @@
 package io.ternmq.remoting.lease;
 
-import io.ternmq.shard.catalog.Topic;
 import io.ternmq.broker.member.TopicSubscription;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.ResponseCode;
-import io.ternmq.remoting.context.RemotingContext;
 import io.ternmq.remoting.connection.Exchange;
 import io.ternmq.remoting.connection.RemotingHandler;
+import io.ternmq.remoting.context.RemotingContext;
 import io.ternmq.remoting.pull.SubscriptionCache;
+import io.ternmq.shard.catalog.Topic;
 
 /** Handles POP requests, which deliver messages under a lease. */
 public final class PopHandler implements RemotingHandler {
@@ -38,8 +38,10 @@ public final class PopHandler implements RemotingHandler {
             context.receiving()
                     .receive(
                             exchange.connection(),
-                            pop.toBrokerRequest(topicSubscription, !context.assignments().readsRetries(pop.group())),
-                            new PopResponseBuilder(exchange, pop, context.identity().brokerName()));
+                            pop.toBrokerRequest(
+                                    topicSubscription, !context.assignments().readsRetries(pop.group())),
+                            new PopResponseBuilder(
+                                    exchange, pop, context.identity().brokerName()));
         } else {
             Topic unused = context.receiving().check(exchange.connection(), pop.group(), pop.topic(), pop.queueId());
             exchange.respond(ResponseCode.SUBSCRIPTION_PARSE_FAILED, filterProblem);

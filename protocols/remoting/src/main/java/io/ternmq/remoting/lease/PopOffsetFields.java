@@ -47,7 +47,10 @@ final class PopOffsetFields {
         for (int i = 0; i < sent.size(); i++) {
             offsets.append(i == 0 ? "" : ",").append(sent.getLong(i));
             if (deliveryPlan.attempts().getInt(i) > 1) {
-                addCount(deliveryPlan.leased(), sent.getLong(i), deliveryPlan.attempts().getInt(i) - 1);
+                addCount(
+                        deliveryPlan.leased(),
+                        sent.getLong(i),
+                        deliveryPlan.attempts().getInt(i) - 1);
             }
         }
     }

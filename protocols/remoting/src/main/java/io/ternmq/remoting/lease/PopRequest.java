@@ -1,10 +1,10 @@
 package io.ternmq.remoting.lease;
 
-import io.ternmq.shard.lease.LaneMember;
 import io.ternmq.broker.member.TopicSubscription;
 import io.ternmq.broker.receive.LeaseRequest;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.remoting.connection.RemotingConnection;
+import io.ternmq.shard.lease.LaneMember;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,15 +1,15 @@
 package io.ternmq.remoting.lease;
 
-import io.ternmq.shard.command.RejectedException;
-import io.ternmq.shard.lease.LeasedMessageSink;
-import io.ternmq.broker.receive.ReceiveOutcome;
 import io.ternmq.broker.receive.ReceiveCollector;
+import io.ternmq.broker.receive.ReceiveOutcome;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.remoting.RemotingFrameEncoder;
 import io.ternmq.protocol.remoting.ResponseCode;
-import io.ternmq.remoting.context.RecordBuffer;
 import io.ternmq.remoting.connection.Exchange;
+import io.ternmq.remoting.context.RecordBuffer;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.lease.LeasedMessageSink;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -45,8 +45,8 @@ final class PopResponseBuilder implements ReceiveCollector {
 
     private LeasedMessageSink.Result accept(RecordBuffer into, MessageRecord record, LeasedMessageSink.Entry lease) {
         if (!lease.from().topic().equals(pop.topic())) {
-            UnsafeBuffer copy =
-                    retryRewriter.copy(record, popTimeMs, lease.from().queueId(), lease.offset(), lease.reconsumeTimes());
+            UnsafeBuffer copy = retryRewriter.copy(
+                    record, popTimeMs, lease.from().queueId(), lease.offset(), lease.reconsumeTimes());
             if (copy == null) {
                 return LeasedMessageSink.Result.UNFIT;
             }

@@ -1,12 +1,12 @@
 package io.ternmq.remoting.lease;
 
-import io.ternmq.shard.lease.LeaseHandle;
-import io.ternmq.shard.lease.QueueRef;
 import io.ternmq.protocol.remoting.ReceiptHandle;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.ResponseCode;
-import io.ternmq.remoting.context.RemotingContext;
 import io.ternmq.remoting.connection.Exchange;
+import io.ternmq.remoting.context.RemotingContext;
+import io.ternmq.shard.lease.LeaseHandle;
+import io.ternmq.shard.lease.QueueRef;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +31,8 @@ record RequestedLease(ReceiptHandle handle, LeaseHandle lease) {
         } else if (handle.queueId() != queueId || handle.offset() != offset) {
             exchange.respond(
                     ResponseCode.MESSAGE_ILLEGAL,
-                    "extraInfo: '" + text + "' (expected: a handle for queueId " + queueId + " and offset " + offset + ")");
+                    "extraInfo: '" + text + "' (expected: a handle for queueId " + queueId + " and offset " + offset
+                            + ")");
         } else {
             LeaseHandle lease = lease(handle, group, topic);
             if (context.catalog().topic(lease.queue().topic()) != null) {

@@ -1,12 +1,12 @@
 package io.ternmq.remoting.lease;
 
-import io.ternmq.shard.command.EncodedMessage;
-import io.ternmq.shard.copy.MessageCopier;
 import io.ternmq.protocol.message.MalformedMessageException;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.MessageRecordPlaceholders;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.remoting.ReceiptHandle;
+import io.ternmq.shard.command.EncodedMessage;
+import io.ternmq.shard.copy.MessageCopier;
 import java.util.Map;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;

@@ -1,11 +1,11 @@
 package io.ternmq.remoting.pull;
 
-import io.ternmq.shard.command.RejectedException;
-import io.ternmq.broker.receive.ResponseCollector;
 import io.ternmq.broker.receive.OffsetReadResult;
+import io.ternmq.broker.receive.ResponseCollector;
 import io.ternmq.protocol.remoting.ResponseCode;
-import io.ternmq.remoting.context.RecordBuffer;
 import io.ternmq.remoting.connection.Exchange;
+import io.ternmq.remoting.context.RecordBuffer;
+import io.ternmq.shard.command.RejectedException;
 import org.jspecify.annotations.Nullable;
 
 /** Builds a pull response: the records as stored, and the next offset. */

@@ -1,13 +1,13 @@
 package io.ternmq.remoting.pull;
 
-import io.ternmq.shard.catalog.Topic;
-import io.ternmq.shard.command.RejectedException;
 import io.ternmq.broker.member.Membership;
 import io.ternmq.broker.member.TopicSubscription;
 import io.ternmq.broker.receive.ConsumeService;
 import io.ternmq.protocol.remoting.PullRequest;
 import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.remoting.connection.Exchange;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.command.RejectedException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +33,8 @@ final class PullSubscriptions {
      */
     void find(Exchange exchange, PullRequest pull, Consumer<TopicSubscription> next) {
         if (pull.carriesSubscription()) {
-            TopicSubscription inline = recent.get(pull.topic(), orEmpty(pull.expressionType()), orEmpty(pull.subscription()));
+            TopicSubscription inline =
+                    recent.get(pull.topic(), orEmpty(pull.expressionType()), orEmpty(pull.subscription()));
             validateAndContinue(exchange, pull, inline, ResponseCode.SUBSCRIPTION_PARSE_FAILED, next);
             return;
         }
@@ -74,7 +75,10 @@ final class PullSubscriptions {
     }
 
     private void continueWithGroupSubscription(
-            Exchange exchange, PullRequest pull, @Nullable TopicSubscription topicSubscription, Consumer<TopicSubscription> next) {
+            Exchange exchange,
+            PullRequest pull,
+            @Nullable TopicSubscription topicSubscription,
+            Consumer<TopicSubscription> next) {
         if (topicSubscription == null) {
             reject(
                     exchange,
@@ -103,7 +107,8 @@ final class PullSubscriptions {
     /** Rejects the pull. A missing or disabled group or topic takes precedence over the given reason. */
     private void reject(Exchange exchange, PullRequest pull, int code, String reason) {
         try {
-            Topic unused = consumeService.check(exchange.connection(), pull.consumerGroup(), pull.topic(), pull.queueId());
+            Topic unused =
+                    consumeService.check(exchange.connection(), pull.consumerGroup(), pull.topic(), pull.queueId());
             exchange.respond(code, reason);
         } catch (RejectedException rejection) {
             exchange.reject(rejection);

@@ -1,15 +1,15 @@
 package io.ternmq.remoting.pull;
 
 import io.ternmq.broker.member.TopicSubscription;
-import io.ternmq.broker.receive.OffsetReadRequest;
 import io.ternmq.broker.receive.ConsumeService;
+import io.ternmq.broker.receive.OffsetReadRequest;
 import io.ternmq.protocol.remoting.NameCache;
 import io.ternmq.protocol.remoting.PullRequest;
 import io.ternmq.protocol.remoting.RemotingFrame;
-import io.ternmq.remoting.context.RemotingContext;
-import io.ternmq.remoting.context.RecordBuffer;
 import io.ternmq.remoting.connection.Exchange;
 import io.ternmq.remoting.connection.RemotingHandler;
+import io.ternmq.remoting.context.RecordBuffer;
+import io.ternmq.remoting.context.RemotingContext;
 
 /** Handles pull requests, which read messages by offset. */
 public final class RemotingPullHandler implements RemotingHandler {
@@ -33,8 +33,10 @@ public final class RemotingPullHandler implements RemotingHandler {
         subscriptions.find(
                 exchange,
                 pull,
-                topicSubscription ->
-                        consumeService.read(exchange.connection(), toBrokerRequest(pull, topicSubscription), new PullResponseBuilder(exchange)));
+                topicSubscription -> consumeService.read(
+                        exchange.connection(),
+                        toBrokerRequest(pull, topicSubscription),
+                        new PullResponseBuilder(exchange)));
     }
 
     private static OffsetReadRequest toBrokerRequest(PullRequest pull, TopicSubscription topicSubscription) {

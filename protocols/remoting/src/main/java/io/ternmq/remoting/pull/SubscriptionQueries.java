@@ -61,7 +61,11 @@ final class SubscriptionQueries {
                 membership.renewSubscriptions(query.group(), RunningConsumerBody.subscriptionsOf(response.body()));
             }
         } catch (BodyFormatException e) {
-            LOG.debug("Malformed subscriptions for group {} from {}: {}", query.group(), query.client().remoteAddress(), e.getMessage());
+            LOG.debug(
+                    "Malformed subscriptions for group {} from {}: {}",
+                    query.group(),
+                    query.client().remoteAddress(),
+                    e.getMessage());
         } finally {
             List<Completion> all = waiting.remove(query);
             if (all != null) {

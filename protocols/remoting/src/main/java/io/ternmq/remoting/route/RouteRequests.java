@@ -1,19 +1,19 @@
 package io.ternmq.remoting.route;
 
+import io.ternmq.broker.admin.ShardedTopics;
 import io.ternmq.broker.core.PeerShard;
+import io.ternmq.protocol.remoting.RemotingFrame;
+import io.ternmq.protocol.remoting.ResponseCode;
+import io.ternmq.remoting.body.JsonBody;
+import io.ternmq.remoting.body.JsonObjectBody;
+import io.ternmq.remoting.connection.Exchange;
+import io.ternmq.remoting.context.BrokerIdentity;
+import io.ternmq.remoting.context.RemotingContext;
 import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.catalog.Permission;
 import io.ternmq.shard.catalog.SettingKey;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
-import io.ternmq.broker.admin.ShardedTopics;
-import io.ternmq.protocol.remoting.RemotingFrame;
-import io.ternmq.protocol.remoting.ResponseCode;
-import io.ternmq.remoting.context.RemotingContext;
-import io.ternmq.remoting.context.BrokerIdentity;
-import io.ternmq.remoting.body.JsonBody;
-import io.ternmq.remoting.body.JsonObjectBody;
-import io.ternmq.remoting.connection.Exchange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +44,9 @@ public final class RouteRequests {
         String topic = request.getRequired("topic");
         if (!exchange.connection().principal().isAuthenticated()) {
             exchange.succeed(JsonObjectBody.of("brokerDatas", List.of(broker()))
-                    .with("queueDatas", List.of(queues(1, 1, Permission.ALL)))); // The same route whether or not the topic exists.
+                    .with(
+                            "queueDatas",
+                            List.of(queues(1, 1, Permission.ALL)))); // The same route whether or not the topic exists.
             return;
         }
         topics.whenReplicated(topic, exchange.connection()::later, () -> route(exchange, topic));
@@ -181,7 +183,8 @@ public final class RouteRequests {
     }
 
     public void topicsOfCluster(Exchange exchange, RemotingFrame request) {
-        boolean isThisCluster = request.getRequired("cluster").equals(context.identity().clusterName());
+        boolean isThisCluster =
+                request.getRequired("cluster").equals(context.identity().clusterName());
         list(exchange, name -> isThisCluster);
     }
 

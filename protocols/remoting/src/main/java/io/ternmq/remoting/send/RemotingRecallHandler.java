@@ -3,17 +3,18 @@ package io.ternmq.remoting.send;
 import io.ternmq.broker.send.RecallService;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.ResponseCode;
-import io.ternmq.remoting.context.RemotingContext;
 import io.ternmq.remoting.connection.Exchange;
 import io.ternmq.remoting.connection.ExchangeCallback;
 import io.ternmq.remoting.connection.RemotingHandler;
+import io.ternmq.remoting.context.RemotingContext;
 
 /** Recalls a scheduled message. */
 public final class RemotingRecallHandler implements RemotingHandler {
     private final RecallService recallService;
 
     public RemotingRecallHandler(RemotingContext context) {
-        this.recallService = new RecallService(context.broker(), context.identity().brokerName());
+        this.recallService =
+                new RecallService(context.broker(), context.identity().brokerName());
     }
 
     @Override

@@ -3,10 +3,10 @@ package io.ternmq.remoting.send;
 import io.ternmq.broker.send.ProduceService;
 import io.ternmq.protocol.remoting.NameCache;
 import io.ternmq.protocol.remoting.RemotingFrame;
-import io.ternmq.remoting.context.RemotingContext;
-import io.ternmq.remoting.context.BrokerIdentity;
 import io.ternmq.remoting.connection.Exchange;
 import io.ternmq.remoting.connection.RemotingHandler;
+import io.ternmq.remoting.context.BrokerIdentity;
+import io.ternmq.remoting.context.RemotingContext;
 
 /** Handles send requests. */
 public final class RemotingSendHandler implements RemotingHandler {

@@ -12,11 +12,11 @@ import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.protocol.remoting.SendRequest;
-import io.ternmq.remoting.context.RemotingContext;
 import io.ternmq.remoting.connection.ClientCall;
-import io.ternmq.remoting.connection.RemotingConnection;
 import io.ternmq.remoting.connection.Exchange;
+import io.ternmq.remoting.connection.RemotingConnection;
 import io.ternmq.remoting.connection.RemotingHandler;
+import io.ternmq.remoting.context.RemotingContext;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -84,7 +84,8 @@ public final class ReplyHandler implements RemotingHandler {
         return fields;
     }
 
-    private static Completion replyResult(Exchange exchange, @Nullable RemotingFrame response, String clientId, int queueId) {
+    private static Completion replyResult(
+            Exchange exchange, @Nullable RemotingFrame response, String clientId, int queueId) {
         if (response == null || response.code() != ResponseCode.SUCCESS) {
             String reason = response == null ? "did not accept the reply in time" : "could not accept the reply";
             return () -> exchange.respond(ResponseCode.SYSTEM_ERROR, "the producer '" + clientId + "' " + reason);

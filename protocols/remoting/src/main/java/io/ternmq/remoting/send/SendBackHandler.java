@@ -1,13 +1,13 @@
 package io.ternmq.remoting.send;
 
-import io.ternmq.shard.catalog.Names;
-import io.ternmq.shard.retry.SendBackCopier;
 import io.ternmq.broker.send.SendBackService;
 import io.ternmq.protocol.remoting.RemotingFrame;
-import io.ternmq.remoting.context.RemotingContext;
 import io.ternmq.remoting.connection.Exchange;
 import io.ternmq.remoting.connection.ExchangeCallback;
 import io.ternmq.remoting.connection.RemotingHandler;
+import io.ternmq.remoting.context.RemotingContext;
+import io.ternmq.shard.catalog.Names;
+import io.ternmq.shard.retry.SendBackCopier;
 
 /** Handles messages that a consumer sends back for retry. */
 public final class SendBackHandler implements RemotingHandler {

@@ -1,19 +1,19 @@
 package io.ternmq.remoting.send;
 
 import io.netty.buffer.ByteBuf;
-import io.ternmq.shard.catalog.Names;
-import io.ternmq.shard.command.EncodedMessage;
-import io.ternmq.shard.command.RejectedException;
 import io.ternmq.broker.send.ProduceCallback;
 import io.ternmq.broker.send.StoredMessages;
-import io.ternmq.shard.timer.RecallHandle;
-import io.ternmq.shard.timer.TimerKey;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.remoting.FrameBody;
 import io.ternmq.protocol.remoting.RemotingFrameEncoder;
 import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.protocol.remoting.StoredOffset;
 import io.ternmq.remoting.connection.Exchange;
+import io.ternmq.shard.catalog.Names;
+import io.ternmq.shard.command.EncodedMessage;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.timer.RecallHandle;
+import io.ternmq.shard.timer.TimerKey;
 import java.util.stream.IntStream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -50,7 +50,9 @@ final class SendResponder implements ProduceCallback {
                 .field("msgId", ids.buffer(), 0, idBytes)
                 .field("queueId", stored.queueId(0))
                 .field("queueOffset", first.queueOffset())
-                .field(PropertyNames.MSG_REGION, PropertyNames.DEFAULT_REGION) // Clients send no traces without this field.
+                .field(
+                        PropertyNames.MSG_REGION,
+                        PropertyNames.DEFAULT_REGION) // Clients send no traces without this field.
                 .field(PropertyNames.TRACE_ON, "true")
                 .field("recallHandle", recallHandle(stored.timer()))
                 .field(StoredOffset.FIELD, stored.areContiguous() ? null : places(stored));

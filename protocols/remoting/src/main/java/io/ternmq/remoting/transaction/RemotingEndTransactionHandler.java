@@ -1,15 +1,15 @@
 package io.ternmq.remoting.transaction;
 
 import io.ternmq.broker.send.ProduceService;
-import io.ternmq.shard.transaction.TransactionEnd;
-import io.ternmq.shard.transaction.TransactionEnd.Verdict;
 import io.ternmq.protocol.message.SysFlag;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.ResponseCode;
-import io.ternmq.remoting.context.RemotingContext;
 import io.ternmq.remoting.connection.Exchange;
 import io.ternmq.remoting.connection.ExchangeCallback;
 import io.ternmq.remoting.connection.RemotingHandler;
+import io.ternmq.remoting.context.RemotingContext;
+import io.ternmq.shard.transaction.TransactionEnd;
+import io.ternmq.shard.transaction.TransactionEnd.Verdict;
 
 /** Commits or rolls back a transaction. Clients usually send this one-way; a two-way request gets a response. */
 public final class RemotingEndTransactionHandler implements RemotingHandler {
@@ -47,6 +47,7 @@ public final class RemotingEndTransactionHandler implements RemotingHandler {
                 request.getLong("tranStateTableOffset"),
                 request.getRequired("producerGroup"),
                 verdict);
-        produceService.endTransaction(exchange.connection(), end, new ExchangeCallback<>(exchange, done -> exchange.succeed()));
+        produceService.endTransaction(
+                exchange.connection(), end, new ExchangeCallback<>(exchange, done -> exchange.succeed()));
     }
 }

@@ -1,14 +1,14 @@
 package io.ternmq.remoting.transaction;
 
 import io.ternmq.broker.core.TransactionCheckTransport;
-import io.ternmq.shard.claim.Connection;
-import io.ternmq.shard.record.HalfMessage;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.OffsetMessageId;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.remoting.connection.ClientCall;
 import io.ternmq.remoting.connection.RemotingConnection;
+import io.ternmq.shard.claim.Connection;
+import io.ternmq.shard.record.HalfMessage;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -34,7 +34,8 @@ public final class RemotingTransactionCheckSender implements TransactionCheckTra
     @Override
     public void sendCheck(Connection producer, HalfMessage half, byte[] message, Runnable afterSend) {
         ((RemotingConnection) producer)
-                .callOneway(new ClientCall(RequestCode.CHECK_TRANSACTION_STATE, fields(half, message), message), afterSend);
+                .callOneway(
+                        new ClientCall(RequestCode.CHECK_TRANSACTION_STATE, fields(half, message), message), afterSend);
     }
 
     private Map<String, String> fields(HalfMessage half, byte[] message) {

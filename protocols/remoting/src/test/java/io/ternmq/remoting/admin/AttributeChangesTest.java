@@ -16,8 +16,10 @@ class AttributeChangesTest {
 
     @Test
     void nothingChangesNothing() {
-        assertThat(AttributeChanges.apply(Map.of("a", "0"), AttributeChanges.parse(null))).isEqualTo(Map.of("a", "0"));
-        assertThat(AttributeChanges.apply(Map.of("a", "0"), AttributeChanges.parse(" "))).isEqualTo(Map.of("a", "0"));
+        assertThat(AttributeChanges.apply(Map.of("a", "0"), AttributeChanges.parse(null)))
+                .isEqualTo(Map.of("a", "0"));
+        assertThat(AttributeChanges.apply(Map.of("a", "0"), AttributeChanges.parse(" ")))
+                .isEqualTo(Map.of("a", "0"));
     }
 
     @Test

@@ -3,10 +3,10 @@ package io.ternmq.remoting.body;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ternmq.broker.member.TopicSubscription;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.RetryPolicy;
 import io.ternmq.shard.catalog.TopicConfig;
-import io.ternmq.broker.member.TopicSubscription;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -114,8 +114,10 @@ class BodiesTest {
         TopicSubscription topicSubscription = TopicSubscription.parse("t", "TAG", "a || b", 9);
         String body = text(JsonObjectBody.of("subscriptionData", SubscriptionJson.of(topicSubscription)));
 
-        assertThat(HeartbeatRequestBody.subscriptionOf(HeartbeatBodyTest.bytes(body))).hasToString(topicSubscription.toString());
-        assertThat(HeartbeatRequestBody.subscriptionOf(HeartbeatBodyTest.bytes("{}"))).isNull();
+        assertThat(HeartbeatRequestBody.subscriptionOf(HeartbeatBodyTest.bytes(body)))
+                .hasToString(topicSubscription.toString());
+        assertThat(HeartbeatRequestBody.subscriptionOf(HeartbeatBodyTest.bytes("{}")))
+                .isNull();
     }
 
     @Test

@@ -7,12 +7,9 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.embedded.EmbeddedChannel;
-import io.ternmq.broker.core.RateLimitedLog;
 import io.ternmq.broker.account.Authentication;
-import io.ternmq.shard.catalog.Catalog;
-import io.ternmq.shard.catalog.Rate;
+import io.ternmq.broker.core.RateLimitedLog;
 import io.ternmq.broker.member.Membership;
-import io.ternmq.shard.memory.MemoryBudget;
 import io.ternmq.broker.request.ClientLoop;
 import io.ternmq.broker.request.CommittedReplies;
 import io.ternmq.log.TurnedClock;
@@ -22,6 +19,9 @@ import io.ternmq.protocol.remoting.RemotingFrameDecoder;
 import io.ternmq.protocol.remoting.RemotingFrameEncoder;
 import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.protocol.remoting.WireLimits;
+import io.ternmq.shard.catalog.Catalog;
+import io.ternmq.shard.catalog.Rate;
+import io.ternmq.shard.memory.MemoryBudget;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -306,7 +306,9 @@ class RemotingConnectionHandlerTest {
                 RemotingFrameDecoder decoder =
                         new RemotingFrameDecoder(admissionControl.limits().wire());
                 opened.pipeline()
-                        .addLast(decoder, new RemotingConnectionHandler(loop, decoder, new Membership(clock), complaints));
+                        .addLast(
+                                decoder,
+                                new RemotingConnectionHandler(loop, decoder, new Membership(clock), complaints));
             }
         }) {
             @Override

@@ -57,7 +57,8 @@ final class EngineWarmUp implements ApplicationListener<ApplicationEnvironmentPr
         try {
             TernMQ.at("mem:").open().close();
             LOG.debug("The classes of the embedded engine are loaded");
-        } catch (RuntimeException | LinkageError e) { // harmless: a real problem is reported when the application's queue is opened
+        } catch (RuntimeException
+                | LinkageError e) { // harmless: a real problem is reported when the application's queue is opened
             LOG.debug("Failed to preload the classes of the embedded engine", e);
         }
     }

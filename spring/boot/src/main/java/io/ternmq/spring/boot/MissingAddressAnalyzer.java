@@ -9,8 +9,7 @@ final class MissingAddressAnalyzer extends AbstractFailureAnalyzer<MissingAddres
     @Override
     protected FailureAnalysis analyze(Throwable rootFailure, MissingAddressException cause) {
         return new FailureAnalysis(
-                "No TernMQ address is configured: the property '" + cause.property()
-                        + "' is missing.",
+                "No TernMQ address is configured: the property '" + cause.property() + "' is missing.",
                 """
                 Set it in application.properties to one of these:
 

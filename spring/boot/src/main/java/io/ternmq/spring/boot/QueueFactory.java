@@ -91,7 +91,9 @@ final class QueueFactory {
         Optional<TransactionChecker> checker = Optional.ofNullable(
                 beans.getBeanProvider(TransactionChecker.class).getIfUnique());
         if (properties.transactions() == Transactions.PREPARED && checker.isEmpty()) {
-            throw new IllegalStateException("ternmq.transactions: prepared without a bean of type TransactionChecker (expected: one, " + "to resolve transactions left pending by a crash)");
+            throw new IllegalStateException(
+                    "ternmq.transactions: prepared without a bean of type TransactionChecker (expected: one, "
+                            + "to resolve transactions left pending by a crash)");
         }
         return checker;
     }

@@ -48,7 +48,11 @@ public final class TernMQAutoConfiguration {
                 beans.getBeanProvider(QueueLocation.class).getIfUnique(() -> new PropertiesLocation(beans));
         this.beans = beans;
         this.queueFactory = new QueueFactory(
-                beans, location, defaultProperties, properties.connections(), applicationName(environment, "spring-application"));
+                beans,
+                location,
+                defaultProperties,
+                properties.connections(),
+                applicationName(environment, "spring-application"));
     }
 
     private static String applicationName(Environment environment, String fallback) {

@@ -42,7 +42,8 @@ final class StreamMessageMapper {
                         value instanceof Duration delay ? delay : Duration.ofMillis(Long.parseLong(value.toString())));
             case BinderHeaders.PARTITION_HEADER -> message.orderingGroup("partition-" + value);
             case MessageHeaders.ID, MessageHeaders.TIMESTAMP -> message;
-            default -> isText(value) && !name.startsWith(RESERVED_PREFIX) ? message.property(name, value.toString()) : message;
+            default ->
+                isText(value) && !name.startsWith(RESERVED_PREFIX) ? message.property(name, value.toString()) : message;
         };
     }
 

@@ -45,7 +45,8 @@ final class TopicEndpoint extends MessageProducerSupport {
 
     private void consume(ConsumerBuilder consumer) {
         if (properties.isBatchMode()) {
-            consumer.onBatch(topic, Filter.all(), BATCH_MAX, messages -> sendMessage(StreamMessageMapper.incoming(messages)));
+            consumer.onBatch(
+                    topic, Filter.all(), BATCH_MAX, messages -> sendMessage(StreamMessageMapper.incoming(messages)));
         } else {
             consumer.on(topic, message -> sendMessage(StreamMessageMapper.incoming(message)));
         }

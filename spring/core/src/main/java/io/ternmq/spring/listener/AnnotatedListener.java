@@ -88,7 +88,8 @@ final class AnnotatedListener {
         }
         if (OTHER_SEPARATOR.matcher(tags).find()) {
             LOG.warn(
-                    "{}: the tags '{}' count as one tag unless separated by ||; messages with other tags are " + "skipped",
+                    "{}: the tags '{}' count as one tag unless separated by ||; messages with other tags are "
+                            + "skipped",
                     ClassUtils.getQualifiedMethodName(declared),
                     tags);
         }
@@ -100,12 +101,15 @@ final class AnnotatedListener {
         ListenerMethod method = methods.apply(batch != 0);
         ListenerCalls calls = new ListenerCalls(
                 method,
-                expressions.duration("acknowledgeWithin", annotation.acknowledgeWithin())
+                expressions
+                        .duration("acknowledgeWithin", annotation.acknowledgeWithin())
                         .orElse(ListenerCalls.ACKNOWLEDGE_WITHIN),
                 List.of(annotation.retry().only()));
         if (method.responds()) {
             require(batch == 0, "a return value for a batch (expected: void, or no batch)");
-            require(!method.arguments().acknowledges(), "a return value and an Acknowledgement (expected: one of them)");
+            require(
+                    !method.arguments().acknowledges(),
+                    "a return value and an Acknowledgement (expected: one of them)");
             topics.forEach(topic -> settings.add(consumer -> consumer.answer(topic, filter, calls::respond)));
         } else if (batch != 0) {
             require(batch >= 1 && batch <= BATCH_MAX, "batch: " + batch + " (expected: 1 to " + BATCH_MAX + ")");
@@ -119,13 +123,17 @@ final class AnnotatedListener {
         Retry retry = RetryRules.of(annotation.retry(), expressions, defaults.retry())
                 .deadLetterOn(PendingAcknowledgement.DeadLetterRequestedException.class);
         settings.add(consumer -> consumer.retry(retry));
-        expressions.number("concurrency", annotation.concurrency())
+        expressions
+                .number("concurrency", annotation.concurrency())
                 .ifPresent(count -> settings.add(consumer -> consumer.concurrency(count)));
-        expressions.duration("invisible", annotation.invisible())
+        expressions
+                .duration("invisible", annotation.invisible())
                 .ifPresent(time -> settings.add(consumer -> consumer.invisible(time)));
-        expressions.read("startAt", annotation.startAt(), "earliest or latest", AnnotatedListener::startAt)
+        expressions
+                .read("startAt", annotation.startAt(), "earliest or latest", AnnotatedListener::startAt)
                 .ifPresent(start -> settings.add(consumer -> consumer.startAt(start)));
-        expressions.bean("executor", annotation.executor(), Executor.class)
+        expressions
+                .bean("executor", annotation.executor(), Executor.class)
                 .ifPresent(executor -> settings.add(consumer -> consumer.executor(executor)));
         String lane = expressions.text(annotation.lane());
         if (!lane.isEmpty()) {

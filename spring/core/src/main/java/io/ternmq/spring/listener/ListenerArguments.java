@@ -52,7 +52,8 @@ final class ListenerArguments {
                 arguments.add((input, acknowledgement) -> acknowledgement);
             } else if (headers.supportsParameter(parameter)) {
                 arguments.add((input, acknowledgement) -> headers.resolveArgument(
-                        parameter, isBatch ? ListenerHeaders.none(input) : ListenerHeaders.with((ReceivedMessage) input)));
+                        parameter,
+                        isBatch ? ListenerHeaders.none(input) : ListenerHeaders.with((ReceivedMessage) input)));
             } else {
                 ResolvableType type =
                         types.concrete(types.of(method.getGenericParameterTypes()[parameter.getParameterIndex()]));

@@ -112,8 +112,10 @@ public final class TernListenerProcessor implements BeanPostProcessor, BeanFacto
             registry.register(listener.definition(), () -> start(registry, listener));
             registered.add(listener.definition());
         });
-        listenerBean.deadLetterHandlers()
-                .forEach((method, annotation) -> registerDeadLetters(listenerBean, methodFactory, method, annotation, registered));
+        listenerBean
+                .deadLetterHandlers()
+                .forEach((method, annotation) ->
+                        registerDeadLetters(listenerBean, methodFactory, method, annotation, registered));
     }
 
     private static <T> T withMethodName(Method method, Supplier<T> reader) {
@@ -139,14 +141,17 @@ public final class TernListenerProcessor implements BeanPostProcessor, BeanFacto
             List<ListenerDefinition> listeners) {
         List<String> named = new Expressions(factory(), method).texts(annotation.groups());
         Set<String> groups = new LinkedHashSet<>(
-                named.isEmpty() ? listeners.stream().map(ListenerDefinition::group).toList() : named);
+                named.isEmpty()
+                        ? listeners.stream().map(ListenerDefinition::group).toList()
+                        : named);
         if (groups.isEmpty()) {
             throw new InvalidListenerException(
                     method
                             + ": no group whose dead letters it could handle (expected: a @TernListener in the same class, or groups)");
         }
         ListenerCalls calls = new ListenerCalls(
-                withMethodName(method, () -> methodFactory.of(listenerBean.bean(), listenerBean.beanName(), method, false)),
+                withMethodName(
+                        method, () -> methodFactory.of(listenerBean.bean(), listenerBean.beanName(), method, false)),
                 ListenerCalls.ACKNOWLEDGE_WITHIN,
                 List.of());
         for (String group : groups) {

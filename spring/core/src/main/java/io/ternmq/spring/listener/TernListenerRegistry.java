@@ -89,8 +89,8 @@ public final class TernListenerRegistry implements SmartLifecycle, DisposableBea
      */
     public TernListenerContainer register(
             String connection, String id, String group, Consumer<ConsumerBuilder> consumer) {
-        ListenerDefinition definition =
-                new ListenerDefinition(id, connection, group, Set.of(), "what was registered as '" + id + "'", false, true);
+        ListenerDefinition definition = new ListenerDefinition(
+                id, connection, group, Set.of(), "what was registered as '" + id + "'", false, true);
         return register(definition, () -> {
             ConsumerBuilder builder = defaults.applyTo(queue(connection).consumer(group));
             consumer.accept(builder);

@@ -313,7 +313,8 @@ class MqAdminTest {
         assertThat(run("updateBrokerConfig", "-b", address, "-k", "flushDiskType", "-v", "ASYNC_FLUSH"))
                 .contains("CODE: 16", "settings cannot be changed through this request");
         assertThat(run("updateNamesrvConfig", "-k", "a", "-v", "b")).contains("CODE: 16");
-        assertThat(run("addBroker", "-c", address, "-b", "/none")).contains("CODE: 3", "broker containers are not supported");
+        assertThat(run("addBroker", "-c", address, "-b", "/none"))
+                .contains("CODE: 3", "broker containers are not supported");
         assertThat(run("removeBroker", "-c", address, "-b", CLUSTER + ":" + BROKER + ":0"))
                 .contains("CODE: 3", "broker containers are not supported");
         assertThat(run("getColdDataFlowCtrInfo", "-b", address)).contains("CODE: 3");

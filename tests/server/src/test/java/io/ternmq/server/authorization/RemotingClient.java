@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.Credentials;
 import io.ternmq.client.wire.Call;
-import io.ternmq.client.wire.ServerConnection;
 import io.ternmq.client.wire.ConnectionLimits;
 import io.ternmq.client.wire.ConnectionSettings;
 import io.ternmq.client.wire.Connections;
 import io.ternmq.client.wire.PushResponse;
+import io.ternmq.client.wire.ServerConnection;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.remoting.HostPort;
 import io.ternmq.protocol.remoting.RequestCode;
@@ -42,7 +42,8 @@ final class RemotingClient implements AutoCloseable {
                 return PushResponse.OK;
             });
         }
-        serverConnection = connections.to(HostPort.parse(server.fixture.address()).orElseThrow());
+        serverConnection =
+                connections.to(HostPort.parse(server.fixture.address()).orElseThrow());
     }
 
     static Call call(int code, String topic, String group) {

@@ -266,8 +266,7 @@ class ClientCommandsTest {
     @Test
     void namesAFolderThatHoldsNoLog() {
         assertThat(tern.alone("log", "dump", folder.toString())).isEqualTo(ExitStatus.USAGE);
-        assertThat(tern.err())
-                .contains("DATA_DIR: '" + folder + "' (expected: a server's data directory");
+        assertThat(tern.err()).contains("DATA_DIR: '" + folder + "' (expected: a server's data directory");
     }
 
     @Test

@@ -33,7 +33,8 @@ class ClusterAddTest {
             try (ClusteredServer second = start("second", ports.get(1), "cluster.join=" + known)) {
                 assertThat(ended.get(LONGEST.toMinutes(), TimeUnit.MINUTES)).isZero();
                 assertThat(tern.out())
-                        .isEqualTo(second.config().cluster().own() + " belongs to the cluster" + System.lineSeparator());
+                        .isEqualTo(
+                                second.config().cluster().own() + " belongs to the cluster" + System.lineSeparator());
             }
         }
     }

@@ -2,9 +2,9 @@ package io.ternmq.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.server.ServerConfig;
 import io.ternmq.server.ServerFixture;
 import io.ternmq.server.ServerSetting;
-import io.ternmq.server.ServerConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

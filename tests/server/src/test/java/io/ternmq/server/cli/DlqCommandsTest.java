@@ -3,10 +3,10 @@ package io.ternmq.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.client.wire.Call;
-import io.ternmq.client.wire.ServerConnection;
 import io.ternmq.client.wire.ConnectionLimits;
 import io.ternmq.client.wire.ConnectionSettings;
 import io.ternmq.client.wire.Connections;
+import io.ternmq.client.wire.ServerConnection;
 import io.ternmq.protocol.message.OffsetMessageId;
 import io.ternmq.protocol.remoting.HostPort;
 import io.ternmq.protocol.remoting.RequestCode;

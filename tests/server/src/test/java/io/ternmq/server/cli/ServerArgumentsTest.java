@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ternmq.server.FlushMode;
+import io.ternmq.server.ServerConfig;
 import io.ternmq.server.ServerSetting;
 import io.ternmq.server.SettingException;
-import io.ternmq.server.ServerConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

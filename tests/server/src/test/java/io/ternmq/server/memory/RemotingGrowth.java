@@ -46,7 +46,9 @@ final class RemotingGrowth {
                             "value",
                             "v".repeat(4_000))));
     static final Dimension TRANSACTIONS = new Dimension(
-            "remoting pending transactions", BUDGET + "|pending .expected", server -> many(server, RemotingGrowth::prepare));
+            "remoting pending transactions",
+            BUDGET + "|pending .expected",
+            server -> many(server, RemotingGrowth::prepare));
     static final Dimension LEASES = new Dimension(
             "remoting leased partitions",
             BUDGET,

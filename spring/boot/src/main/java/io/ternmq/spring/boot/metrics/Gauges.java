@@ -33,8 +33,7 @@ final class Gauges {
     private final MultiGauge deadLetters;
 
     Gauges(MeterRegistry registry) {
-        up = gauge("ternmq.queue.up", "1 if the queue is up, 0 if it is down")
-                .register(registry);
+        up = gauge("ternmq.queue.up", "1 if the queue is up, 0 if it is down").register(registry);
         running = gauge("ternmq.listener.running", "1 while the listener consumes, 0 while it is stopped or paused")
                 .register(registry);
         lag = gauge("ternmq.listener.lag", "Unconsumed messages of the listener's group")
