@@ -81,7 +81,11 @@ class ArchitectureTest {
             .layer("log")
             .definedBy("io.ternmq.log..")
             .layer("broker")
-            .definedBy("io.ternmq.broker..")
+            .definedBy("io.ternmq.broker..", "io.ternmq.shard..")
+            .layer("admin")
+            .definedBy("io.ternmq.admin..")
+            .layer("node")
+            .definedBy("io.ternmq.node..")
             .layer("alert")
             .definedBy("io.ternmq.alert..")
             .layer("registry")
@@ -109,7 +113,7 @@ class ArchitectureTest {
             .whereLayer("engine")
             .mayOnlyAccessLayers("api")
             .whereLayer("embedded")
-            .mayOnlyAccessLayers("engine", "api", "broker", "log", "protocol")
+            .mayOnlyAccessLayers("node", "admin", "engine", "api", "broker", "log", "protocol")
             .whereLayer("client")
             .mayOnlyAccessLayers("registry", "engine", "api", "protocol")
             .whereLayer("jdbc")
@@ -121,9 +125,13 @@ class ArchitectureTest {
             .whereLayer("log")
             .mayOnlyAccessLayers("protocol")
             .whereLayer("broker")
-            .mayOnlyAccessLayers("log", "protocol")
+            .mayOnlyAccessLayers("admin", "log", "protocol")
+            .whereLayer("admin")
+            .mayNotAccessAnyLayer()
+            .whereLayer("node")
+            .mayOnlyAccessLayers("admin", "broker", "log", "protocol")
             .whereLayer("alert")
-            .mayOnlyAccessLayers("broker", "log", "protocol")
+            .mayOnlyAccessLayers("node", "admin", "broker", "log", "protocol")
             .whereLayer("registry")
             .mayNotAccessAnyLayer()
             .whereLayer("tls")
@@ -131,17 +139,19 @@ class ArchitectureTest {
             .whereLayer("cluster")
             .mayOnlyAccessLayers("broker", "log", "protocol")
             .whereLayer("remoting")
-            .mayOnlyAccessLayers("tls", "broker", "log", "protocol")
+            .mayOnlyAccessLayers("node", "admin", "tls", "broker", "log", "protocol")
             .whereLayer("grpc")
-            .mayOnlyAccessLayers("tls", "broker", "log", "protocol")
+            .mayOnlyAccessLayers("node", "admin", "tls", "broker", "log", "protocol")
             .whereLayer("mqtt")
-            .mayOnlyAccessLayers("tls", "broker", "log", "protocol")
+            .mayOnlyAccessLayers("node", "admin", "tls", "broker", "log", "protocol")
             .whereLayer("http")
-            .mayOnlyAccessLayers("tls", "alert", "broker", "log", "protocol")
+            .mayOnlyAccessLayers("node", "admin", "tls", "alert", "broker", "log", "protocol")
             .whereLayer("console")
             .mayOnlyAccessLayers("http")
             .whereLayer("server")
             .mayOnlyAccessLayers(
+                    "node",
+                    "admin",
                     "registry",
                     "tls",
                     "alert",
@@ -158,7 +168,8 @@ class ArchitectureTest {
                     "log",
                     "protocol")
             .whereLayer("bench")
-            .mayOnlyAccessLayers("server", "remoting", "grpc", "embedded", "api", "broker", "log", "protocol");
+            .mayOnlyAccessLayers(
+                    "node", "admin", "server", "remoting", "grpc", "embedded", "api", "broker", "log", "protocol");
 
     /** What elects leaders and orders batches can be replaced. */
     @ArchTest
@@ -181,9 +192,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule theShardKnowsNeitherNetworkNorFiles = noClasses()
             .that()
-            .resideInAPackage("io.ternmq.broker..")
-            .and()
-            .resideOutsideOfPackage("io.ternmq.broker.tls..") // reads certificates
+            .resideInAnyPackage("io.ternmq.broker..", "io.ternmq.shard..")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("io.netty..", "java.nio.channels..", "java.nio.file..");
@@ -202,7 +211,6 @@ class ArchitectureTest {
             "io.ternmq.broker.schedule",
             "io.ternmq.broker.send",
             "io.ternmq.shard.tail",
-            "io.ternmq.broker.tls",
             "io.ternmq.broker.traffic");
 
     /** What is handed through the door and comes from behind it: values, and what takes or copies records. */
@@ -322,7 +330,7 @@ class ArchitectureTest {
     static final ArchRule logsGoThroughSlf4j = noClasses()
             .that()
             .haveNameNotMatching(
-                    "io\\.ternmq\\.(grpc\\.ClientFaults|cluster\\.RatisSettings)(\\$.*)?") // gRPC logs there
+                    "io\\.ternmq\\.(grpc\\.ClientErrorLogFilter|cluster\\.RatisSettings)(\\$.*)?") // gRPC logs there
             .should()
             .dependOnClassesThat()
             .resideInAPackage("java.util.logging..");

@@ -50,6 +50,7 @@ class ClientArchitectureTest {
             .resideInAnyPackage(
                     "io.ternmq.server..",
                     "io.ternmq.broker..",
+                    "io.ternmq.shard..",
                     "io.ternmq.remoting..",
                     "io.ternmq.log..",
                     "org.apache..");

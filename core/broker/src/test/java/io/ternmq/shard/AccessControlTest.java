@@ -1,4 +1,4 @@
-package io.ternmq.broker;
+package io.ternmq.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -28,10 +28,6 @@ import io.ternmq.broker.send.ProduceOptions;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.DiskDirectory;
 import io.ternmq.protocol.message.HostAddress;
-import io.ternmq.shard.Shard;
-import io.ternmq.shard.ShardFixture;
-import io.ternmq.shard.ShardListener;
-import io.ternmq.shard.ShardSettings;
 import io.ternmq.shard.ShardSettings.Flush;
 import io.ternmq.shard.catalog.SettingKey;
 import io.ternmq.shard.catalog.TopicConfig;

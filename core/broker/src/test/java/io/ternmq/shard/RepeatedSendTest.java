@@ -1,10 +1,9 @@
-package io.ternmq.broker;
+package io.ternmq.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.FaultyDisk;
-import io.ternmq.shard.ShardFixture;
 import io.ternmq.shard.claim.Connection;
 import java.util.List;
 import java.util.Map;

@@ -1,4 +1,4 @@
-package io.ternmq.broker;
+package io.ternmq.shard;
 
 import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.request.Client;
@@ -15,7 +15,6 @@ import io.ternmq.broker.traffic.ClientThrottles;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.protocol.message.MessageProperties;
-import io.ternmq.shard.ShardFixture;
 import io.ternmq.shard.catalog.Rate;
 import io.ternmq.shard.claim.Connection;
 import io.ternmq.shard.command.Command;

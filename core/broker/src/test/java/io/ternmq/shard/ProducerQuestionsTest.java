@@ -1,4 +1,4 @@
-package io.ternmq.broker;
+package io.ternmq.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -12,7 +12,6 @@ import io.ternmq.broker.request.CommittedReplies;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.TurnedClock;
 import io.ternmq.log.storage.DiskDirectory;
-import io.ternmq.shard.ShardFixture;
 import io.ternmq.shard.claim.Connection;
 import io.ternmq.shard.claim.StandInConnection;
 import io.ternmq.shard.record.HalfMessage;

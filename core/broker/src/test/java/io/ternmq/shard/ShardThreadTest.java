@@ -1,4 +1,4 @@
-package io.ternmq.broker;
+package io.ternmq.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -11,10 +11,6 @@ import io.ternmq.log.ReadResult;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.log.TagFilter;
 import io.ternmq.log.storage.DiskDirectory;
-import io.ternmq.shard.Shard;
-import io.ternmq.shard.ShardFixture;
-import io.ternmq.shard.ShardListener;
-import io.ternmq.shard.ShardSettings;
 import io.ternmq.shard.ShardSettings.Flush;
 import io.ternmq.shard.command.AppendCommand;
 import io.ternmq.shard.command.Command;

@@ -1,4 +1,4 @@
-package io.ternmq.broker;
+package io.ternmq.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,7 +10,6 @@ import io.ternmq.broker.member.QueueLocks.LockedQueue;
 import io.ternmq.broker.request.CommittedReplies;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.FaultyDisk;
-import io.ternmq.shard.ShardFixture;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -1,4 +1,4 @@
-package io.ternmq.broker;
+package io.ternmq.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,9 +12,7 @@ import io.ternmq.broker.member.Membership;
 import io.ternmq.broker.request.CommittedReplies;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.FaultyDisk;
-import io.ternmq.shard.Consuming;
 import io.ternmq.shard.Consuming.Held;
-import io.ternmq.shard.ShardFixture;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.claim.AcknowledgedOffsets;

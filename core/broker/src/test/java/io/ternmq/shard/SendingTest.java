@@ -1,12 +1,11 @@
-package io.ternmq.broker;
+package io.ternmq.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ternmq.broker.Sender.Heard;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.protocol.message.KeyHash;
-import io.ternmq.shard.ShardFixture;
+import io.ternmq.shard.Sender.Heard;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.KeyHashes;
