@@ -1,7 +1,7 @@
 package io.ternmq.server;
 
 import io.ternmq.broker.account.SecretKeys;
-import io.ternmq.cluster.NodeAddress;
+import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;

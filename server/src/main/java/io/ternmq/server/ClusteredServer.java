@@ -1,8 +1,8 @@
 package io.ternmq.server;
 
-import io.ternmq.cluster.ClusterLayout;
 import io.ternmq.cluster.ClusterNode;
-import io.ternmq.cluster.ShardSpec;
+import io.ternmq.cluster.config.ClusterLayout;
+import io.ternmq.cluster.config.ShardSpec;
 import io.ternmq.registry.RegistryRegistration;
 import java.io.IOException;
 import java.nio.file.Files;

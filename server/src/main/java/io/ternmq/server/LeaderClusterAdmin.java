@@ -1,10 +1,10 @@
 package io.ternmq.server;
 
 import io.ternmq.broker.core.Cluster;
-import io.ternmq.cluster.ClusterControl;
-import io.ternmq.cluster.ClusterSettings;
-import io.ternmq.cluster.NodeAddress;
-import io.ternmq.cluster.ShardsControl;
+import io.ternmq.cluster.config.ClusterSettings;
+import io.ternmq.cluster.config.NodeAddress;
+import io.ternmq.cluster.control.ClusterControl;
+import io.ternmq.cluster.control.ShardsControl;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
 import java.io.IOException;

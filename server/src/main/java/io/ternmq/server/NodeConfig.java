@@ -1,9 +1,9 @@
 package io.ternmq.server;
 
-import io.ternmq.cluster.ClusterSettings;
-import io.ternmq.cluster.NodeAddress;
-import io.ternmq.cluster.NodeIdentity;
-import io.ternmq.cluster.ShardSpec;
+import io.ternmq.cluster.config.ClusterSettings;
+import io.ternmq.cluster.config.NodeAddress;
+import io.ternmq.cluster.config.NodeIdentity;
+import io.ternmq.cluster.config.ShardSpec;
 import io.ternmq.tls.ServerTls;
 import io.ternmq.tls.TlsFiles;
 import java.net.InetAddress;

@@ -1,6 +1,6 @@
 package io.ternmq.server;
 
-import io.ternmq.cluster.ClusterRescue;
+import io.ternmq.cluster.control.ClusterRescue;
 import io.ternmq.log.storage.DiskDirectory;
 import io.ternmq.shard.ShardListener;
 import io.ternmq.shard.ShardLog;

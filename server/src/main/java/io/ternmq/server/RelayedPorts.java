@@ -1,7 +1,7 @@
 package io.ternmq.server;
 
-import io.ternmq.cluster.LeaderProxy;
-import io.ternmq.cluster.LeaderProxy.ServingNode;
+import io.ternmq.cluster.proxy.LeaderProxy;
+import io.ternmq.cluster.proxy.LeaderProxy.ServingNode;
 import io.ternmq.http.LeaderlessHttp;
 import java.io.IOException;
 import java.util.ArrayList;

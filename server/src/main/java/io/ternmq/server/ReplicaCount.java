@@ -1,6 +1,6 @@
 package io.ternmq.server;
 
-import io.ternmq.cluster.ClusterLayout;
+import io.ternmq.cluster.config.ClusterLayout;
 import java.util.Optional;
 
 /**

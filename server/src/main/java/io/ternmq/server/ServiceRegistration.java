@@ -1,6 +1,6 @@
 package io.ternmq.server;
 
-import io.ternmq.cluster.ClusterSettings;
+import io.ternmq.cluster.config.ClusterSettings;
 import io.ternmq.registry.RegistryAccess;
 import io.ternmq.registry.RegistryRegistration;
 import io.ternmq.registry.ServiceAddress;

@@ -1,6 +1,6 @@
 package io.ternmq.server;
 
-import static io.ternmq.cluster.ShardSpec.PORTS_APART;
+import static io.ternmq.cluster.config.ShardSpec.PORTS_APART;
 
 import io.ternmq.http.shards.ShardAddress;
 import java.net.InetAddress;

@@ -330,7 +330,8 @@ class ArchitectureTest {
     static final ArchRule logsGoThroughSlf4j = noClasses()
             .that()
             .haveNameNotMatching(
-                    "io\\.ternmq\\.(grpc\\.ClientErrorLogFilter|cluster\\.RatisSettings)(\\$.*)?") // gRPC logs there
+                    "io\\.ternmq\\.(grpc\\.ClientErrorLogFilter|cluster\\.peer\\.RatisSettings)(\\$.*)?") // gRPC logs
+            // there
             .should()
             .dependOnClassesThat()
             .resideInAPackage("java.util.logging..");

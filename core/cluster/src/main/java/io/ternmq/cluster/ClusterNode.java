@@ -1,6 +1,54 @@
 package io.ternmq.cluster;
 
-import io.ternmq.cluster.LogStateMachine.Events;
+import io.ternmq.cluster.config.ClusterLayout;
+import io.ternmq.cluster.config.ClusterSettings;
+import io.ternmq.cluster.config.DifferentSettingsException;
+import io.ternmq.cluster.config.FollowerView;
+import io.ternmq.cluster.config.NodeAddress;
+import io.ternmq.cluster.config.NodeIdentity;
+import io.ternmq.cluster.config.NodeMembership;
+import io.ternmq.cluster.control.MembershipMonitor;
+import io.ternmq.cluster.control.ReplicaBalancer;
+import io.ternmq.cluster.leader.ClockMonitor;
+import io.ternmq.cluster.leader.DiskMonitor;
+import io.ternmq.cluster.leader.LeaderBalance;
+import io.ternmq.cluster.leader.LeaderLocator;
+import io.ternmq.cluster.leader.LeaderLog;
+import io.ternmq.cluster.leader.LeaderMonitor;
+import io.ternmq.cluster.leader.LeadershipTransfer;
+import io.ternmq.cluster.membership.BootstrapConfig;
+import io.ternmq.cluster.membership.ClusterBootstrap;
+import io.ternmq.cluster.membership.LocalMembership;
+import io.ternmq.cluster.membership.Reconfiguration;
+import io.ternmq.cluster.observer.RemoteShard;
+import io.ternmq.cluster.peer.CatalogPages;
+import io.ternmq.cluster.peer.NodeStatus;
+import io.ternmq.cluster.peer.Observers;
+import io.ternmq.cluster.peer.PeerRpc;
+import io.ternmq.cluster.peer.PeerService;
+import io.ternmq.cluster.peer.Peers;
+import io.ternmq.cluster.peer.RatisSettings;
+import io.ternmq.cluster.raft.LogStateMachine;
+import io.ternmq.cluster.raft.LogStateMachine.Events;
+import io.ternmq.cluster.raft.RatisNode;
+import io.ternmq.cluster.raft.RatisSupervisor;
+import io.ternmq.cluster.raft.VoteFsync;
+import io.ternmq.cluster.recovery.CatchUp;
+import io.ternmq.cluster.recovery.CorruptRanges;
+import io.ternmq.cluster.recovery.LogFetcher;
+import io.ternmq.cluster.recovery.LogRepair;
+import io.ternmq.cluster.recovery.ReplicaCopy;
+import io.ternmq.cluster.recovery.StallDetector;
+import io.ternmq.cluster.replica.Consensus;
+import io.ternmq.cluster.replica.LeaderLease;
+import io.ternmq.cluster.replica.Replica;
+import io.ternmq.cluster.replica.ShardHost;
+import io.ternmq.cluster.replica.ShardReads;
+import io.ternmq.cluster.storage.AppliedIndex;
+import io.ternmq.cluster.storage.AppliedIndexFile;
+import io.ternmq.cluster.storage.AppliedIndexTracker;
+import io.ternmq.cluster.storage.RaftStorageFiles;
+import io.ternmq.cluster.storage.ShardFiles;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.LogEnd;
 import io.ternmq.log.LogOpenException;
@@ -42,13 +90,10 @@ import org.slf4j.LoggerFactory;
 public final class ClusterNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterNode.class);
     /** The log is currently unreadable. */
-    public static final long NOT_OPEN = -1;
+    public static final long NOT_OPEN = ShardReads.NOT_OPEN;
 
     private static final long ROUND_MS = 100;
     private static final long KEY_MS_MAX = 2_000;
-
-    /** Number of election timeouts without progress after which a leader or follower counts as stalled. */
-    static final long STALLED_TIMEOUTS_MAX = 5;
 
     private final ClusterSettings settings;
     private final ShardHost host;
@@ -110,7 +155,7 @@ public final class ClusterNode implements AutoCloseable {
         this.appliedIndexTracker =
                 new AppliedIndexTracker(new AppliedIndexFile(DiskDirectory.open(settings.directory())));
         this.corruptRanges = new CorruptRanges(clock);
-        this.diskStall = new StallDetector(clock, STALLED_TIMEOUTS_MAX * settings.electionTimeoutMs());
+        this.diskStall = new StallDetector(clock, StallDetector.STALLED_TIMEOUTS_MAX * settings.electionTimeoutMs());
         this.diskMonitor = new DiskMonitor(settings.directory(), clock, this::transferToNodeWithSpace);
         this.replica = new Replica(
                 host,
@@ -696,7 +741,7 @@ public final class ClusterNode implements AutoCloseable {
     }
 
     /**
-     * Returns the shard's replicas as known locally, addressed as in {@link ReplicaPlacement}; empty while this node belongs
+     * Returns the shard's replicas as known locally, addressed as in {@code ReplicaPlacement}; empty while this node belongs
      * to no cluster.
      */
     public List<NodeAddress> members() {

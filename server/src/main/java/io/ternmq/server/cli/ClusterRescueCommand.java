@@ -1,7 +1,7 @@
 package io.ternmq.server.cli;
 
 import io.ternmq.client.json.JsonText;
-import io.ternmq.cluster.ClusterLayout;
+import io.ternmq.cluster.config.ClusterLayout;
 import io.ternmq.server.ClusteredServer;
 import io.ternmq.server.NodeRescue;
 import io.ternmq.server.SettingsReader;

@@ -1,8 +1,8 @@
 package io.ternmq.server.cli;
 
-import io.ternmq.cluster.ClusterControl;
-import io.ternmq.cluster.NodeView;
-import io.ternmq.cluster.ShardsControl;
+import io.ternmq.cluster.control.ClusterControl;
+import io.ternmq.cluster.control.NodeView;
+import io.ternmq.cluster.control.ShardsControl;
 import io.ternmq.server.cli.Listing.Column;
 import java.io.IOException;
 import java.util.ArrayList;

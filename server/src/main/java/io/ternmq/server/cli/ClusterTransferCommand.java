@@ -1,8 +1,8 @@
 package io.ternmq.server.cli;
 
 import io.ternmq.client.json.JsonText;
-import io.ternmq.cluster.NodeAddress;
-import io.ternmq.cluster.ShardsControl;
+import io.ternmq.cluster.config.NodeAddress;
+import io.ternmq.cluster.control.ShardsControl;
 import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.Callable;

@@ -1,8 +1,8 @@
 package io.ternmq.server.cli;
 
-import io.ternmq.cluster.NodeAddress;
-import io.ternmq.cluster.NodeIdentity;
-import io.ternmq.cluster.ShardsControl;
+import io.ternmq.cluster.config.NodeAddress;
+import io.ternmq.cluster.config.NodeIdentity;
+import io.ternmq.cluster.control.ShardsControl;
 import io.ternmq.server.NodeConfig;
 import io.ternmq.server.SettingsReader;
 import java.io.IOException;

@@ -3,8 +3,8 @@ package io.ternmq.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.ternmq.cluster.NodeView;
-import io.ternmq.cluster.ShardsControl;
+import io.ternmq.cluster.control.NodeView;
+import io.ternmq.cluster.control.ShardsControl;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,0 +1,67 @@
+package io.ternmq.cluster.config;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The configuration of one shard in a cluster. Each shard has its own leader.
+ *
+ * @param number the zero-based shard number
+ * @param layout the cluster layout; used only while none is stored
+ * @param inSyncMs how long the preferred leader must be in sync before leadership is transferred to it
+ */
+public record ShardSpec(int number, ClusterLayout layout, long inSyncMs) {
+    /** The port offset between consecutive shards. */
+    public static final int PORTS_APART = 10;
+
+    public ShardSpec {
+        if (number < 0 || number >= layout.shards()) {
+            throw new IllegalArgumentException("shard: " + number + " (expected: 0.." + (layout.shards() - 1) + ")");
+        }
+    }
+
+    /** Converts a node's address for the metadata shard to its address for the given shard. */
+    public static NodeAddress address(NodeAddress baseAddress, int number) {
+        return new NodeAddress(baseAddress.host(), baseAddress.port() + number * PORTS_APART);
+    }
+
+    public int count() {
+        return layout.shards();
+    }
+
+    /** Converts a node's address for this shard to its address for the metadata shard. */
+    public NodeAddress baseAddress(NodeAddress shardAddress) {
+        return new NodeAddress(shardAddress.host(), shardAddress.port() - number * PORTS_APART);
+    }
+
+    /**
+     * Returns the shard's replicas at bootstrap.
+     *
+     * @param nodes the shard-specific addresses of all nodes
+     */
+    public List<NodeAddress> initialReplicas(List<NodeAddress> nodes) {
+        return layout.isSpread()
+                ? ReplicaPlacement.spread(nodes, layout.shards(), layout.replicas())
+                        .members()
+                        .get(number)
+                : nodes;
+    }
+
+    /**
+     * Returns the nodes in order of leader preference when every node has every shard. Leader counts differ by at most
+     * one, also while one node is down.
+     *
+     * @param nodes the same set on all nodes, in any order
+     */
+    public List<NodeAddress> preferredLeaders(List<NodeAddress> nodes) {
+        List<NodeAddress> sorted = nodes.stream().sorted(NodeAddress.ORDER).toList();
+        int first = number % sorted.size();
+        List<NodeAddress> others = new ArrayList<>(sorted.subList(first + 1, sorted.size()));
+        others.addAll(sorted.subList(0, first));
+        List<NodeAddress> order = new ArrayList<>(List.of(sorted.get(first)));
+        for (int i = 0; i < others.size(); i++) {
+            order.add(others.get((number / sorted.size() + i) % others.size()));
+        }
+        return order;
+    }
+}

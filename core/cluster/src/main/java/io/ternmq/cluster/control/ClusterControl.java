@@ -1,0 +1,231 @@
+package io.ternmq.cluster.control;
+
+import io.ternmq.cluster.config.ClusterLayout;
+import io.ternmq.cluster.config.NodeAddress;
+import io.ternmq.cluster.config.NodeIdentity;
+import io.ternmq.cluster.config.NodeMembership;
+import io.ternmq.cluster.membership.Reconfiguration;
+import io.ternmq.cluster.membership.ShardNodes;
+import io.ternmq.cluster.peer.NodeStatus;
+import io.ternmq.cluster.peer.Peers;
+import io.ternmq.cluster.storage.AppliedIndex;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.protocol.GroupInfoReply;
+import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftPeer;
+import org.jspecify.annotations.Nullable;
+
+/** Administrative operations on one shard of a cluster, through any of its nodes. Not thread-safe. */
+public final class ClusterControl implements AutoCloseable {
+    static final String ROLE_UNREACHABLE = "silent";
+    private static final String ROLE_FOLLOWER = "follower";
+    private static final long RESPONSE_TIMEOUT_MS = 15_000;
+    private static final long ROUND_MS = 100;
+    private static final int TRANSFER_ROUNDS_MAX = 150;
+
+    /** Covers an election at the default timeout. */
+    private static final int ELECTION_ROUNDS_MAX = 8;
+
+    private static final long ELECTION_ROUND_MS = 400;
+
+    private final RaftGroup group;
+    private final Peers peers;
+
+    private final @Nullable NodeIdentity identity;
+
+    private ClusterControl(RaftGroup group, @Nullable NodeIdentity identity) {
+        this.group = group;
+        this.identity = identity;
+        this.peers = new Peers(group, identity);
+    }
+
+    /**
+     * Discovers the Raft group through one node.
+     *
+     * @param identity a TLS identity that the nodes trust; null without inter-node TLS
+     * @throws IOException if the node is unreachable or belongs to no cluster
+     */
+    public static ClusterControl connect(NodeAddress node, @Nullable NodeIdentity identity) throws IOException {
+        GroupInfoReply info = ShardNodes.groupInfo(node, identity, RESPONSE_TIMEOUT_MS);
+        if (info == null || info.getGroup().getPeers().isEmpty()) {
+            throw new IOException(node + " belongs to no cluster yet");
+        }
+        return new ClusterControl(info.getGroup(), identity);
+    }
+
+    ClusterLayout layout() throws IOException {
+        return peers.layout(group.getPeers());
+    }
+
+    boolean isSameShard(ClusterControl other) {
+        return group.getGroupId().equals(other.group.getGroupId());
+    }
+
+    boolean isNode(NodeAddress nodeAddress) {
+        return Peers.find(group, nodeAddress) != null;
+    }
+
+    /** Returns the shard-specific addresses of the replicas. */
+    List<NodeAddress> members() {
+        return NodeMembership.addresses(group.getPeers());
+    }
+
+    /**
+     * Removes a node's replica, first transferring leadership if it is the leader.
+     *
+     * @throws IOException if there is no quorum or the transfer fails
+     */
+    void release(NodeAddress node) throws IOException {
+        if (isServing(member(node))) {
+            transfer(nodes().stream()
+                    .filter(other -> other.role().equals(ROLE_FOLLOWER))
+                    .min(Comparator.comparingLong(NodeView::behind))
+                    .orElseThrow(() -> new IOException("no other replica of the shard is reachable"))
+                    .address());
+        }
+        remove(node);
+    }
+
+    /** Returns all replicas sorted by address, followed by the learners that are still copying the shard. */
+    public List<NodeView> nodes() {
+        List<NodeStatus> responses = new ArrayList<>();
+        List<String> problems = new ArrayList<>();
+        List<RaftPeer> all = group.getPeers().stream()
+                .sorted((a, b) -> a.getAddress().compareTo(b.getAddress()))
+                .toList();
+        for (RaftPeer peer : all) {
+            try {
+                responses.add(peers.status(peer.getId()));
+                problems.add("");
+            } catch (IOException e) {
+                responses.add(null);
+                problems.add(String.valueOf(e.getMessage()));
+            }
+        }
+        long newest = responses.stream()
+                .filter(status -> status != null)
+                .mapToLong(status -> status.applied().index())
+                .max()
+                .orElse(-1);
+        List<NodeView> nodes = new ArrayList<>();
+        for (int i = 0; i < all.size(); i++) {
+            nodes.add(view(NodeMembership.address(all.get(i)), responses.get(i), newest, problems.get(i)));
+        }
+        responses.stream()
+                .filter(status -> status != null && status.serves())
+                .flatMap(status -> status.observers().stream())
+                .filter(observer -> observer.isCopying() && !isNode(observer.node()))
+                .forEach(copying -> nodes.add(
+                        new NodeView(copying.node(), "copies", 0, -1, newest + 1, copying.copiedBytes(), null)));
+        return nodes;
+    }
+
+    private static NodeView view(NodeAddress nodeAddress, @Nullable NodeStatus status, long newest, String problem) {
+        if (status == null) {
+            return new NodeView(nodeAddress, ROLE_UNREACHABLE, 0, -1, 0, 0, problem);
+        }
+        AppliedIndex applied = status.applied();
+        return new NodeView(
+                nodeAddress,
+                status.serves() ? "leader" : ROLE_FOLLOWER,
+                applied.term(),
+                applied.index(),
+                newest - applied.index(),
+                status.end().position() - status.startPosition(),
+                null);
+    }
+
+    /**
+     * Transfers leadership to a node. The old leader first completes in-flight requests.
+     *
+     * @throws IOException if the node is unknown, there is no leader, or the transfer times out
+     */
+    public void transfer(NodeAddress to) throws IOException {
+        RaftPeer target = member(to);
+        RaftPeer leader = leader();
+        if (NodeMembership.address(leader).equals(to)) {
+            return;
+        }
+        if (!peers.transferLeadership(leader.getId(), target.getId())) {
+            throw new IOException(NodeMembership.address(leader) + " is no longer the leader; try again");
+        }
+        for (int round = 0; round < TRANSFER_ROUNDS_MAX; round++) {
+            if (isServing(target)) {
+                return;
+            }
+            pause(ROUND_MS);
+        }
+        throw new IOException(to + " did not become leader; 'tern cluster status' shows the current leader");
+    }
+
+    /**
+     * Removes a node from the cluster, typically one that is permanently lost.
+     *
+     * @throws IOException if the node is unknown or is the leader, or there is no quorum
+     */
+    public void remove(NodeAddress node) throws IOException {
+        RaftPeer removed = member(node);
+        if (isServing(removed)) {
+            throw new IOException(
+                    node + " is the leader (expected: a follower; transfer leadership with 'tern cluster transfer')");
+        }
+        var reconfiguration = new Reconfiguration(identity);
+        for (int round = 1; ; round++) {
+            try {
+                reconfiguration.remove(group, node);
+                return;
+            } catch (Reconfiguration.NoLeaderException e) {
+                if (round == ELECTION_ROUNDS_MAX || !hasQuorum()) {
+                    throw e;
+                }
+                pause(ELECTION_ROUND_MS);
+            }
+        }
+    }
+
+    private boolean hasQuorum() {
+        return 2
+                        * nodes().stream()
+                                .filter(node -> !node.role().equals(ROLE_UNREACHABLE))
+                                .count()
+                > group.getPeers().size();
+    }
+
+    private RaftPeer member(NodeAddress nodeAddress) throws IOException {
+        return group.getPeers().stream()
+                .filter(peer -> NodeMembership.address(peer).equals(nodeAddress))
+                .findFirst()
+                .orElseThrow(() -> new IOException(nodeAddress + " is not a member of the cluster (expected: one of "
+                        + group.getPeers().stream().map(NodeMembership::address).toList() + ")"));
+    }
+
+    private RaftPeer leader() throws IOException {
+        return new Reconfiguration(identity).leader(group).peer();
+    }
+
+    private boolean isServing(RaftPeer node) {
+        try {
+            return peers.status(node.getId()).serves();
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    private static void pause(long ms) throws IOException {
+        try {
+            TimeUnit.MILLISECONDS.sleep(ms);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted", e);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        peers.close();
+    }
+}

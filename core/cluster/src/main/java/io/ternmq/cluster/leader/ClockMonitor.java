@@ -1,0 +1,116 @@
+package io.ternmq.cluster.leader;
+
+import io.ternmq.cluster.config.NodeIdentity;
+import io.ternmq.cluster.peer.PeerPoller;
+import io.ternmq.cluster.peer.Peers;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.function.Supplier;
+import org.agrona.concurrent.EpochClock;
+import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Periodically checks this node's clock for skew against its peers. All replicas log the leader's time, so a node with
+ * a skewed clock should not be leader: scheduled messages and timeouts would fire early or late. Runs on a dedicated
+ * thread, except for {@link #isSkewed}.
+ */
+public final class ClockMonitor implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ClockMonitor.class);
+    /** More than the skew between clocks synchronized by NTP. */
+    private static final long SKEW_MS_MAX = 1_000;
+
+    private static final long INTERVAL_MS = 10_000;
+    /** With only two clocks, the wrong one cannot be identified. */
+    private static final int CLOCKS_MIN = 3;
+
+    /** The Raft group and the local node's id. */
+    public record Nodes(RaftGroup group, RaftPeerId own) {}
+
+    private final Supplier<@Nullable Nodes> nodes;
+    private final EpochClock clock;
+    private final PeerPoller rounds;
+    private volatile boolean isSkewed;
+
+    /**
+     * @param nodes supplies null while this node belongs to no cluster
+     * @param identity the local TLS identity; null without inter-node TLS
+     */
+    public ClockMonitor(Supplier<@Nullable Nodes> nodes, EpochClock clock, @Nullable NodeIdentity identity) {
+        this.nodes = nodes;
+        this.clock = clock;
+        this.rounds = new PeerPoller("tern-clock-monitor", identity, Peers.RESPONSE_TIMEOUT_MS);
+    }
+
+    public void start() {
+        rounds.start(this::check, INTERVAL_MS);
+    }
+
+    /** Returns whether this node's clock is skewed against the majority. Thread-safe. */
+    public boolean isSkewed() {
+        return isSkewed;
+    }
+
+    private void check() {
+        Nodes current = nodes.get();
+        if (current != null && current.group().getPeers().size() >= CLOCKS_MIN) {
+            compare(current, rounds.peers(current.group()));
+        }
+    }
+
+    private void compare(Nodes current, Peers peers) {
+        var aheadMs = new long[current.group().getPeers().size()];
+        int count = 1; // slot 0 is this node, with offset 0
+        for (RaftPeer other : Peers.others(current.group(), current.own())) {
+            long unusedMs =
+                    peers.timeMs(other.getId()); // connects first, so that the measurement excludes connection setup
+            long requestMs = clock.time();
+            long otherMs = peers.timeMs(other.getId());
+            long responseMs = clock.time();
+            if (otherMs > 0) { // the peer read its clock between the request and the response
+                aheadMs[count++] = requestMs > otherMs ? requestMs - otherMs : Math.min(responseMs - otherMs, 0);
+            }
+        }
+        update(skewMs(Arrays.copyOf(aheadMs, count)));
+    }
+
+    /**
+     * Computes this node's clock skew.
+     *
+     * @param aheadMs how far the local clock is ahead of each node's, including itself
+     * @return the offset from the median clock; 0 if it is within tolerance or there are too few clocks
+     */
+    static long skewMs(long... aheadMs) {
+        if (aheadMs.length < CLOCKS_MIN) {
+            return 0;
+        }
+        long[] sorted = aheadMs.clone();
+        Arrays.sort(sorted);
+        long low = sorted[(sorted.length - 1) / 2];
+        long high = sorted[sorted.length / 2];
+        long nearest = low > 0 ? low : Math.min(high, 0);
+        return Math.abs(nearest) > SKEW_MS_MAX ? nearest : 0;
+    }
+
+    private void update(long skewMs) {
+        if (skewMs != 0 && !isSkewed) {
+            LOG.error(
+                    "This node's clock is {} {} those of the other nodes, so it avoids leadership while "
+                            + "another node is eligible. Synchronize the clock",
+                    Duration.ofMillis(Math.abs(skewMs)),
+                    skewMs > 0 ? "ahead of" : "behind");
+        } else if (skewMs == 0 && isSkewed) {
+            LOG.info("This node's clock is in sync with the other nodes, or they are unreachable");
+        }
+        isSkewed = skewMs != 0;
+    }
+
+    @Override
+    public void close() {
+        rounds.close();
+    }
+}

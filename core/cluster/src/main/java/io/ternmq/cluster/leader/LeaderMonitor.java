@@ -1,0 +1,111 @@
+package io.ternmq.cluster.leader;
+
+import io.ternmq.cluster.config.NodeAddress;
+import io.ternmq.cluster.config.NodeIdentity;
+import io.ternmq.cluster.peer.NodeStatus;
+import io.ternmq.cluster.peer.PeerPoller;
+import io.ternmq.cluster.proxy.LeaderProxy.ServingNode;
+import java.io.IOException;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.agrona.concurrent.EpochClock;
+import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftPeer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Polls the leader for its client ports and whether it is serving. It polls continuously, because two nodes that each
+ * consider the other the leader would proxy connections in a loop.
+ */
+public final class LeaderMonitor implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(LeaderMonitor.class);
+    private static final long ROUND_MS = 50;
+    private static final long POLL_INTERVAL_MS = 500;
+    /** Short, because a leader that is shutting down does not respond and clients wait until the next one is found. */
+    private static final long RESPONSE_TIMEOUT_MS = 300;
+
+    public record Leader(RaftPeer node, RaftGroup group) {}
+
+    private final Supplier<@Nullable Leader> leader;
+    private final Consumer<@Nullable ServingNode> listener;
+    private final Consumer<NodeStatus> statusListener;
+    private final EpochClock clock;
+    private final PeerPoller rounds;
+    private @Nullable RaftPeer polled;
+    private long nextMs;
+    private @Nullable ServingNode lastNotified;
+
+    /**
+     * @param leader supplies the remote leader; null if it is unknown or is this node
+     * @param listener notified of each change
+     * @param statusListener receives each status response of the leader
+     * @param identity the local TLS identity; null without inter-node TLS
+     */
+    public LeaderMonitor(
+            Supplier<@Nullable Leader> leader,
+            Consumer<@Nullable ServingNode> listener,
+            Consumer<NodeStatus> statusListener,
+            EpochClock clock,
+            @Nullable NodeIdentity identity) {
+        this.leader = leader;
+        this.listener = listener;
+        this.statusListener = statusListener;
+        this.clock = clock;
+        this.rounds = new PeerPoller("tern-leader-monitor", identity, RESPONSE_TIMEOUT_MS);
+    }
+
+    public void start() {
+        rounds.start(this::poll, ROUND_MS);
+    }
+
+    private void poll() {
+        Leader current = leader.get();
+        if (current == null) {
+            polled = null;
+            rounds.disconnect();
+            notifyListener(null);
+            return;
+        }
+        long nowMs = clock.time();
+        if (current.node().equals(polled) && nowMs < nextMs && nowMs >= nextMs - POLL_INTERVAL_MS) {
+            return;
+        }
+        polled = current.node();
+        try {
+            NodeStatus status =
+                    rounds.peers(current.group()).status(current.node().getId());
+            statusListener.accept(status);
+            String host = NodeAddress.parse(status.address()).host();
+            notifyListener(status.serves() ? new ServingNode(host, status.ports()) : null);
+            nextMs = clock.time() + (status.serves() ? POLL_INTERVAL_MS : 0);
+        } catch (IOException e) {
+            // It may just be busy: proxied connections stay open as long as it remains the leader.
+            LOG.debug("The leader does not respond", e);
+            rounds.disconnect();
+            nextMs = 0;
+            if (!isStillLeader(current)) {
+                notifyListener(null);
+            }
+        }
+    }
+
+    private boolean isStillLeader(Leader current) {
+        Leader now = leader.get();
+        return now != null && now.node().equals(current.node());
+    }
+
+    private void notifyListener(@Nullable ServingNode node) {
+        if (!Objects.equals(node, lastNotified)) {
+            lastNotified = node;
+            listener.accept(node);
+        }
+    }
+
+    @Override
+    public void close() {
+        rounds.close();
+    }
+}

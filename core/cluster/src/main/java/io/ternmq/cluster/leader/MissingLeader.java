@@ -1,0 +1,80 @@
+package io.ternmq.cluster.leader;
+
+import io.ternmq.cluster.config.NodeIdentity;
+import io.ternmq.cluster.peer.Peers;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.agrona.concurrent.EpochClock;
+import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Logs why this node finds no leader, once per outage, with the state of each peer. Single-threaded; may block. */
+final class MissingLeader {
+    private static final Logger LOG = LoggerFactory.getLogger(MissingLeader.class);
+    /** Longer than any election takes. */
+    private static final long MISSING_MS = 10_000;
+
+    private static final long RESPONSE_TIMEOUT_MS = 1_000;
+    private static final long KNOWN = -1;
+
+    private final EpochClock clock;
+    private final @Nullable NodeIdentity identity;
+    private long sinceMs = KNOWN;
+    private boolean logged;
+
+    /** @param identity the local TLS identity; null without inter-node TLS */
+    MissingLeader(EpochClock clock, @Nullable NodeIdentity identity) {
+        this.clock = clock;
+        this.identity = identity;
+    }
+
+    /** Called when a leader is known. */
+    void found() {
+        sinceMs = KNOWN;
+        logged = false;
+    }
+
+    /** Called while no leader is known. */
+    void check(RaftGroup group, RaftPeerId own) throws IOException {
+        long nowMs = clock.time();
+        if (sinceMs == KNOWN) {
+            sinceMs = nowMs;
+        } else if (!logged && nowMs - sinceMs >= MISSING_MS) {
+            logged = true;
+            LOG.warn(
+                    "This node has found no leader for {} s. Other nodes: {}",
+                    MISSING_MS / 1_000,
+                    peerStates(group, own));
+        }
+    }
+
+    /** Returns each peer's state, or why it is unreachable. */
+    List<String> peerStates(RaftGroup group, RaftPeerId own) throws IOException {
+        List<String> responses = new ArrayList<>();
+        try (var peers = new Peers(group, identity, RESPONSE_TIMEOUT_MS)) {
+            for (RaftPeer other : Peers.others(group, own)) {
+                responses.add(other.getAddress() + " " + peerState(peers, other));
+            }
+        }
+        return responses;
+    }
+
+    private static String peerState(Peers peers, RaftPeer node) {
+        try {
+            return peers.status(node.getId()).serves()
+                    ? "is the leader, but its heartbeats do not arrive"
+                    : "responds, but is not the leader";
+        } catch (IOException e) {
+            Throwable cause = e;
+            while (cause.getCause() != null) {
+                cause = cause.getCause();
+            }
+            return "does not respond: " + cause.getClass().getSimpleName() + ": " + cause.getMessage();
+        }
+    }
+}

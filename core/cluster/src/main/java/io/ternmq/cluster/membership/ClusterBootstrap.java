@@ -1,0 +1,254 @@
+package io.ternmq.cluster.membership;
+
+import io.ternmq.cluster.config.ClusterLayout;
+import io.ternmq.cluster.config.ClusterSettings;
+import io.ternmq.cluster.config.DifferentSettingsException;
+import io.ternmq.cluster.config.NodeAddress;
+import io.ternmq.cluster.config.NodeIdentity;
+import io.ternmq.cluster.config.NodeMembership;
+import io.ternmq.cluster.peer.PeerRpc;
+import io.ternmq.cluster.peer.Peers;
+import io.ternmq.log.CommitLog;
+import io.ternmq.log.LogEnd;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.apache.ratis.proto.RaftProtos.LogInfoProto;
+import org.apache.ratis.protocol.GroupInfoReply;
+import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides whether a node without a cluster bootstraps one or joins one. A cluster is bootstrapped only if none of its
+ * nodes knows of an existing one: a node whose disk was replaced must neither bootstrap a second cluster nor vote as
+ * if it still had its Raft state. A node with existing data bootstraps alone and the others join it, because Raft does
+ * not know about that data and could elect an empty node.
+ */
+public final class ClusterBootstrap {
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterBootstrap.class);
+    private static final long RESPONSE_TIMEOUT_MS = 5_000;
+    private static final long PAUSE_MS = 100;
+    private static final int LOG_INTERVAL_ROUNDS = 100;
+    private static final long JOIN_PAUSE_MS = 500;
+    private static final int JOIN_LOG_INTERVAL_TRIES = 20;
+    private static final int MISMATCH_ROUNDS = 20;
+
+    private final ClusterSettings settings;
+    private final BooleanSupplier stopped;
+
+    public ClusterBootstrap(ClusterSettings settings, BooleanSupplier stopped) {
+        this.settings = settings;
+        this.stopped = stopped;
+    }
+
+    /** Returns the shard's initial Raft group. All bootstrap nodes compute the same result. */
+    public RaftGroup initialGroup() {
+        List<String> names = settings.bootstrapNodes().stream()
+                .map(NodeAddress::toString)
+                .sorted()
+                .toList();
+        UUID id = UUID.nameUUIDFromBytes(String.join(",", names).getBytes(StandardCharsets.UTF_8));
+        return RaftGroup.valueOf(
+                RaftGroupId.valueOf(id),
+                settings.shard().initialReplicas(settings.bootstrapNodes()).stream()
+                        .map(node -> NodeMembership.peer(NodeMembership.bootstrapId(node), node))
+                        .toList());
+    }
+
+    /** Returns the initial Raft group with this node as its only member. */
+    public RaftGroup singleNodeGroup() {
+        return RaftGroup.valueOf(
+                initialGroup().getGroupId(),
+                NodeMembership.peer(NodeMembership.bootstrapId(settings.own()), settings.own()));
+    }
+
+    /** Returns a fingerprint that is equal for equal logs, and empty for an empty log. */
+    public static String summary(CommitLog log) {
+        LogEnd end = log.end();
+        return end.position() == 0
+                ? ""
+                : "log " + Long.toHexString(log.logId()) + " up to position " + end.position() + ", checksum "
+                        + Integer.toHexString(end.checksum());
+    }
+
+    /**
+     * Blocks until it is known whether to join or to bootstrap.
+     *
+     * @param ownData the {@link #summary} of this node's log
+     * @return the running cluster that one of the nodes belongs to, or null if this node must bootstrap
+     * @throws DifferentSettingsException if another node has different bootstrap settings or different data
+     */
+    @Nullable
+    public RaftGroup findRunning(String ownData) throws IOException {
+        List<NodeAddress> others = new ArrayList<>(settings.bootstrapNodes());
+        others.addAll(settings.join());
+        others.remove(settings.own());
+        Set<NodeAddress> ready = new HashSet<>(); // have responded, and are not queried again until all nodes have
+        NavigableMap<NodeAddress, String> data = new TreeMap<>(NodeAddress.ORDER);
+        data.compute(settings.own(), (node, none) -> ownData.isEmpty() ? null : ownData);
+        String difference = null;
+        int differsFor = 0;
+        for (int round = 0; !stopped.getAsBoolean(); round++) {
+            boolean queriesAll = ready.isEmpty();
+            List<NodeAddress> unreachable = new ArrayList<>();
+            for (NodeAddress node :
+                    others.stream().filter(node -> !ready.contains(node)).toList()) {
+                try {
+                    // Data first: a node stops reporting it once it has a group, and then the next request finds that.
+                    String there = PeerRpc.DATA.call(node, settings.identity());
+                    RaftGroup running = joinable(node);
+                    if (running != null) {
+                        return running;
+                    }
+                    data.compute(node, (same, before) -> there);
+                    difference = difference == null ? difference(node) : difference;
+                    ready.add(node);
+                } catch (IOException e) {
+                    unreachable.add(node);
+                }
+            }
+            boolean isUnanimous =
+                    unreachable.isEmpty() && queriesAll && settings.join().isEmpty();
+            if (difference == null && isUnanimous) {
+                difference = conflict(data);
+            }
+            if (difference != null || !settings.join().isEmpty() || unreachable.isEmpty()) {
+                ready.clear();
+            }
+            if (difference != null) {
+                if (++differsFor == MISMATCH_ROUNDS) { // delayed, so that the other node detects the mismatch too
+                    throw new DifferentSettingsException(difference);
+                }
+            } else if (isUnanimous && (data.isEmpty() || data.firstKey().equals(settings.own()))) {
+                return null;
+            }
+            if (round % LOG_INTERVAL_ROUNDS == 0 && !isUnanimous) {
+                logWaiting(unreachable);
+            }
+            pause(PAUSE_MS);
+        }
+        throw new IOException("stopped while waiting for other nodes");
+    }
+
+    private static @Nullable String conflict(Map<NodeAddress, String> data) {
+        return Set.copyOf(data.values()).size() <= 1
+                ? null
+                : "cluster.nodes: several nodes have different data: " + data
+                        + " (expected: data on one node; start the others with empty data directories)";
+    }
+
+    /** Returns the node's Raft group, or null if it has none or is in a bootstrap that includes this node. */
+    private @Nullable RaftGroup joinable(NodeAddress node) throws IOException {
+        GroupInfoReply info = ShardNodes.groupInfo(node, settings.identity(), RESPONSE_TIMEOUT_MS);
+        if (info == null) {
+            return null;
+        }
+        if (info.getGroup().getPeers().isEmpty()) {
+            throw new IOException(node + " is joining, and does not know the members yet");
+        }
+        boolean isWithoutThisNode = !settings.bootstrapNodes().isEmpty()
+                && !NodeMembership.addresses(info.getGroup().getPeers())
+                        .equals(NodeMembership.addresses(initialGroup().getPeers()));
+        return hasEntries(info) || isWithoutThisNode ? info.getGroup() : null;
+    }
+
+    /**
+     * Blocks until a node reports the layout of the running cluster. In a new cluster, no node does so before the
+     * first election.
+     */
+    public ClusterLayout layout(RaftGroup running) throws IOException {
+        try (var peers = new Peers(running, settings.identity())) {
+            while (true) {
+                try {
+                    return peers.layout(running.getPeers());
+                } catch (IOException e) {
+                    if (stopped.getAsBoolean()) {
+                        throw e;
+                    }
+                }
+                pause(PAUSE_MS);
+            }
+        }
+    }
+
+    /** Describes how another node's bootstrap settings differ from the local ones; null if they match. */
+    private @Nullable String difference(NodeAddress node) throws IOException {
+        if (settings.bootstrapNodes().isEmpty()) {
+            return null;
+        }
+        BootstrapConfig there = BootstrapConfig.fetch(node, settings.identity());
+        return there == null ? null : BootstrapConfig.of(settings).difference(node, there);
+    }
+
+    private void logWaiting(List<NodeAddress> unreachable) {
+        if (settings.join().isEmpty()) {
+            LOG.info("Waiting for {}: a new cluster is bootstrapped once all its nodes are reachable", unreachable);
+        } else {
+            LOG.info("Waiting for {} to respond and to belong to a cluster", settings.join());
+        }
+    }
+
+    /** Returns the Raft group of the shard served at the given address, or null if it does not exist yet. */
+    public static @Nullable RaftGroup running(NodeAddress node, @Nullable NodeIdentity identity) throws IOException {
+        GroupInfoReply info = ShardNodes.groupInfo(node, identity, RESPONSE_TIMEOUT_MS);
+        return info != null && hasEntries(info) ? info.getGroup() : null;
+    }
+
+    private static boolean hasEntries(GroupInfoReply info) {
+        LogInfoProto log = info.getLogInfoProto();
+        return log.hasLastEntry() || log.hasLastSnapshot();
+    }
+
+    /**
+     * Adds this node to the cluster, replacing any member with the same address. Retries while there is no leader or
+     * another change is in progress.
+     *
+     * @param needsVote receives the configuration if a leaderless group already counts this node as a member
+     * @return the committed configuration
+     * @throws IOException if this node is stopped
+     */
+    public RaftGroup join(NodeMembership joining, Consumer<RaftGroup> needsVote) throws IOException {
+        var reconfiguration = new Reconfiguration(settings.identity());
+        RaftPeer own = NodeMembership.peer(joining.id().toString(), settings.own());
+        for (int tries = 0; !stopped.getAsBoolean(); tries++) {
+            try {
+                return reconfiguration.add(joining.group(), own);
+            } catch (IOException rejected) {
+                if (rejected instanceof Reconfiguration.NoLeaderException) {
+                    Optional.ofNullable(reconfiguration.groupWith(joining.group(), joining.id()))
+                            .ifPresent(needsVote);
+                }
+                if (tries % JOIN_LOG_INTERVAL_TRIES == 0) {
+                    LOG.info("The cluster cannot add this node yet, retrying: {}", rejected.getMessage());
+                }
+                pause(JOIN_PAUSE_MS);
+            }
+        }
+        throw new IOException("stopped while joining the cluster");
+    }
+
+    private static void pause(long ms) throws IOException {
+
+        try {
+            // Polling: other machines send no notification when they are up.
+            Thread.sleep(ms);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted while waiting for other nodes", e);
+        }
+    }
+}

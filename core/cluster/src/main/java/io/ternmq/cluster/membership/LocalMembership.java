@@ -1,0 +1,144 @@
+package io.ternmq.cluster.membership;
+
+import io.ternmq.cluster.config.ClusterLayout;
+import io.ternmq.cluster.config.NodeAddress;
+import io.ternmq.cluster.config.NodeMembership;
+import io.ternmq.cluster.peer.Peers;
+import io.ternmq.cluster.storage.RaftStorageFiles;
+import io.ternmq.log.storage.DiskDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.concurrent.ThreadLocalRandom;
+import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Persists this node's Raft identity so that the node can restart after a crash at any step. The file {@code joining}
+ * is written before the node requests to be added, because the group may depend on its vote from then on; {@code node}
+ * replaces it once the change is committed. Thread-safe.
+ */
+public final class LocalMembership {
+    private static final Logger LOG = LoggerFactory.getLogger(LocalMembership.class);
+    private static final String JOINING = "joining";
+
+    private final Path directory;
+    private final NodeAddress own;
+    private @Nullable NodeMembership current;
+    private boolean isJoining;
+
+    public LocalMembership(Path directory, NodeAddress own) throws IOException {
+        this.directory = directory;
+        this.own = own;
+        NodeMembership member = NodeMembership.read(directory);
+        NodeMembership joining = NodeMembership.read(directory, JOINING);
+        this.isJoining = joining != null && (member == null || !member.id().equals(joining.id()));
+        this.current = isJoining ? joining : member;
+        if (!isJoining) {
+            deleteJoining();
+        }
+    }
+
+    /** @return whether the directory has neither a membership nor an unfinished join */
+    public static boolean isAbsent(Path directory) {
+        return !Files.exists(directory.resolve(NodeMembership.FILE)) && !Files.exists(directory.resolve(JOINING));
+    }
+
+    /** @return null until the node bootstraps or begins to join */
+    public synchronized @Nullable NodeMembership find() {
+        return current;
+    }
+
+    public synchronized NodeMembership get() {
+        return Objects.requireNonNull(current, "membership");
+    }
+
+    public synchronized boolean isJoining() {
+        return isJoining;
+    }
+
+    /** Stores a final membership, which ends a join. */
+    public synchronized void store(NodeMembership nodeMembership) throws IOException {
+        nodeMembership.write(directory);
+        current = nodeMembership;
+        isJoining = false;
+        deleteJoining();
+    }
+
+    private void deleteJoining() throws IOException {
+        if (Files.deleteIfExists(directory.resolve(JOINING))) {
+            DiskDirectory.open(directory).fsync();
+        }
+    }
+
+    /**
+     * Assigns a new id, which has never voted, and discards the Raft state of any earlier id. Ratis must not be
+     * running.
+     */
+    public synchronized void beginJoin(RaftGroup group, ClusterLayout layout) throws IOException {
+        String id = NodeMembership.bootstrapId(own) + "_"
+                + Long.toHexString(ThreadLocalRandom.current().nextLong() >>> 32);
+        var joining = new NodeMembership(RaftPeerId.valueOf(id), group, layout, true);
+        joining.write(directory, JOINING);
+        current = joining;
+        isJoining = true;
+        new RaftStorageFiles(directory).setAside();
+    }
+
+    /** Adopts a group that already includes the joining node. Returns true if Ratis must be restarted with it. */
+    public synchronized boolean adopt(RaftGroup group) {
+        NodeMembership before = get();
+        boolean isNew = isJoining && before.group().getPeer(before.id()) == null;
+        if (isNew) {
+            current = before.with(group);
+        }
+        return isNew;
+    }
+
+    /** Follows configuration changes, so that a restart knows the current members. */
+    public synchronized void update(RaftGroup group) throws IOException {
+        NodeMembership before = current;
+        if (before != null
+                && before.hasReplica()
+                && !isJoining
+                && !before.hasSameMembers(group)
+                && group.getPeer(before.id()) != null) {
+            store(before.with(group));
+        }
+    }
+
+    /**
+     * Keeps a node from voting with less Raft state than it has acknowledged. Call before Ratis starts.
+     *
+     * @param appliedIndex the last Raft index that the shard's log has on disk
+     * @throws IOException when the state is lost and no other member is known
+     */
+    public synchronized void checkRaftState(long appliedIndex) throws IOException {
+        NodeMembership member = get();
+        var files = new RaftStorageFiles(directory);
+        String problem = !isJoining && appliedIndex >= 0 && !files.hasMetadata()
+                ? directory.resolve(RaftStorageFiles.DIRECTORY) + " has no Raft metadata"
+                : files.findCorruption();
+        if (problem == null) {
+            return;
+        }
+        int others = Peers.without(member.group(), own).size();
+        if (others == 0) {
+            throw new IOException(
+                    problem + " (expected: intact Raft state). If other nodes are running, start this one with an"
+                            + " empty directory and --join; otherwise run 'tern cluster rescue'");
+        }
+        if (others == 1) {
+            // Every quorum of two includes the other node, and it could not admit a new id alone.
+            LOG.error("{}: the Raft log is fetched from the other node", problem);
+            files.setAside();
+        } else {
+            LOG.error("{}: this node rejoins under a new id", problem);
+            beginJoin(member.group(), member.layout());
+        }
+    }
+}

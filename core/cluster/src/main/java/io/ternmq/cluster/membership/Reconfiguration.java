@@ -1,0 +1,156 @@
+package io.ternmq.cluster.membership;
+
+import io.ternmq.cluster.config.NodeAddress;
+import io.ternmq.cluster.config.NodeIdentity;
+import io.ternmq.cluster.config.NodeMembership;
+import io.ternmq.cluster.peer.Peers;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import org.apache.ratis.client.RaftClient;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
+import org.apache.ratis.protocol.GroupInfoReply;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.SetConfigurationRequest;
+import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
+import org.jspecify.annotations.Nullable;
+
+/** Adds and removes members of a shard's Raft group. Every attempt is bounded in time and may be repeated. Thread-safe. */
+public final class Reconfiguration {
+    private static final long CHANGE_MS_MAX = 15_000;
+
+    private final @Nullable NodeIdentity identity;
+
+    /** @param identity null where nodes do not use TLS */
+    public Reconfiguration(@Nullable NodeIdentity identity) {
+        this.identity = identity;
+    }
+
+    /** No node that responded is the leader. */
+    public static final class NoLeaderException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        private NoLeaderException(String message) {
+            super(message);
+        }
+    }
+
+    /** The Raft leader and its configuration. */
+    public record Leader(RaftPeer peer, long term, RaftGroup group) {}
+
+    /**
+     * Finds the leader, also when it is missing from an outdated list of members.
+     *
+     * @throws NoLeaderException when there is none now
+     */
+    public Leader leader(RaftGroup known) throws NoLeaderException {
+        Set<NodeAddress> members = new LinkedHashSet<>(NodeMembership.addresses(known.getPeers()));
+        Queue<NodeAddress> remaining = new ArrayDeque<>(members);
+        List<NodeAddress> unreachable = new ArrayList<>();
+        Leader newest = null;
+        for (NodeAddress node = remaining.poll(); node != null; node = remaining.poll()) {
+            GroupInfoReply info = info(node, known);
+            if (info == null) {
+                unreachable.add(node);
+                continue;
+            }
+            NodeMembership.addresses(info.getGroup().getPeers()).stream()
+                    .filter(members::add)
+                    .forEach(remaining::add);
+            RoleInfoProto role = info.getRoleInfoProto();
+            long term = role.getLeaderInfo().getTerm();
+            if (role.getRole() == RaftPeerRole.LEADER && (newest == null || term > newest.term())) {
+                newest = new Leader(
+                        NodeMembership.peer(role.getSelf().getId().toStringUtf8(), node), term, info.getGroup());
+            }
+        }
+        if (newest == null) {
+            throw new NoLeaderException("no leader: " + (members.size() - unreachable.size()) + " of " + members.size()
+                    + " nodes respond (expected: a quorum with an elected leader)."
+                    + (unreachable.isEmpty() ? "" : " Start " + unreachable + " again.")
+                    + " If most nodes are lost for good, see 'tern cluster rescue --help'");
+        }
+        return newest;
+    }
+
+    /**
+     * Returns the configuration, committed or not, of a member that already includes the node; null if there is none.
+     */
+    @Nullable
+    RaftGroup groupWith(RaftGroup known, RaftPeerId node) {
+        for (NodeAddress member : NodeMembership.addresses(known.getPeers())) {
+            GroupInfoReply info = info(member, known);
+            if (info != null && info.getGroup().getPeer(node) != null) {
+                return info.getGroup();
+            }
+        }
+        return null;
+    }
+
+    private @Nullable GroupInfoReply info(NodeAddress node, RaftGroup known) {
+        try {
+            GroupInfoReply info = ShardNodes.localGroupInfo(node, identity, Peers.RESPONSE_TIMEOUT_MS);
+            return info != null && info.getGroup().getGroupId().equals(known.getGroupId()) ? info : null;
+        } catch (IOException unreachable) {
+            return null;
+        }
+    }
+
+    /**
+     * Adds a node, replacing any member with the same address.
+     *
+     * @return the committed configuration
+     */
+    public RaftGroup add(RaftGroup known, RaftPeer node) throws IOException {
+        Leader leader = leader(known);
+        List<RaftPeer> members = new ArrayList<>(Peers.without(leader.group(), NodeMembership.address(node)));
+        members.add(node);
+        change(leader, members);
+        return RaftGroup.valueOf(known.getGroupId(), members);
+    }
+
+    /** Removes the member with this address, unless the remaining ones would have no quorum. */
+    public void remove(RaftGroup known, NodeAddress node) throws IOException {
+        Leader leader = leader(known);
+        List<RaftPeer> members = Peers.without(leader.group(), node);
+        List<NodeAddress> unreachable = NodeMembership.addresses(members).stream()
+                .filter(member -> info(member, known) == null)
+                .toList();
+        if (2 * unreachable.size() >= members.size()) {
+            throw new IOException(
+                    "removing " + node + " would leave no quorum, because " + unreachable
+                            + " does not respond (expected: most remaining nodes running; remove or start the unreachable ones first)");
+        }
+        change(leader, members);
+    }
+
+    /** Compare-and-set: rejected when the configuration has changed since it was read. */
+    private void change(Leader leader, List<RaftPeer> members) throws IOException {
+        RaftGroup target = RaftGroup.valueOf(leader.group().getGroupId(), leader.peer());
+        try (RaftClient client = Peers.client(target, identity, CHANGE_MS_MAX)) {
+            RaftClientReply reply = client.admin()
+                    .setConfiguration(SetConfigurationRequest.Arguments.newBuilder()
+                            .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
+                            .setServersInCurrentConf(List.copyOf(leader.group().getPeers()))
+                            .setServersInNewConf(members)
+                            .build());
+            if (!reply.isSuccess()) {
+                throw new IOException(String.valueOf(reply.getException()));
+            }
+        } catch (IOException | StatusRuntimeException e) {
+            Throwable cause = e.getCause() == null ? e : e.getCause();
+            throw new IOException(
+                    NodeMembership.address(leader.peer())
+                            + " did not confirm the membership change (it is safe to repeat): " + cause.getMessage(),
+                    e);
+        }
+    }
+}

@@ -1,0 +1,126 @@
+package io.ternmq.cluster.peer;
+
+import io.ternmq.shard.catalog.Catalog;
+import io.ternmq.shard.catalog.Deletions;
+import io.ternmq.shard.catalog.GroupConfig;
+import io.ternmq.shard.catalog.SettingKey;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.record.GroupPut;
+import io.ternmq.shard.record.RecordInput;
+import io.ternmq.shard.record.RecordOutput;
+import io.ternmq.shard.record.TopicPut;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * A serialized snapshot of a shard's catalog, for nodes without a replica. Layout: deleted topics, deleted groups,
+ * topics, groups, settings. Each list is a count followed by its items in log encoding.
+ */
+public final class CatalogImage {
+    /** A string takes at least 4 bytes. */
+    private static final int ITEM_BYTES_MIN = Integer.BYTES;
+
+    private CatalogImage() {}
+
+    static byte[] encode(Catalog catalog) {
+        var out = new RecordOutput();
+        encode(catalog.deletedTopics(), out); // deletions precede anything re-created under the same name
+        encode(catalog.deletedGroups(), out);
+        List<Topic> topics = List.copyOf(catalog.topics());
+        out.intValue(topics.size());
+        topics.forEach(topic -> new TopicPut(topic.config(), topic.queueNos()).encode(out));
+        List<GroupConfig> groups = List.copyOf(catalog.groups());
+        out.intValue(groups.size());
+        groups.forEach(group -> new GroupPut(group).encode(out));
+        Map<SettingKey, String> settings = Map.copyOf(catalog.settings());
+        out.intValue(settings.size());
+        settings.forEach(
+                (key, value) -> out.string(key.namespace()).string(key.key()).string(value));
+        byte[] image = new byte[out.length()];
+        out.buffer().getBytes(0, image);
+        return image;
+    }
+
+    private static void encode(Deletions deletions, RecordOutput out) {
+        Map<String, Long> all = deletions.after(-1);
+        out.intValue(all.size());
+        all.forEach((name, position) -> out.string(name).longValue(position));
+    }
+
+    /**
+     * Updates a catalog to match the image. Not atomic: concurrent readers see a mix of old and new.
+     *
+     * @param target must have no other writer
+     * @throws IllegalArgumentException if the bytes are not a valid image
+     */
+    public static void apply(byte[] image, Catalog target) {
+        var in = new RecordInput(new UnsafeBuffer(image), 0, image.length);
+        applyDeletions(in, target.deletedTopics(), target::topicDeleted);
+        applyDeletions(in, target.deletedGroups(), target::groupDeleted);
+        applyTopics(in, target);
+        applyGroups(in, target);
+        applySettings(in, target);
+    }
+
+    private static void applyTopics(RecordInput in, Catalog target) {
+        Set<String> removed = names(target.topics(), Topic::name);
+        for (int left = in.count(ITEM_BYTES_MIN); left > 0; left--) {
+            TopicPut read = TopicPut.decode(in);
+            var topic = new Topic(read.config(), read.queueNos());
+            Topic known = target.topic(topic.name());
+            if (known == null
+                    || !known.config().equals(topic.config())
+                    || !Arrays.equals(known.queueNos(), topic.queueNos())) {
+                target.publishTopic(topic.name(), topic);
+            }
+            removed.remove(topic.name());
+        }
+        removed.forEach(name -> target.publishTopic(name, null));
+    }
+
+    private static void applyGroups(RecordInput in, Catalog target) {
+        Set<String> removed = names(target.groups(), GroupConfig::name);
+        for (int left = in.count(ITEM_BYTES_MIN); left > 0; left--) {
+            GroupConfig group = GroupPut.decode(in).config();
+            if (!group.equals(target.group(group.name()))) {
+                target.publishGroup(group.name(), group);
+            }
+            removed.remove(group.name());
+        }
+        removed.forEach(name -> target.publishGroup(name, null));
+    }
+
+    private static void applySettings(RecordInput in, Catalog target) {
+        Set<SettingKey> removed = new HashSet<>(target.settings().keySet());
+        for (int left = in.count(ITEM_BYTES_MIN); left > 0; left--) {
+            var key = new SettingKey(in.string(), in.string());
+            target.publishSetting(key, in.string());
+            removed.remove(key);
+        }
+        removed.forEach(key -> target.publishSetting(key, null));
+    }
+
+    private static void applyDeletions(RecordInput in, Deletions known, BiConsumer<String, Long> deletion) {
+        Map<String, Long> all = known.after(-1);
+        for (int left = in.count(ITEM_BYTES_MIN); left > 0; left--) {
+            String name = in.string();
+            long position = in.longValue();
+            if (!Long.valueOf(position).equals(all.get(name))) {
+                deletion.accept(name, position);
+            }
+        }
+    }
+
+    private static <T> Set<String> names(Collection<T> items, Function<T, String> name) {
+        Set<String> names = new HashSet<>();
+        items.forEach(item -> names.add(name.apply(item)));
+        return names;
+    }
+}

@@ -1,0 +1,58 @@
+package io.ternmq.cluster.peer;
+
+import io.ternmq.cluster.config.NodeAddress;
+import io.ternmq.cluster.peer.Observers.Observer;
+import io.ternmq.shard.catalog.Catalog;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Serves a shard's catalog to nodes without a replica whenever it has changed. Single-threaded. */
+public final class CatalogPages {
+    private final Supplier<Catalog> catalog;
+    private final Observers observers;
+    private @Nullable Catalog encodedCatalog;
+    private long topicsVersion;
+    private long settingsVersion;
+    private byte[] image = new byte[0];
+    private long version;
+
+    /**
+     * @param catalog supplies the current catalog; the instance may change
+     * @param observers records the requesting nodes
+     */
+    public CatalogPages(Supplier<Catalog> catalog, Observers observers) {
+        this.observers = observers;
+        this.catalog = catalog;
+    }
+
+    /** @param status this node's status, taken before the image so that the image is at least as recent */
+    ByteBuffer respond(ByteBuffer request, NodeStatus status) {
+        int offset = (int) request.getLong();
+        long knownVersion = request.getLong();
+        long copiedBytes = request.getLong();
+        observers.onHeartbeat(new Observer(
+                NodeAddress.parse(StandardCharsets.UTF_8.decode(request).toString()), copiedBytes));
+        refresh();
+        boolean isWanted = offset == 0 ? knownVersion != version : knownVersion == version;
+        int end = isWanted ? Math.min(image.length, offset + PeerRequest.BYTES_MAX) : offset;
+        byte[] bytes = isWanted && offset >= 0 && offset < end ? Arrays.copyOfRange(image, offset, end) : new byte[0];
+        return new CatalogPage(status.serves(), status.end().position(), version, image.length, bytes).encode();
+    }
+
+    private void refresh() {
+        Catalog current = catalog.get();
+        long topicsNow = current.version();
+        long settingsNow = current.settingsVersion();
+        if (current != encodedCatalog || topicsNow != topicsVersion || settingsNow != settingsVersion) {
+            image = CatalogImage.encode(current);
+            version = ThreadLocalRandom.current().nextLong(); // random, so it differs between nodes and across restarts
+            encodedCatalog = current;
+            topicsVersion = topicsNow;
+            settingsVersion = settingsNow;
+        }
+    }
+}

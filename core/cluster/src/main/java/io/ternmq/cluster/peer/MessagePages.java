@@ -1,0 +1,148 @@
+package io.ternmq.cluster.peer;
+
+import io.ternmq.cluster.replica.ShardReads;
+import io.ternmq.log.ReadScratch;
+import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.message.MessageRecordLayout;
+import io.ternmq.shard.catalog.Names;
+import io.ternmq.shard.tail.FoundRecord;
+import io.ternmq.shard.tail.LogTail;
+import io.ternmq.shard.tail.TopicSelection;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Encodes a shard's messages for transfer from the leader to a node without a replica. Each message starts with its
+ * size (4).
+ * <pre>
+ *   MESSAGES      from (8), one topic per line; none = all application topics ─► next position (8), messages
+ *   MESSAGES_AT   positions (8 each)                                          ─► as many messages as fit, in order; 0 (4) if deleted
+ * </pre>
+ */
+public final class MessagePages {
+    /** Readers are cached between requests, because each tracks its position in its queues. */
+    private static final int TAILS_MAX = 64;
+
+    private final ShardReads reads;
+    private final ReadScratch scratch = new ReadScratch();
+    private final Map<String, LogTail> tails = new LinkedHashMap<>(16, 0.75f, true) {
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<String, LogTail> eldest) {
+            return size() > TAILS_MAX;
+        }
+    };
+
+    MessagePages(ShardReads reads) {
+        this.reads = reads;
+    }
+
+    /** The topics that another node has requested. */
+    private record RequestedTopics(Set<String> names) implements TopicSelection {
+        @Override
+        public boolean include(String topic) {
+            return names.isEmpty() ? isForApplications(topic) : names.contains(topic);
+        }
+
+        private static boolean isForApplications(String topic) {
+            return !Names.isInternalTopic(topic) && !Names.isRetryTopic(topic) && !Names.isDeadLetterTopic(topic);
+        }
+
+        @Override
+        public long version() {
+            return 0;
+        }
+    }
+
+    // ---- server side (the node with the replica); single-threaded
+
+    ByteBuffer next(ByteBuffer request) throws IOException {
+        long from = request.getLong();
+        String topics = StandardCharsets.UTF_8.decode(request).toString();
+        LogTail tail = tails.computeIfAbsent(
+                topics, text -> new LogTail(new RequestedTopics(text.isEmpty() ? Set.of() : Set.copyOf(lines(text)))));
+        var response = new ByteArrayOutputStream();
+        response.writeBytes(new byte[Long.BYTES]);
+        long end = reads.read(tail, from, record -> write(record, response), scratch);
+        if (end == ShardReads.NOT_OPEN) {
+            throw new IOException("the log is being opened");
+        }
+        return ByteBuffer.wrap(response.toByteArray()).putLong(0, end);
+    }
+
+    private static List<String> lines(String text) {
+        return Arrays.asList(text.split("\n", -1));
+    }
+
+    private static void write(MessageRecord record, ByteArrayOutputStream response) {
+        byte[] bytes = new byte[record.totalSize()];
+        record.buffer().getBytes(record.recordIndex(), bytes);
+        response.writeBytes(bytes);
+    }
+
+    ByteBuffer at(ByteBuffer request) throws IOException {
+        var response = new ByteArrayOutputStream();
+        boolean fits = true;
+        while (request.remaining() >= Long.BYTES && fits) {
+            int before = response.size();
+            boolean isKnown =
+                    reads.find(new long[] {request.getLong()}, (i, record) -> write(record, response), scratch);
+            if (!isKnown) {
+                throw new IOException("this node does not have the message yet");
+            }
+            if (response.size() == before) {
+                response.writeBytes(new byte[Integer.BYTES]);
+            }
+            fits = response.size() < PeerRequest.BYTES_MAX;
+        }
+        return ByteBuffer.wrap(response.toByteArray());
+    }
+
+    // ---- requesting side
+
+    public static byte[] request(long from, Collection<String> topics) {
+        byte[] text = String.join("\n", topics).getBytes(StandardCharsets.UTF_8);
+        return PeerRequest.MESSAGES.with(
+                ByteBuffer.allocate(Long.BYTES + text.length).putLong(from).put(text));
+    }
+
+    public static byte[] request(long[] positions, int begin) {
+        ByteBuffer rest = ByteBuffer.allocate(Long.BYTES * (positions.length - begin));
+        rest.asLongBuffer().put(positions, begin, positions.length - begin);
+        return PeerRequest.MESSAGES_AT.with(rest);
+    }
+
+    /** Passes each message of a response to the consumer. */
+    public static void read(ByteBuffer response, Consumer<MessageRecord> consumer) {
+        int unused = read(response, 0, (i, record) -> consumer.accept(record));
+    }
+
+    /** Returns the index after the last position that the response covers. */
+    public static int read(ByteBuffer response, int begin, FoundRecord found) {
+        byte[] bytes = new byte[response.remaining()];
+        response.get(bytes);
+        UnsafeBuffer records = new UnsafeBuffer(bytes);
+        MessageRecord record = new MessageRecord();
+        int index = begin;
+        int at = 0;
+        while (at < bytes.length) {
+            int size = records.getInt(at + MessageRecordLayout.TOTAL_SIZE, ByteOrder.BIG_ENDIAN);
+            if (size > 0) {
+                found.found(index, record.wrap(records, at, size));
+            }
+            at += Math.max(size, Integer.BYTES);
+            index++;
+        }
+        return index;
+    }
+}

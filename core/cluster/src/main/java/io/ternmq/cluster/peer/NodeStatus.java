@@ -1,0 +1,122 @@
+package io.ternmq.cluster.peer;
+
+import io.ternmq.cluster.config.ClusterLayout;
+import io.ternmq.cluster.config.NodeAddress;
+import io.ternmq.cluster.peer.Observers.Observer;
+import io.ternmq.cluster.storage.AppliedIndex;
+import io.ternmq.log.LogEnd;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The status that a node reports to its peers.
+ *
+ * @param address its client address
+ * @param serves whether it is the leader and serves clients
+ * @param ports its listener ports, in the same order on all nodes
+ * @param logId the id of its log
+ * @param startPosition the start of its log
+ * @param end the committed end of its log
+ * @param flushed the last flushed Raft index
+ * @param applied the last Raft index in its log
+ * @param shards the number of shards; 1 from older versions
+ * @param freeBytes free disk space; 0 from older versions
+ * @param timeMs its clock in epoch milliseconds; 0 from older versions
+ * @param replicas the replication factor, as in {@link ClusterLayout}
+ * @param observers observers that have polled it recently
+ */
+public record NodeStatus(
+        String address,
+        boolean serves,
+        List<Integer> ports,
+        long logId,
+        long startPosition,
+        LogEnd end,
+        AppliedIndex flushed,
+        AppliedIndex applied,
+        int shards,
+        long freeBytes,
+        long timeMs,
+        int replicas,
+        List<Observer> observers) {
+    private static final int FORMAT = 1;
+
+    byte[] encode() {
+        var bytes = new ByteArrayOutputStream();
+        try (var out = new DataOutputStream(bytes)) {
+            out.writeInt(FORMAT);
+            out.writeUTF(address);
+            out.writeBoolean(serves);
+            out.writeInt(ports.size());
+            for (int port : ports) {
+                out.writeInt(port);
+            }
+            out.writeLong(logId);
+            out.writeLong(startPosition);
+            out.writeLong(end.position());
+            out.writeLong(end.entryIndex());
+            out.writeInt(end.checksum());
+            flushed.write(out);
+            applied.write(out);
+            out.writeInt(shards);
+            out.writeLong(freeBytes);
+            out.writeLong(timeMs);
+            out.writeInt(replicas);
+            out.writeInt(observers.size());
+            for (Observer observer : observers) {
+                out.writeUTF(observer.node().toString());
+                out.writeLong(observer.copiedBytes());
+            }
+        } catch (IOException e) {
+            throw new IllegalStateException("bytes in memory", e);
+        }
+        return bytes.toByteArray();
+    }
+
+    static NodeStatus decode(byte[] bytes) throws IOException {
+        var in = new DataInputStream(new ByteArrayInputStream(bytes));
+        int format = in.readInt();
+        if (format != FORMAT) {
+            throw new IOException("status of a node: format " + format + " (expected: " + FORMAT
+                    + "; the nodes run different versions of TernMQ)");
+        }
+        String address = in.readUTF();
+        boolean serves = in.readBoolean();
+        List<Integer> ports = new ArrayList<>();
+        for (int left = in.readInt(); left > 0; left--) {
+            ports.add(in.readInt());
+        }
+        long logId = in.readLong();
+        long startPosition = in.readLong();
+        var end = new LogEnd(in.readLong(), in.readLong(), in.readInt());
+        AppliedIndex flushed = AppliedIndex.read(in);
+        AppliedIndex applied = AppliedIndex.read(in);
+        int shards = in.available() >= Integer.BYTES ? in.readInt() : 1;
+        long freeBytes = in.available() >= Long.BYTES ? in.readLong() : 0;
+        long timeMs = in.available() >= Long.BYTES ? in.readLong() : 0;
+        int replicas = in.available() >= Integer.BYTES ? in.readInt() : ClusterLayout.EVERY_NODE;
+        List<Observer> observers = new ArrayList<>();
+        for (int left = in.available() >= Integer.BYTES ? in.readInt() : 0; left > 0; left--) {
+            observers.add(new Observer(NodeAddress.parse(in.readUTF()), in.readLong()));
+        }
+        return new NodeStatus(
+                address,
+                serves,
+                List.copyOf(ports),
+                logId,
+                startPosition,
+                end,
+                flushed,
+                applied,
+                shards,
+                freeBytes,
+                timeMs,
+                replicas,
+                List.copyOf(observers));
+    }
+}

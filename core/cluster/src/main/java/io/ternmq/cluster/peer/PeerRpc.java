@@ -1,0 +1,141 @@
+package io.ternmq.cluster.peer;
+
+import io.ternmq.cluster.config.NodeAddress;
+import io.ternmq.cluster.config.NodeIdentity;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
+import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.grpc.GrpcUtil;
+import org.apache.ratis.thirdparty.io.grpc.CallOptions;
+import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
+import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
+import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
+import org.apache.ratis.thirdparty.io.grpc.netty.NegotiationType;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
+import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
+import org.apache.ratis.thirdparty.io.grpc.stub.ServerCalls;
+import org.jspecify.annotations.Nullable;
+
+/** Text RPCs on the Ratis port between nodes that do not (yet) share a Raft group. */
+public enum PeerRpc {
+    /** Returns the node's bootstrap configuration: {@code BootstrapConfig}. */
+    TERMS("io.ternmq.Founding", "Terms"),
+    /** Returns the replicas of a shard that the node does not have: {@code NodeMembership}. */
+    MEMBERS("io.ternmq.Shard", "Members"),
+    /** Requests the node to add a replica: it starts copying the shard and reports its state. */
+    TAKE("io.ternmq.Replica", "Take"),
+
+    /** Returns a fingerprint of the log that the node brings to a bootstrap; empty for an empty log. */
+    DATA("io.ternmq.BootstrapData", "Summary"),
+
+    /** Compares or shares the encryption key for user secrets: {@code ShardHost.respondToKeyRequest}. */
+    KEY("io.ternmq.Key", "Exchange"),
+
+    /** A notification that the leader, whose id is the request, is about to transfer leadership. */
+    TRANSFER("io.ternmq.Transfer", "Announce");
+
+    private static final long RESPONSE_TIMEOUT_MS = 5_000;
+
+    private final String service;
+    private final String method;
+
+    PeerRpc(String service, String method) {
+        this.service = service;
+        this.method = method;
+    }
+
+    private MethodDescriptor<String, String> descriptor() {
+        return MethodDescriptor.<String, String>newBuilder()
+                .setType(MethodDescriptor.MethodType.UNARY)
+                .setFullMethodName(MethodDescriptor.generateFullMethodName(service, method))
+                .setRequestMarshaller(new Text())
+                .setResponseMarshaller(new Text())
+                .build();
+    }
+
+    /**
+     * Configures the gRPC server that is built with these parameters.
+     *
+     * @param responses map a request to its response; an empty response means none
+     * @param interceptor sees all calls, including Ratis' own
+     */
+    public static void register(
+            Map<PeerRpc, UnaryOperator<String>> responses, ServerInterceptor interceptor, Parameters parameters) {
+        GrpcConfigKeys.Server.setServicesCustomizer(parameters, (server, types) -> {
+            responses.forEach((rpc, response) -> server.addService(rpc.serviceDefinition(response)));
+            return server.intercept(interceptor);
+        });
+    }
+
+    private ServerServiceDefinition serviceDefinition(UnaryOperator<String> text) {
+        return ServerServiceDefinition.builder(service)
+                .addMethod(descriptor(), ServerCalls.asyncUnaryCall((request, response) -> {
+                    response.onNext(text.apply(request));
+                    response.onCompleted();
+                }))
+                .build();
+    }
+
+    /**
+     * Returns the node's response; null if it is empty or the node runs an earlier version. Throws if the node is
+     * unreachable.
+     */
+    @Nullable
+    public String call(NodeAddress node, @Nullable NodeIdentity identity) throws IOException {
+        return call(node, identity, "", RESPONSE_TIMEOUT_MS);
+    }
+
+    @Nullable
+    public String call(NodeAddress node, @Nullable NodeIdentity identity, String request, long timeoutMs)
+            throws IOException {
+        NodeAddress peerAddress = node.peerAddress();
+        NettyChannelBuilder builder = NettyChannelBuilder.forAddress(peerAddress.host(), peerAddress.port());
+        if (identity == null) {
+            builder.negotiationType(NegotiationType.PLAINTEXT);
+        } else {
+            builder.sslContext(GrpcUtil.buildSslContextForClient(GrpcConfigKeys.TLS.conf(identity.parameters())));
+        }
+        ManagedChannel channel = builder.build();
+        try {
+            String result = ClientCalls.blockingUnaryCall(
+                    channel,
+                    descriptor(),
+                    CallOptions.DEFAULT.withDeadlineAfter(timeoutMs, TimeUnit.MILLISECONDS),
+                    request);
+            return result.isEmpty() ? null : result;
+        } catch (StatusRuntimeException e) {
+            if (e.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
+                return null;
+            }
+            throw new IOException(node + " does not respond: " + e.getStatus().getCode(), e);
+        } finally {
+            var unused = channel.shutdownNow();
+        }
+    }
+
+    private static final class Text implements MethodDescriptor.Marshaller<String> {
+        @Override
+        public InputStream stream(String value) {
+            return new ByteArrayInputStream(value.getBytes(StandardCharsets.UTF_8));
+        }
+
+        @Override
+        public String parse(InputStream stream) {
+            try {
+                return new String(stream.readAllBytes(), StandardCharsets.UTF_8);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+    }
+}

@@ -1,0 +1,128 @@
+package io.ternmq.cluster.peer;
+
+import io.ternmq.cluster.replica.ShardReads;
+import io.ternmq.log.CommitLog;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+import org.jspecify.annotations.Nullable;
+
+/** Serves peer requests for this node's status and log data, one at a time, on a thread that is never interrupted. */
+public final class PeerService implements AutoCloseable {
+    private final Supplier<@Nullable CommitLog> log;
+    private final Supplier<NodeStatus> status;
+    private final Path directory;
+    private final Predicate<String> startTransfer;
+    private final CatalogPages catalog;
+    private final ShardReads reads;
+    /** Created on the first request for messages. */
+    private @Nullable MessagePages messages;
+
+    private final ExecutorService reader = Executors.newSingleThreadExecutor(task -> {
+        Thread thread = new Thread(task, "tern-peer-reader");
+        thread.setDaemon(true);
+        return thread;
+    });
+
+    /**
+     * @param directory the shard directory, which holds the checkpoints
+     * @param startTransfer starts a leadership transfer to the given node id; false if this node is not the leader
+     */
+    public PeerService(
+            Supplier<@Nullable CommitLog> log,
+            Supplier<NodeStatus> status,
+            Path directory,
+            Predicate<String> startTransfer,
+            CatalogPages catalog,
+            ShardReads reads) {
+        this.log = log;
+        this.status = status;
+        this.directory = directory;
+        this.startTransfer = startTransfer;
+        this.catalog = catalog;
+        this.reads = reads;
+    }
+
+    public CompletableFuture<Message> respond(Message request) {
+        ByteBuffer bytes = request.getContent().asReadOnlyByteBuffer();
+        return CompletableFuture.supplyAsync(
+                () -> Message.valueOf(UnsafeByteOperations.unsafeWrap(respond(bytes))), reader);
+    }
+
+    private ByteBuffer respond(ByteBuffer request) {
+        try {
+            return switch (PeerRequest.of(request)) {
+                case STATUS -> ByteBuffer.wrap(status.get().encode());
+                case LOG -> log(request.getLong());
+                case CHECKPOINT -> checkpoint(request.getLong());
+                case HAND_OVER -> transferLeadership(request);
+                case CATALOG -> catalog.respond(request, status.get());
+                case MESSAGES -> messages().next(request);
+                case MESSAGES_AT -> messages().at(request);
+            };
+        } catch (IOException e) {
+            throw new CompletionException(e);
+        }
+    }
+
+    private MessagePages messages() {
+        MessagePages known = messages;
+        if (known == null) {
+            known = new MessagePages(reads);
+            messages = known;
+        }
+        return known;
+    }
+
+    private ByteBuffer transferLeadership(ByteBuffer request) {
+        long unused = request.getLong();
+        String to = StandardCharsets.UTF_8.decode(request).toString();
+        return ByteBuffer.wrap(new byte[] {(byte) (startTransfer.test(to) ? 1 : 0)});
+    }
+
+    private ByteBuffer log(long position) throws IOException {
+        ByteBuffer response =
+                ByteBuffer.allocate(Long.BYTES + PeerRequest.BYTES_MAX).position(Long.BYTES);
+        long begin = openLog().copyBytes(position, response);
+        return begin < 0 ? ByteBuffer.allocate(0) : response.flip().putLong(0, begin);
+    }
+
+    private ByteBuffer checkpoint(long offset) throws IOException {
+        String name = openLog().newestCheckpoint();
+        if (name == null) {
+            return ByteBuffer.allocate(0);
+        }
+        byte[] nameBytes = name.getBytes(StandardCharsets.UTF_8);
+        int header = Long.BYTES + Integer.BYTES + nameBytes.length;
+        ByteBuffer response = ByteBuffer.allocate(header + PeerRequest.BYTES_MAX);
+        try (FileChannel file = FileChannel.open(directory.resolve(name), StandardOpenOption.READ)) {
+            response.putLong(file.size()).putInt(nameBytes.length).put(nameBytes);
+            int unused = file.read(response, offset);
+        }
+        return response.flip();
+    }
+
+    private CommitLog openLog() throws IOException {
+        CommitLog current = log.get();
+        if (current == null) {
+            throw new IOException("the log is being opened");
+        }
+        return current;
+    }
+
+    @Override
+    public void close() {
+        reader.shutdown();
+    }
+}

@@ -1,0 +1,123 @@
+package io.ternmq.cluster.peer;
+
+import io.ternmq.cluster.config.NodeAddress;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.util.SizeInBytes;
+import org.apache.ratis.util.TimeDuration;
+
+/** The Ratis configuration. The Ratis defaults are tuned for many groups and large heaps. */
+public final class RatisSettings {
+    /**
+     * Maximum batch payload per Raft entry. Most batches are smaller; Ratis allocates three buffers of the largest
+     * entry size.
+     */
+    public static final int PART_BYTES_MAX = 2 * 1024 * 1024;
+
+    private static final SizeInBytes ENTRY_MAX = SizeInBytes.valueOf(PART_BYTES_MAX + 64 * 1024);
+
+    private static final long SEGMENT_BYTES_MIN = ENTRY_MAX.getSize() + 64 * 1024;
+    private static final long SEGMENT_BYTES_MAX = 8L << 20;
+    private static final int SHARD_HEAP_PER_SEGMENT = 24;
+
+    private static final SizeInBytes MESSAGE_MAX = SizeInBytes.valueOf("15MB");
+
+    private static final TimeUnit MS = TimeUnit.MILLISECONDS;
+    /** Each snapshot purges the Raft entries that {@code RaftLogRetention} does not retain. */
+    private static final long SNAPSHOT_EVERY_BATCHES = 32;
+
+    /**
+     * Pairs of delay and count for reconnecting to a follower. The default backs off to 5 s, which leaves a restarted
+     * node without a leader for that long, and gives up after 1,030 attempts.
+     */
+    private static final String RETRY_POLICY = "1ms,10, 200ms," + Integer.MAX_VALUE;
+
+    /**
+     * A strong reference keeps the log level. gRPC would otherwise print startup messages to standard error, bypassing
+     * our log.
+     */
+    private static final Logger GRPC = Logger.getLogger("org.apache.ratis.thirdparty");
+
+    static {
+        GRPC.setLevel(Level.SEVERE);
+    }
+
+    private RatisSettings() {}
+
+    /** @param shardHeapBytes the maximum heap, divided by the number of shards */
+    public static RaftProperties server(
+            Path directory, NodeAddress listen, long electionTimeoutMs, long shardHeapBytes) {
+        RaftProperties properties = client();
+        RaftServerConfigKeys.setStorageDir(properties, List.of(directory.toFile()));
+        GrpcConfigKeys.Server.setHost(properties, listen.host());
+        GrpcConfigKeys.Server.setPort(properties, listen.port());
+        elections(properties, electionTimeoutMs);
+        log(properties, SizeInBytes.valueOf(segmentBytes(shardHeapBytes)));
+        threads(properties);
+        return properties;
+    }
+
+    static RaftProperties client() {
+        var properties = new RaftProperties();
+        GrpcConfigKeys.setMessageSizeMax(properties, MESSAGE_MAX);
+        return properties;
+    }
+
+    private static void elections(RaftProperties properties, long timeoutMs) {
+        RaftServerConfigKeys.Rpc.setTimeoutMin(properties, TimeDuration.valueOf(timeoutMs / 2, MS));
+        RaftServerConfigKeys.Rpc.setTimeoutMax(properties, TimeDuration.valueOf(timeoutMs, MS));
+        RaftServerConfigKeys.Rpc.setRequestTimeout(properties, TimeDuration.valueOf(2 * timeoutMs, MS));
+        // otherwise a leader that briefly lost its followers cannot be a candidate for 10 s
+        RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, TimeDuration.valueOf(timeoutMs, MS));
+        // a joining node copies the log first, so only the latest batches are missing
+        RaftServerConfigKeys.setStagingTimeout(properties, TimeDuration.valueOf(60, TimeUnit.SECONDS));
+        // pauses are normal on a busy machine and do not each deserve a warning
+        RaftServerConfigKeys.setSleepDeviationThreshold(properties, TimeDuration.valueOf(timeoutMs, MS));
+        // by default Ratis shuts down after a pause of 60 s; a paused node only has to step down and catch up
+        RaftServerConfigKeys.setCloseThreshold(properties, TimeDuration.valueOf(365, TimeUnit.DAYS));
+    }
+
+    /** Ratis keeps the open segment and about one closed one on the heap, outside the memory budget. */
+    static long segmentBytes(long shardHeapBytes) {
+        return Math.max(SEGMENT_BYTES_MIN, Math.min(SEGMENT_BYTES_MAX, shardHeapBytes / SHARD_HEAP_PER_SEGMENT));
+    }
+
+    private static void log(RaftProperties properties, SizeInBytes segment) {
+        // A torn tail must not prevent startup. Corruption is detected earlier, by RaftSegmentCheck.
+        RaftServerConfigKeys.Log.setCorruptionPolicy(
+                properties, RaftServerConfigKeys.Log.CorruptionPolicy.WARN_AND_RETURN);
+        RaftServerConfigKeys.Log.setSegmentSizeMax(properties, segment);
+        RaftServerConfigKeys.Log.setPreallocatedSize(properties, SizeInBytes.valueOf(segment.getSize() / 2));
+        RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 2);
+        RaftServerConfigKeys.Log.setSegmentCacheSizeMax(properties, segment);
+        RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf(ENTRY_MAX.getSize() + Long.BYTES));
+        RaftServerConfigKeys.Log.setLogMetadataEnabled(
+                properties,
+                false); // otherwise a metadata entry follows each batch. Below: a batch that is resent while it is
+        // being written is acknowledged when that write completes, not from memory.
+        RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, true);
+        RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);
+        RaftServerConfigKeys.Log.setPurgeGap(properties, 1);
+        RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, ENTRY_MAX);
+        RaftServerConfigKeys.Log.Appender.setInstallSnapshotEnabled(
+                properties, false); // the shard's log is the snapshot
+        RaftServerConfigKeys.Log.Appender.setWaitTimeMin(
+                properties, TimeDuration.valueOf(0, MS)); // otherwise every batch is delayed
+        RaftServerConfigKeys.Log.Appender.setRetryPolicy(properties, RETRY_POLICY);
+        RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, true);
+        RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, SNAPSHOT_EVERY_BATCHES);
+        RaftServerConfigKeys.Snapshot.setCreationGap(properties, 1);
+        RaftServerConfigKeys.RetryCache.setExpiryTime(
+                properties, TimeDuration.valueOf(2_000, MS)); // the cache holds batches in memory
+    }
+
+    private static void threads(RaftProperties properties) {
+        GrpcConfigKeys.Server.setAsyncRequestThreadPoolSize(properties, 4);
+    }
+}

@@ -1,0 +1,308 @@
+package io.ternmq.cluster.proxy;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.util.concurrent.GlobalEventExecutor;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A TCP proxy that lets any node accept any client: while another node is the leader, each connection is forwarded
+ * byte for byte to the corresponding port of the leader. Clients that connect during an election wait for the next
+ * leader. Thread-safe.
+ */
+public final class LeaderProxy implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(LeaderProxy.class);
+    /** Further connections are rejected; the leader has its own limit. */
+    private static final int CONNECTIONS_MAX = 8_192;
+
+    private static final long RETRY_MS = 50;
+    private static final long WAIT_MS_MAX = 3_000;
+    private static final int CONNECT_MS_MAX = 1_000;
+    /** Grace period for in-flight requests at shutdown. */
+    private static final long DRAIN_TIMEOUT_MS = 1_000;
+
+    private final String host;
+    private final List<Integer> ports;
+    private final Supplier<@Nullable ServingNode> leader;
+    private final BooleanSupplier expectsLeader;
+    private final @Nullable Fallback fallback;
+    private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+    private final List<Socket> reserved = new ArrayList<>();
+    private final ChannelGroup listening = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
+    /** Set while listening. A closed port is only guaranteed to be free once this event loop has terminated. */
+    private @Nullable EventLoopGroup acceptor;
+
+    private final ChannelGroup clients = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
+    /** Event loop only. */
+    private final Set<ProxyConnection> proxied = new HashSet<>();
+
+    private final AtomicLong waitingBytes = new AtomicLong();
+
+    /**
+     * The leader's client endpoints.
+     *
+     * @param host host name or address
+     * @param ports in the same order on all nodes
+     */
+    public record ServingNode(String host, List<Integer> ports) {}
+
+    /**
+     * Serves clients locally when there is no leader, instead of disconnecting them.
+     *
+     * @param isUrgent decides from a client's first bytes whether it must not wait for an election
+     * @param handlers installs the handlers that serve a connection
+     */
+    public record Fallback(Predicate<ByteBuf> isUrgent, Consumer<Channel> handlers) {}
+
+    /**
+     * Creates a proxy that is not listening yet.
+     *
+     * @param host the bind address
+     * @param ports in the same order on all nodes; 0 is skipped
+     * @param leader called for each connection and must not block; null while no leader is known
+     * @param expectsLeader whether to wait for the next leader; otherwise clients are disconnected immediately, so
+     *     that they try another node
+     */
+    public LeaderProxy(
+            String host, List<Integer> ports, Supplier<@Nullable ServingNode> leader, BooleanSupplier expectsLeader) {
+        this(host, ports, leader, expectsLeader, null);
+    }
+
+    /** Creates a proxy with an optional fallback. */
+    public LeaderProxy(
+            String host,
+            List<Integer> ports,
+            Supplier<@Nullable ServingNode> leader,
+            BooleanSupplier expectsLeader,
+            @Nullable Fallback fallback) {
+        this.fallback = fallback;
+        this.host = host;
+        this.ports = ports;
+        this.leader = leader;
+        this.expectsLeader = expectsLeader;
+    }
+
+    /**
+     * Binds the ports without listening, to hold them until this proxy or the local server listens. Connections are
+     * rejected meanwhile.
+     *
+     * @throws IOException if a port is in use
+     */
+    public synchronized void reserve() throws IOException {
+        if (acceptor != null) {
+            stopListening();
+        }
+        for (int port : ports) {
+            if (port != 0 && reserved.stream().noneMatch(socket -> socket.getLocalPort() == port)) {
+                var socket = new Socket();
+                reserved.add(socket);
+                socket.setReuseAddress(true);
+                try {
+                    socket.bind(new InetSocketAddress(host, port));
+                } catch (IOException e) {
+                    releaseReserved();
+                    throw bindFailure(port, e);
+                }
+            }
+        }
+    }
+
+    private void releaseReserved() {
+        for (Socket socket : reserved) {
+            try {
+                socket.close();
+            } catch (IOException e) {
+                LOG.debug("Failed to release reserved port {}", socket.getLocalPort(), e);
+            }
+        }
+        reserved.clear();
+    }
+
+    private IOException bindFailure(int port, Throwable cause) {
+        return new IOException(host + ":" + port + " cannot be listened on: " + cause.getMessage(), cause);
+    }
+
+    /**
+     * Starts listening on the client ports, unless already listening.
+     *
+     * @throws IOException if a port is in use
+     */
+    public synchronized void listen() throws IOException {
+        if (acceptor != null) {
+            return;
+        }
+        var loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+        acceptor = loop;
+        releaseReserved();
+        for (int i = 0; i < ports.size(); i++) {
+            if (ports.get(i) != 0 && ports.indexOf(ports.get(i)) == i) {
+                listen(loop, ports.get(i), i);
+            }
+        }
+    }
+
+    /** Releases the ports. Existing connections stay open, and waiting clients are forwarded to the next leader. */
+    public synchronized void stopListening() {
+        releaseReserved();
+        EventLoopGroup loop = acceptor;
+        acceptor = null;
+        if (loop != null) {
+            listening.close().awaitUninterruptibly();
+            loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+        }
+    }
+
+    /** Runs a task periodically on the proxy's event loop until the proxy is closed. */
+    public void scheduleRepeating(long intervalMs, Runnable work) {
+        var unused = loops.scheduleWithFixedDelay(work, intervalMs, intervalMs, TimeUnit.MILLISECONDS);
+    }
+
+    private void listen(EventLoopGroup loop, int port, int portIndex) throws IOException {
+        ChannelFuture bound = new ServerBootstrap()
+                .group(loop, loops)
+                .channel(NioServerSocketChannel.class)
+                .option(ChannelOption.SO_REUSEADDR, true)
+                .childOption(ChannelOption.AUTO_READ, false)
+                .childOption(ChannelOption.TCP_NODELAY, true)
+                .childHandler(new ChannelInitializer<SocketChannel>() {
+                    @Override
+                    protected void initChannel(SocketChannel client) {
+                        accept(client, portIndex);
+                    }
+                })
+                .bind(new InetSocketAddress(host, port))
+                .awaitUninterruptibly();
+        if (!bound.isSuccess()) {
+            stopListening();
+            throw bindFailure(port, bound.cause());
+        }
+        listening.add(bound.channel());
+    }
+
+    private void accept(Channel client, int portIndex) {
+        if (clients.size() >= CONNECTIONS_MAX) {
+            var unused = client.close();
+            return;
+        }
+        clients.add(client);
+        client.pipeline().addLast(new WaitingClient(waitingBytes));
+        connect(client, portIndex, 0);
+    }
+
+    /** Connects to the leader, waiting for one about as long as clients do. */
+    private void connect(Channel client, int portIndex, long waitedMs) {
+        ServingNode node = leader.get();
+        int port =
+                node != null && portIndex < node.ports().size() ? node.ports().get(portIndex) : 0;
+        if (!client.isActive() && waitedMs > 0) {
+            return;
+        }
+        if (node == null || port == 0) {
+            retry(client, portIndex, waitedMs);
+            return;
+        }
+        new Bootstrap()
+                .group(client.eventLoop())
+                .channel(NioSocketChannel.class)
+                .option(ChannelOption.AUTO_READ, false)
+                .option(ChannelOption.TCP_NODELAY, true)
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MS_MAX)
+                .handler(new ChannelInboundHandlerAdapter())
+                .connect(node.host(), port)
+                .addListener((ChannelFutureListener) connected -> {
+                    if (connected.isSuccess() && !node.equals(leader.get())) {
+                        var unused = connected.channel().close(); // no longer the leader
+                        retry(client, portIndex, waitedMs);
+                    } else if (connected.isSuccess()) {
+                        proxy(client, connected.channel());
+                    } else {
+                        retry(client, portIndex, waitedMs);
+                    }
+                });
+    }
+
+    private void retry(Channel client, int portIndex, long waitedMs) {
+        boolean givesUp = waitedMs >= WAIT_MS_MAX || !expectsLeader.getAsBoolean();
+        WaitingClient waiting = client.pipeline().get(WaitingClient.class);
+        if (fallback != null && waiting != null && (givesUp || waiting.beginsWith(fallback.isUrgent()))) {
+            serveHere(client, waiting, fallback);
+        } else if (givesUp) {
+            var unused = client.close();
+        } else {
+            var unused = client.eventLoop()
+                    .schedule(() -> connect(client, portIndex, waitedMs + RETRY_MS), RETRY_MS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private static void serveHere(Channel client, WaitingClient waiting, Fallback fallback) {
+        List<ByteBuf> received = new ArrayList<>();
+        for (ByteBuf part = waiting.next(); part != null; part = waiting.next()) {
+            received.add(part);
+        }
+        client.pipeline().remove(waiting);
+        fallback.handlers().accept(client);
+        received.forEach(client.pipeline()::fireChannelRead);
+        client.config().setAutoRead(true);
+    }
+
+    private void proxy(Channel client, Channel server) {
+        if (!client.isActive()) {
+            var unused = server.close();
+            return;
+        }
+        var pair = new ProxyConnection(client, server);
+        proxied.add(pair);
+        server.closeFuture().addListener(closed -> proxied.remove(pair));
+        pair.begin(client.pipeline().get(WaitingClient.class));
+    }
+
+    /** Closes the connections to a former leader, so that clients reconnect. */
+    public void closeProxiedConnections() {
+        loops.execute(() -> List.copyOf(proxied).forEach(ProxyConnection::close));
+    }
+
+    /** Releases the ports and closes all connections. In-flight requests get a short grace period. */
+    @Override
+    public void close() {
+        if (loops.isShuttingDown()) {
+            return;
+        }
+        stopListening();
+        clients.close(client -> client.pipeline().get(WaitingClient.class) != null)
+                .awaitUninterruptibly();
+        loops.execute(() -> List.copyOf(proxied).forEach(ProxyConnection::closeAfterResponse));
+        boolean unused = clients.newCloseFuture().awaitUninterruptibly(DRAIN_TIMEOUT_MS);
+        clients.close().awaitUninterruptibly();
+        loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+    }
+}

@@ -1,0 +1,92 @@
+package io.ternmq.cluster.proxy;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+
+/**
+ * Proxies a client connection to the leader, with back-pressure in both directions. Closing one side closes the other.
+ * Confined to the event loop shared by both channels.
+ */
+final class ProxyConnection {
+    private final Channel client;
+    private final Channel server;
+    /** The client has sent data and no response has arrived since. */
+    private boolean isAwaitingResponse;
+
+    private boolean isClosing;
+
+    ProxyConnection(Channel client, Channel server) {
+        this.client = client;
+        this.server = server;
+    }
+
+    /** @param buffered the bytes that the client has sent so far */
+    void begin(WaitingClient buffered) {
+        for (ByteBuf part = buffered.next(); part != null; part = buffered.next()) {
+            isAwaitingResponse = true;
+            var unused = server.write(part);
+        }
+        server.flush();
+        client.pipeline().replace(buffered, null, new Pipe(server, true));
+        server.pipeline().addLast(new Pipe(client, false));
+        client.read();
+        server.read();
+    }
+
+    /** Closes both channels, after the pending response if there is one. */
+    void closeAfterResponse() {
+        isClosing = true;
+        if (!isAwaitingResponse) {
+            close();
+        }
+    }
+
+    void close() {
+        var unused = server.close();
+    }
+
+    private void onForwarded(boolean isRequest) {
+        isAwaitingResponse = isRequest;
+        if (isClosing && !isRequest) {
+            close();
+        }
+    }
+
+    private final class Pipe extends ChannelInboundHandlerAdapter {
+        private final Channel other;
+        private final boolean isFromClient;
+
+        Pipe(Channel other, boolean isFromClient) {
+            this.other = other;
+            this.isFromClient = isFromClient;
+        }
+
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object bytes) {
+            other.writeAndFlush(bytes).addListener((ChannelFutureListener) written -> {
+                if (written.isSuccess()) {
+                    context.channel().read();
+                    onForwarded(isFromClient);
+                } else {
+                    var unused = context.close();
+                }
+            });
+        }
+
+        @Override
+        public void channelInactive(ChannelHandlerContext context) {
+            if (other.isActive()) {
+                other.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+            }
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            var unused = context.close();
+        }
+    }
+}

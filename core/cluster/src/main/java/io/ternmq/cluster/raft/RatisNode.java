@@ -1,0 +1,295 @@
+package io.ternmq.cluster.raft;
+
+import io.ternmq.cluster.config.FollowerView;
+import io.ternmq.cluster.config.NodeAddress;
+import io.ternmq.cluster.config.NodeMembership;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.function.IntFunction;
+import java.util.function.LongUnaryOperator;
+import java.util.stream.IntStream;
+import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.GroupManagementRequest;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.TransferLeadershipRequest;
+import org.apache.ratis.rpc.CallId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.storage.RaftStorage.StartupOption;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+import org.apache.ratis.util.LifeCycle;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Starts, stops and queries this node's Apache Ratis server, which elects the leader and replicates its batches.
+ * Thread-safe.
+ */
+public final class RatisNode {
+    private static final Logger LOG = LoggerFactory.getLogger(RatisNode.class);
+    private static final long TRANSFER_MS_MAX = 5_000;
+
+    /** Creates identically configured server builders. */
+    @FunctionalInterface
+    public interface Servers {
+        RaftServer.Builder builder(RaftPeerId id) throws IOException;
+    }
+
+    private final ClientId clientId = ClientId.randomId();
+    private final Servers servers;
+    private volatile @Nullable RaftServer server;
+    private volatile @Nullable RaftGroupId groupId;
+
+    public RatisNode(Servers servers) {
+        this.servers = servers;
+    }
+
+    /** Returns the client id under which this node proposes batches. */
+    public ClientId clientId() {
+        return clientId;
+    }
+
+    /** Starts the server without a Raft group, so that it can respond to peers. */
+    public void listen(RaftPeerId id) throws IOException {
+        start(servers.builder(id));
+    }
+
+    /**
+     * Starts the server for a Raft group, recovering any Raft state on disk. A node that is not in the group waits to
+     * be added.
+     */
+    public void serve(RaftPeerId id, RaftGroup group) throws IOException {
+        groupId = group.getGroupId();
+        RaftGroup initial = group.getPeer(id) == null ? RaftGroup.valueOf(group.getGroupId()) : group;
+        start(servers.builder(id).setGroup(initial).setOption(StartupOption.RECOVER));
+    }
+
+    private void start(RaftServer.Builder builder) throws IOException {
+        RaftServer built = builder.build();
+        server = built;
+        built.start();
+    }
+
+    /** Bootstraps the Raft group on a server that is already listening. */
+    public void bootstrap(RaftGroup group) throws IOException {
+        groupId = group.getGroupId();
+        RaftServer current = required();
+        RaftClientReply reply = current.groupManagement(
+                GroupManagementRequest.newAdd(clientId, current.getId(), CallId.getAndIncrement(), group));
+        if (!reply.isSuccess()) {
+            throw new IOException("cluster bootstrap failed: " + reply.getException());
+        }
+    }
+
+    /** Stops the server; it can be started again. */
+    public void close() throws IOException {
+        RaftServer current = server;
+        server = null;
+        if (current != null) {
+            current.close();
+        }
+    }
+
+    /** Returns whether the local Raft member is neither closed nor failed. */
+    public boolean isRunning() {
+        try {
+            LifeCycle.State state = division().getInfo().getLifeCycleState();
+            return !state.isClosingOrClosed() && state != LifeCycle.State.EXCEPTION;
+        } catch (IOException | IllegalStateException e) {
+            return false;
+        }
+    }
+
+    public boolean isStarted() {
+        return server != null;
+    }
+
+    /**
+     * Stops replicating but keeps responding to peers. Asynchronous, because Ratis may be waiting for the calling
+     * thread.
+     */
+    public void leave() {
+        try {
+            new Thread(division()::close, "tern-raft-close").start();
+        } catch (IOException | IllegalStateException e) {
+            LOG.debug("Raft replication is already stopped", e);
+        }
+    }
+
+    private RaftServer required() {
+        RaftServer current = server;
+        if (current == null) {
+            throw new IllegalStateException("the node is closed");
+        }
+        return current;
+    }
+
+    /**
+     * Returns the local Raft member.
+     *
+     * @throws IOException if this node belongs to no cluster yet
+     * @throws IllegalStateException if it is closed
+     */
+    public RaftServer.Division division() throws IOException {
+        RaftGroupId group = groupId;
+        if (group == null) {
+            throw new IOException("this node belongs to no cluster yet");
+        }
+        return required().getDivision(group);
+    }
+
+    /** Returns the current members, excluding one that was just replaced by a node with the same address. */
+    public RaftGroup nodes() throws IOException {
+        RaftServer.Division division = division();
+        return RaftGroup.valueOf(
+                division.getMemberId().getGroupId(), division.getRaftConf().getCurrentPeers());
+    }
+
+    /** Returns the followers, most recent heartbeat first; empty unless this node is the leader. */
+    public List<FollowerView> followers(LongUnaryOperator lagMs) {
+        try {
+            RaftServer.Division division = division();
+            long last = division.getRaftLog().getNextIndex() - 1;
+            long[] matched = division.getInfo().getFollowerMatchIndices();
+            List<ServerRpcProto> infos =
+                    division.getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList();
+            List<FollowerView> followers = new ArrayList<>();
+            for (int i = 0; i < infos.size(); i++) {
+                long index = matched != null && i < matched.length ? matched[i] : last;
+                followers.add(new FollowerView(
+                        NodeAddress.parse(infos.get(i).getId().getAddress()).clientAddress(),
+                        Math.max(0, last - index),
+                        lagMs.applyAsLong(index),
+                        infos.get(i).getLastRpcElapsedTimeMs()));
+            }
+            followers.sort(Comparator.comparingLong(FollowerView::silentMs));
+            return followers;
+        } catch (IOException | IllegalStateException e) {
+            return List.of();
+        }
+    }
+
+    /**
+     * Proposes a batch, which is applied once a quorum has it.
+     *
+     * @param onFailure called if the batch is rejected or its outcome is unknown
+     */
+    public void propose(byte[] frame, Runnable onFailure) {
+        RaftServer current = server;
+        RaftGroupId group = groupId;
+        if (current == null || group == null) {
+            onFailure.run();
+            return;
+        }
+        try {
+            var unused = current.submitClientRequestAsync(RaftClientRequest.newBuilder()
+                            .setClientId(clientId)
+                            .setServerId(current.getId())
+                            .setGroupId(group)
+                            .setCallId(CallId.getAndIncrement())
+                            .setMessage(Message.valueOf(UnsafeByteOperations.unsafeWrap(frame)))
+                            .setType(RaftClientRequest.writeRequestType())
+                            .build())
+                    .whenComplete((reply, failure) -> {
+                        if (failure != null || !reply.isSuccess()) {
+                            stepDown(); // otherwise this node would remain leader without a running shard
+                            onFailure.run();
+                        }
+                    });
+        } catch (IOException e) {
+            onFailure.run();
+        }
+    }
+
+    /**
+     * Transfers leadership and waits for the result.
+     *
+     * @param to the target, or null for the most up-to-date follower
+     * @param down followers that must not be chosen
+     * @return whether the target became leader
+     */
+    public boolean transfer(@Nullable RaftPeerId to, Set<NodeAddress> down) {
+        try {
+            RaftServer.Division division = division();
+            RaftPeerId target = to != null ? to : mostRecent(division, down);
+            if (target == null) {
+                if (!down.isEmpty()) {
+                    stepDown();
+                }
+                return false;
+            }
+            RaftClientReply reply = required().transferLeadership(transferRequest(division, target));
+            if (reply.isSuccess()) {
+                return true;
+            }
+            LOG.warn("Leadership transfer to {} failed: {}", target, String.valueOf(reply.getException()));
+        } catch (IOException | IllegalStateException e) {
+            LOG.warn("Leadership transfer failed", e);
+        }
+        stepDown();
+        return false;
+    }
+
+    /** Steps down without choosing a successor. Does not block. */
+    public void stepDown() {
+        try {
+            var unused = required().transferLeadershipAsync(transferRequest(division(), null));
+        } catch (IOException | IllegalStateException e) {
+            LOG.debug("Step-down skipped: Raft is not running", e);
+        }
+    }
+
+    private TransferLeadershipRequest transferRequest(RaftServer.Division division, @Nullable RaftPeerId to) {
+        return new TransferLeadershipRequest(
+                clientId,
+                division.getId(),
+                division.getMemberId().getGroupId(),
+                CallId.getAndIncrement(),
+                to,
+                TRANSFER_MS_MAX);
+    }
+
+    private static @Nullable RaftPeerId mostRecent(RaftServer.Division division, Set<NodeAddress> down) {
+        long[] matched = division.getInfo().getFollowerMatchIndices();
+        return matched == null
+                ? null
+                : successor(
+                        division.getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList(),
+                        matched,
+                        division.getRaftConf().getCurrentPeers().stream()
+                                .filter(peer -> !down.contains(NodeMembership.address(peer)))
+                                .toList(),
+                        division.properties().maxRpcTimeoutMs());
+    }
+
+    /**
+     * Chooses the voting follower with the highest match index, preferring those that respond.
+     *
+     * @param followers in the order of the leader's appenders, like {@code matched} and unlike {@code voters}
+     */
+    public static @Nullable RaftPeerId successor(
+            List<ServerRpcProto> followers, long[] matched, Collection<RaftPeer> voters, long heartbeatTimeoutMs) {
+        IntFunction<RaftPeerId> id =
+                i -> RaftPeerId.valueOf(followers.get(i).getId().getId());
+        return IntStream.range(0, Math.min(followers.size(), matched.length))
+                .boxed()
+                .filter(i -> voters.stream().anyMatch(voter -> voter.getId().equals(id.apply(i))))
+                .max(Comparator.<Integer, Boolean>comparing(
+                                i -> followers.get(i).getLastRpcElapsedTimeMs() <= heartbeatTimeoutMs)
+                        .thenComparingLong(i -> matched[i])
+                        .thenComparingLong(i -> -followers.get(i).getLastRpcElapsedTimeMs()))
+                .map(id::apply)
+                .orElse(null);
+    }
+}

@@ -1,0 +1,5 @@
+/** Runs and supervises the Apache Ratis server of one shard. */
+@NullMarked
+package io.ternmq.cluster.raft;
+
+import org.jspecify.annotations.NullMarked;

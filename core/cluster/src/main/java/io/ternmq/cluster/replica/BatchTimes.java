@@ -1,0 +1,44 @@
+package io.ternmq.cluster.replica;
+
+/**
+ * Samples the commit time of one batch every {@value #INTERVAL_MS} ms over the last few minutes, to compute follower
+ * lag. For older batches the result is a lower bound. Thread-safe.
+ */
+final class BatchTimes {
+    private static final int INTERVAL_MS = 250;
+    private static final int COUNT_MAX = 2_048;
+
+    private final long[] indexes = new long[COUNT_MAX];
+    private final long[] timesMs = new long[COUNT_MAX];
+    private long count;
+    /** Confined to the writer, so an unsampled batch takes no lock. */
+    private long nextMs;
+
+    /** Called only by the committing thread. */
+    void committed(long index, long nowMs) {
+        if (nowMs >= nextMs || nowMs < nextMs - INTERVAL_MS) {
+            nextMs = nowMs + INTERVAL_MS;
+            add(index, nowMs);
+        }
+    }
+
+    private synchronized void add(long index, long nowMs) {
+        int slot = (int) (count % COUNT_MAX);
+        indexes[slot] = index;
+        timesMs[slot] = nowMs;
+        count++;
+    }
+
+    /** Returns the time since the first sampled batch after {@code index} was committed, or 0 if there is none. */
+    synchronized long lagMs(long index, long nowMs) {
+        long lagMs = 0;
+        for (long i = count - 1; i >= Math.max(0, count - COUNT_MAX); i--) {
+            int slot = (int) (i % COUNT_MAX);
+            if (indexes[slot] <= index) {
+                break;
+            }
+            lagMs = Math.max(0, nowMs - timesMs[slot]);
+        }
+        return lagMs;
+    }
+}

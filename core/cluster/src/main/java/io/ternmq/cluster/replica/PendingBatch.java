@@ -1,0 +1,67 @@
+package io.ternmq.cluster.replica;
+
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicReference;
+
+/** A proposed batch that the shard thread waits for. The first outcome, committed or lost, wins. */
+final class PendingBatch {
+    private enum Outcome {
+        OPEN,
+        COMMITTED,
+        LOST
+    }
+
+    private final long term;
+    private final AtomicReference<Outcome> outcome = new AtomicReference<>(Outcome.OPEN);
+    private final CountDownLatch decided = new CountDownLatch(1);
+    private volatile long index;
+
+    PendingBatch(long term) {
+        this.term = term;
+    }
+
+    /**
+     * Reports a committed Raft entry.
+     *
+     * @return true if it is this batch; otherwise the caller must apply it as a follower
+     */
+    boolean commit(long ofTerm, long newIndex) {
+        if (ofTerm != term) {
+            lose(); // committed in a later term, so all nodes skip it
+            return false;
+        }
+        index = newIndex;
+        return decide(Outcome.COMMITTED);
+    }
+
+    void lose() {
+        boolean unused = decide(Outcome.LOST);
+    }
+
+    private boolean decide(Outcome result) {
+        boolean first = outcome.compareAndSet(Outcome.OPEN, result);
+        decided.countDown();
+        return first;
+    }
+
+    /**
+     * Blocks until the outcome is known.
+     *
+     * @return the batch's Raft index, or -1 if it may or may not be committed
+     */
+    long await() {
+        boolean interrupted = false;
+        while (true) {
+            try {
+                decided.await();
+                break;
+            } catch (InterruptedException e) {
+                interrupted = true; // uninterruptible: abandoning a batch midway would end the shard
+            }
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
+        return outcome.get() == Outcome.COMMITTED ? index : -1;
+    }
+}

@@ -1,0 +1,546 @@
+package io.ternmq.cluster.replica;
+
+import io.ternmq.cluster.replica.EventQueue.Applied;
+import io.ternmq.cluster.replica.EventQueue.Event;
+import io.ternmq.cluster.replica.EventQueue.Lost;
+import io.ternmq.cluster.replica.EventQueue.Ready;
+import io.ternmq.cluster.replica.EventQueue.Task;
+import io.ternmq.cluster.storage.AppliedIndexTracker;
+import io.ternmq.log.CommitLog;
+import io.ternmq.log.EntryCommitter;
+import io.ternmq.shard.ShardLog;
+import io.ternmq.shard.catalog.Catalog;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.function.BooleanSupplier;
+import org.agrona.concurrent.EpochClock;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A node's replica of a shard: applies committed batches as a follower, or runs the shard through a {@link ShardHost}
+ * as the leader. Confined to the replica thread, except for the Raft callbacks ({@link #applied}, {@link #ready},
+ * {@link #lost}), which never block on the disk, and {@link #commit}, which runs on the shard thread.
+ *
+ * <p>A batch starts with the term of the leader that created it. If it is committed in a later term, it was decided
+ * before leadership was lost and regained, and all nodes skip it.
+ */
+public final class Replica implements EntryCommitter {
+    private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
+
+    static final int FRAME_HEADER_BYTES = Long.BYTES;
+    private static final long NOT_LEADING = -1;
+    private static final long SPACE_CHECK_MS = 100;
+    /** Pause between checkpoint steps; each slice waits until the previous ones are written. */
+    private static final long CHECKPOINT_PAUSE_MS = 2;
+
+    private final ShardHost host;
+    private final EpochClock clock;
+    private final AppliedIndexTracker appliedIndexTracker;
+    private final LeaderLease lease;
+    private final int partBytesMax;
+    private final BatchTimes batchTimes = new BatchTimes();
+    private final BatchParts parts = new BatchParts();
+    private final EventQueue events = new EventQueue();
+    private volatile @Nullable Consensus consensus;
+    /** The term in which the local shard acts as the leader. */
+    private volatile long leadingTerm = NOT_LEADING;
+
+    private volatile @Nullable PendingBatch pending;
+    /** The last batch that the local shard committed; it may be missing from the log after a disk failure. */
+    private volatile @Nullable Applied lastOwn;
+
+    /** Also set while the host owns the log as the leader, to serve reads from peers. */
+    private volatile @Nullable ShardLog shardLog;
+
+    private volatile Catalog catalog = new Catalog();
+
+    private final BooleanSupplier hasFreeSpace;
+    private final StateCheck stateCheck = new StateCheck();
+    private volatile boolean hasDiverged;
+    private long newLogId;
+    private boolean isHosted;
+    private boolean isIndexPersisted = true;
+    /** The disk is too full to open the log. */
+    private boolean waitsForSpace;
+
+    private volatile boolean failed;
+    private @Nullable Applied unwritten;
+
+    /**
+     * @param appliedIndexTracker tracks the applied Raft index
+     * @param lease this node's leader lease
+     * @param hasFreeSpace whether the disk has free space
+     * @param partBytesMax larger batches are split into several Raft entries
+     */
+    public Replica(
+            ShardHost host,
+            EpochClock clock,
+            AppliedIndexTracker appliedIndexTracker,
+            LeaderLease lease,
+            BooleanSupplier hasFreeSpace,
+            int partBytesMax) {
+        this.hasFreeSpace = hasFreeSpace;
+        this.host = host;
+        this.clock = clock;
+        this.appliedIndexTracker = appliedIndexTracker;
+        this.lease = lease;
+        this.partBytesMax = partBytesMax;
+    }
+
+    /**
+     * Opens the log; must be called before replication starts.
+     *
+     * @param id the id for a newly created log, the same on all nodes
+     */
+    public void open(Consensus newConsensus, long id) throws IOException {
+        consensus = newConsensus;
+        newLogId = id;
+        openLog();
+    }
+
+    private void openLog() throws IOException {
+        ShardLog opened = host.open(newLogId);
+        opened.publishAll();
+        catalog = opened.catalog(); // first, because log readers look up their topics in the catalog
+        shardLog = opened;
+    }
+
+    // ---- Raft callbacks: any thread
+
+    /** Called in commit order for each batch or batch part. */
+    public void applied(long term, long index, byte[] part) throws InterruptedException {
+        Applied batch;
+        try {
+            batch = parts.join(term, index, part);
+        } catch (IllegalStateException e) {
+            execute(() -> fail("the committed Raft entries are inconsistent", e));
+            return;
+        }
+        PendingBatch own = pending;
+        boolean isOwn = own != null && own.commit(term, index);
+        if (batch != null && !isOwn) {
+            events.put(batch);
+        }
+    }
+
+    /** Called when this node is the leader and all earlier entries have been delivered. */
+    public void ready(long term) {
+        events.add(new Ready(term));
+    }
+
+    /** Called when this node has lost leadership. */
+    public void lost() {
+        leadingTerm = NOT_LEADING;
+        events.add(
+                new Lost()); // queued before the batch is abandoned, because it may be reported as committed from then
+        // on
+        PendingBatch own = pending;
+        if (own != null) {
+            own.lose();
+        }
+    }
+
+    // ---- shard thread
+
+    @Override
+    public void commit(ByteBuffer entries) {
+        long term = leadingTerm;
+        Consensus target = consensus;
+        if (term == NOT_LEADING || target == null) {
+            throw new LeadershipLostException("this node is no longer the leader");
+        }
+        byte[] frame = frame(term, entries);
+        long beginNanos = lease.nowNanos();
+        long index = -1;
+        for (byte[] part : BatchParts.split(frame, partBytesMax)) {
+            index = replicate(target, term, part);
+        }
+        lease.begin(beginNanos);
+        batchTimes.committed(index, clock.time());
+        lastOwn = new Applied(term, index, frame);
+        appliedIndexTracker.committed(term, index, entries.remaining());
+    }
+
+    /** Replicates one entry and returns its Raft index. */
+    private long replicate(Consensus target, long term, byte[] part) {
+        var own = new PendingBatch(term);
+        pending = own;
+        if (leadingTerm != term) {
+            own.lose();
+        } else {
+            target.propose(part);
+        }
+        long index = own.await();
+        pending = null;
+        if (index < 0) {
+            throw new LeadershipLostException(
+                    "this node lost leadership; the outcome of in-flight requests is unknown");
+        }
+        return index;
+    }
+
+    /** Every committed batch renews the lease; if it has expired, an empty batch is committed. */
+    @Override
+    public void confirmLeadership() {
+        if (!isLeading() || !lease.isHeld()) {
+            commit(ByteBuffer.allocate(0));
+        }
+    }
+
+    private byte[] frame(long term, ByteBuffer entries) {
+        ShardLog log = shardLog;
+        ByteBuffer check = log == null || !entries.hasRemaining() ? null : stateCheck.ofLeader(log, clock.time());
+        int checkBytes = check == null ? 0 : check.remaining();
+        ByteBuffer frame = ByteBuffer.allocate(FRAME_HEADER_BYTES + entries.remaining() + checkBytes);
+        frame.putLong(term).put(entries.duplicate());
+        if (check != null) {
+            frame.put(check);
+        }
+        return frame.array();
+    }
+
+    // ---- replica thread
+
+    /** Runs a task on the replica thread. Thread-safe. */
+    public void execute(Runnable work) {
+        events.add(new Task(work));
+    }
+
+    /**
+     * Returns the log, also on the leader; null while it is being reopened. Thread-safe, but callers may use only the
+     * log's thread-safe methods.
+     */
+    @Nullable
+    public CommitLog log() {
+        ShardLog current = shardLog;
+        return current == null ? null : current.log();
+    }
+
+    /** Returns the committed catalog; while the log is being reopened, the previous one. Thread-safe. */
+    public Catalog catalog() {
+        return catalog;
+    }
+
+    public boolean isLeading() {
+        return leadingTerm != NOT_LEADING;
+    }
+
+    /** Returns whether the local shard is waiting for a commit. Thread-safe. */
+    public boolean isCommitting() {
+        return pending != null;
+    }
+
+    /** Returns whether this replica's state has ever diverged from the leader's. */
+    boolean hasDiverged() {
+        return hasDiverged;
+    }
+
+    /** Returns the lag in milliseconds of a follower at the given Raft index, or 0 if it is caught up. Thread-safe. */
+    public long lagMs(long index) {
+        return batchTimes.lagMs(index, clock.time());
+    }
+
+    public boolean isFailed() {
+        return failed;
+    }
+
+    /** Waits for one event and processes it. */
+    public void doWork(long waitMs) {
+        if (waitsForSpace && !failed) {
+            retryOpen();
+            return;
+        }
+        ShardLog current = shardLog;
+        boolean busy = !isHosted && current != null && current.log().isCheckpointing();
+        Applied again = unwritten;
+        Event event = again != null ? again : events.poll(busy ? Math.min(waitMs, CHECKPOINT_PAUSE_MS) : waitMs);
+        if (event != null && !failed) {
+            try {
+                work(event);
+            } catch (IOException | RuntimeException e) {
+                if (event instanceof Applied batch) {
+                    unwritten = batch;
+                }
+                stopWriting("it failed to apply a Raft event to the log", e);
+            }
+        } else if (event instanceof Task task) {
+            task.work().run();
+        }
+        if (!failed && !waitsForSpace) {
+            runHousekeeping();
+        }
+    }
+
+    private void work(Event event) throws IOException {
+        if (event instanceof Applied batch) {
+            if (isHosted) {
+                resign();
+            }
+            follow(batch);
+        } else if (event instanceof Ready ready) {
+            lead(ready.term());
+        } else if (event instanceof Lost) {
+            resign();
+        } else if (event instanceof Task task) {
+            task.work().run();
+        }
+    }
+
+    private void follow(Applied batch) throws IOException {
+        ByteBuffer entries = ByteBuffer.wrap(batch.frame());
+        long decidedTerm = entries.getLong();
+        CommitLog log = requiredLog().log();
+        long endBefore = log.end().position();
+        unwritten = null;
+        if (decidedTerm == batch.term() && !log.appendReplicated(entries)) {
+            unwritten = batch; // the log has accepted the batch and is waiting for free disk space
+            pause();
+            return;
+        }
+        appliedIndexTracker.followed(batch.term(), batch.index(), log.end().position());
+        requiredLog().publish();
+        if (decidedTerm == batch.term() && log.end().position() > endBefore) {
+            compare(entries);
+        }
+    }
+
+    /**
+     * The first divergence may be a memory fault, so the state is rebuilt from the log. A second one indicates disk
+     * corruption or a bug.
+     */
+    private void compare(ByteBuffer rest) throws IOException {
+        if (rest.remaining() != StateCheck.BYTES) {
+            return;
+        }
+        if (!StateCheck.differs(rest, requiredLog())) {
+            return;
+        }
+        if (hasDiverged) {
+            throw new IllegalStateException(
+                    "the state diverges from the leader's even after it was rebuilt from the log. Stop this "
+                            + "node, move its data directory away and restart it, so that it copies the log");
+        }
+        hasDiverged = true;
+        LOG.error("The state diverges from the leader's; rebuilding it from the log");
+        closeLog();
+        reopen();
+    }
+
+    private void lead(long term) throws IOException {
+        if (isHosted) {
+            resign();
+        }
+        if (requiredConsensus().declinesLeadership()) {
+            return;
+        }
+        ShardLog log = requiredLog();
+        leadingTerm = term;
+        log.commitBy(this);
+        appliedIndexTracker.onLeadership(log.log().end().position());
+        try {
+            commit(ByteBuffer.allocate(0)); // confirms the quorum and records the log position
+        } catch (LeadershipLostException e) {
+            LOG.info("Lost leadership before this node began to serve");
+            leadingTerm = NOT_LEADING;
+            closeLog();
+            reopen();
+            return;
+        }
+        isHosted = true;
+        try {
+            host.lead(log);
+        } catch (RuntimeException e) {
+            if (leadingTerm == term) {
+                LOG.error("Failed to start the shard as leader; stepping down", e);
+                requiredConsensus().stepDown();
+            }
+            resign();
+        }
+    }
+
+    private Consensus requiredConsensus() {
+        Consensus current = consensus;
+        if (current == null) {
+            throw new IllegalStateException("no consensus module (expected: an open replica)");
+        }
+        return current;
+    }
+
+    /** Stops the shard and becomes a follower. */
+    void resign() throws IOException {
+        if (!isHosted) {
+            return;
+        }
+        endShard();
+        reopen();
+    }
+
+    private void endShard() {
+        host.resign(!isLeading());
+        leadingTerm = NOT_LEADING;
+        isHosted = false;
+    }
+
+    /**
+     * Stops the shard gracefully, with all requests committed and completed, and transfers leadership.
+     *
+     * @param transfer returns once the transfer has succeeded or failed
+     */
+    public void transferLeadership(Runnable transfer) throws IOException {
+        if (isHosted) {
+            endShard();
+            transfer.run();
+            reopen();
+        }
+    }
+
+    /** Committed batches stay queued until the log is open. */
+    private void retryOpen() {
+        if (!hasFreeSpace.getAsBoolean()) {
+            pause();
+            return;
+        }
+        waitsForSpace = false;
+        try {
+            reopen();
+        } catch (IOException | RuntimeException e) {
+            fail("its log cannot be opened", e);
+        }
+    }
+
+    /** Discards the in-memory state, including uncommitted changes. On a full disk, opening is deferred. */
+    public void reopen() throws IOException {
+        shardLog = null;
+        try {
+            openLog();
+        } catch (IOException | RuntimeException e) {
+            if (hasFreeSpace.getAsBoolean()) {
+                throw e;
+            }
+            LOG.warn(
+                    "Cannot open the log because the disk is full; retrying once there is free space: {}",
+                    e.toString());
+            waitsForSpace = true;
+            return;
+        }
+        Applied last = lastOwn;
+        lastOwn = null;
+        if (last != null) {
+            follow(last);
+        }
+    }
+
+    /** Closes the log so that its directory can be modified; {@link #reopen} must follow. */
+    public void closeLog() throws IOException {
+        ShardLog current = shardLog;
+        shardLog = null;
+        if (current != null) {
+            current.close();
+        }
+    }
+
+    private ShardLog requiredLog() {
+        ShardLog current = shardLog;
+        if (current == null) {
+            throw new IllegalStateException("no log (expected: open)");
+        }
+        return current;
+    }
+
+    private void runHousekeeping() {
+        ShardLog current = shardLog;
+        if (current == null) {
+            return;
+        }
+        try {
+            CommitLog log = current.log();
+            if (!isHosted) {
+                if (!log.movesSettled()) {
+                    log.fsync(); // checkpoint slices wait until copied-forward messages are flushed
+                }
+                int unused = log.workOnCheckpoint(clock.time());
+            }
+            persistAppliedIndex(log);
+        } catch (RuntimeException e) {
+            stopWriting("it cannot write", e);
+        }
+    }
+
+    /**
+     * On a full disk the applied index is not persisted: the Raft log grows meanwhile, and the next start replays
+     * more.
+     */
+    private void persistAppliedIndex(CommitLog log) {
+        try {
+            appliedIndexTracker.persistIfDue(clock.time(), log);
+            isIndexPersisted = true;
+        } catch (IOException e) {
+            if (isIndexPersisted) {
+                LOG.warn("Failed to persist the applied index, retrying", e);
+            }
+            isIndexPersisted = false;
+        }
+    }
+
+    /**
+     * A failed log accepts no more writes. If the disk is full, the log is reopened once there is free space;
+     * otherwise the node fails.
+     */
+    private void stopWriting(String reason, Exception cause) {
+        if (hasFreeSpace.getAsBoolean()) {
+            fail(reason, cause);
+            return;
+        }
+        LOG.warn("The disk is full; replication resumes once there is free space. {}: {}", reason, cause.toString());
+        waitsForSpace = true;
+        try {
+            if (isHosted) {
+                endShard();
+                requiredConsensus().stepDown();
+            } else {
+                closeLog();
+            }
+        } catch (IOException | RuntimeException e) {
+            LOG.debug("Failed to close the log after a write failure", e);
+        }
+        shardLog = null;
+    }
+
+    /** Stops permanently and notifies the host. */
+    public void fail(String reason, Throwable cause) {
+        failed = true;
+        leadingTerm = NOT_LEADING;
+        host.failed(reason, cause);
+        Consensus current = consensus;
+        if (current != null) {
+            current.leave(); // otherwise it could be elected again without a running shard
+        }
+        if (isHosted) { // disconnects clients, so that they move to the next leader
+            isHosted = false;
+            shardLog = null;
+            host.resign(true);
+        }
+    }
+
+    private static void pause() {
+        try {
+            // Polling: there is no notification when disk space becomes free.
+            Thread.sleep(SPACE_CHECK_MS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Stops the shard or closes the log. The last action of the replica thread. */
+    public void close() throws IOException {
+        events.close();
+        if (isHosted) {
+            isHosted = false;
+            host.resign(!isLeading());
+        } else {
+            closeLog();
+        }
+    }
+}

@@ -1,0 +1,61 @@
+package io.ternmq.cluster.replica;
+
+import io.ternmq.cluster.config.ReplicaPlacement;
+import io.ternmq.cluster.proxy.LeaderProxy;
+import io.ternmq.shard.ShardLog;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/** Callbacks for leadership changes of one shard. Called by a single thread unless noted. */
+public interface ShardHost {
+    /**
+     * Opens and recovers the shard's log.
+     *
+     * @param newLogId the id to use if the log is created
+     */
+    ShardLog open(long newLogId) throws IOException;
+
+    /**
+     * Starts the shard as the leader, and returns once clients are served.
+     *
+     * @param log ownership passes to the host; already closed if this method throws
+     * @throws RuntimeException if the shard cannot start or leadership was lost
+     */
+    void lead(ShardLog log);
+
+    /**
+     * Stops serving and closes the shard and its log.
+     *
+     * @param isReplaced whether another node may already be the leader; otherwise this is a graceful transfer or
+     *     shutdown, and in-flight requests are completed
+     */
+    void resign(boolean isReplaced);
+
+    /**
+     * Reports the remote node that now serves clients. Called on a separate thread; must not block.
+     *
+     * @param node null while the leader is unknown or is this node
+     */
+    void servedBy(LeaderProxy.@Nullable ServingNode node);
+
+    /** Returns the locally known placement, or {@link ReplicaPlacement#UNKNOWN} if it is incomplete. Thread-safe. */
+    ReplicaPlacement placement();
+
+    /**
+     * The local replica has moved to other nodes. The host must restart this shard's node, which deletes the log. Must
+     * not block.
+     */
+    void replaced();
+
+    /** The node cannot replicate any more and cannot recover: its process should exit. Any thread; must not block. */
+    void failed(String reason, Throwable cause);
+
+    /**
+     * Responds to another node's {@code ClusterNode.requestKeyExchange}. Any thread.
+     *
+     * @return empty where the host has no users
+     */
+    default String respondToKeyRequest(String request) {
+        return "";
+    }
+}

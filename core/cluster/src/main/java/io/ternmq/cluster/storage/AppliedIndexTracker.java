@@ -1,0 +1,77 @@
+package io.ternmq.cluster.storage;
+
+import io.ternmq.log.CommitLog;
+import java.io.IOException;
+
+/**
+ * Tracks the last applied Raft index and periodically persists the last flushed one, up to which the Raft log may be
+ * purged. Confined to the replica thread, except for the getters and for {@link #committed} and {@link #onLeadership}, which
+ * the log's writer calls.
+ */
+public final class AppliedIndexTracker {
+    private static final long INTERVAL_MS = 1_000;
+
+    private final AppliedIndexFile file;
+    private volatile AppliedIndex written;
+    private volatile AppliedIndex flushed;
+    private AppliedIndex candidate;
+    private long nextMs;
+    private long leadPosition;
+
+    public AppliedIndexTracker(AppliedIndexFile file) throws IOException {
+        this.file = file;
+        this.flushed = file.read();
+        this.written = flushed;
+        this.candidate = flushed;
+    }
+
+    /** Returns the persisted index, which survives a restart. Thread-safe. */
+    public AppliedIndex flushed() {
+        return flushed;
+    }
+
+    /** Returns the last index that is written, or about to be written, to the log. Thread-safe. */
+    public AppliedIndex written() {
+        return written;
+    }
+
+    /** The local shard writes the log from this position on. */
+    public void onLeadership(long position) {
+        leadPosition = position;
+    }
+
+    /** The shard writes the batch as soon as this returns. */
+    public void committed(long term, long index, int bytes) {
+        leadPosition += bytes;
+        written = new AppliedIndex(term, index, leadPosition);
+    }
+
+    /** Records that a batch from the leader was written. */
+    public void followed(long term, long index, long position) {
+        written = new AppliedIndex(term, index, position);
+    }
+
+    /** Persists the index that has been flushed since the last call. */
+    public void persistIfDue(long nowMs, CommitLog log) throws IOException {
+        if (candidate.index() > flushed.index() && log.durablePosition() >= candidate.position()) {
+            persist(candidate);
+        }
+        if (nowMs >= nextMs || nowMs < nextMs - INTERVAL_MS) {
+            nextMs = nowMs + INTERVAL_MS;
+            if (written.index() > flushed.index() && candidate.index() <= flushed.index()) {
+                candidate = written;
+                log.fsyncInBackground();
+            }
+        }
+    }
+
+    /** Persists an index up to which the log is flushed. */
+    public void persist(AppliedIndex appliedIndex) throws IOException {
+        file.write(appliedIndex);
+        flushed = appliedIndex;
+        candidate = appliedIndex;
+        if (written.index() < appliedIndex.index()) {
+            written = appliedIndex;
+        }
+    }
+}

@@ -1,0 +1,145 @@
+package io.ternmq.cluster.storage;
+
+import io.ternmq.log.storage.DiskDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;
+import org.apache.ratis.server.raftlog.segmented.LogSegment;
+import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
+import org.apache.ratis.util.SizeInBytes;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Offline access to the Raft log and metadata that Apache Ratis stores on disk. Ratis must not be running, unless a
+ * method says otherwise.
+ */
+public final class RaftStorageFiles {
+    public static final String DIRECTORY = "raft";
+    private static final String METADATA = "raft-meta";
+    private static final SizeInBytes ENTRY_MAX = SizeInBytes.valueOf("64MB");
+
+    private final Path directory;
+
+    /** @param clusterDirectory the cluster directory, next to the shard's log */
+    public RaftStorageFiles(Path clusterDirectory) {
+        this.directory = clusterDirectory.resolve(DIRECTORY);
+    }
+
+    public List<LogEntryProto> entriesAfter(long index) throws IOException {
+        List<LogEntryProto> entries = new ArrayList<>();
+        for (LogSegmentPath segment : segments()) {
+            read(segment, entry -> {
+                if (entry.hasStateMachineLogEntry() && entry.getIndex() > index) {
+                    entries.add(entry);
+                }
+            });
+        }
+        return entries;
+    }
+
+    /**
+     * Deletes all Raft segments if the shard's log is ahead of them, as after a snapshot install. Ratis would
+     * otherwise continue the last segment and then reject all entries because of the gap.
+     *
+     * @param storedIndex the last Raft index in the shard's log
+     */
+    public void deleteOutdated(long storedIndex) throws IOException {
+        List<LogSegmentPath> segments = segments();
+        if (lastIndex(segments) >= storedIndex) {
+            return;
+        }
+        for (LogSegmentPath segment : segments) {
+            Files.delete(segment.getPath());
+        }
+    }
+
+    /** @return a description of the first corrupt segment; null when at most the tail is torn */
+    @Nullable
+    public String findCorruption() throws IOException {
+        for (LogSegmentPath segment : segments()) {
+            if (RaftSegmentCheck.isCorrupt(segment.getPath())) {
+                return segment.getPath() + " is corrupt";
+            }
+        }
+        return null;
+    }
+
+    /** @return whether the term and vote are stored */
+    public boolean hasMetadata() throws IOException {
+        return !metadataDirectories().isEmpty();
+    }
+
+    /** Makes the last rename of the term and vote file durable. Safe while Ratis is running. */
+    public void fsyncMetadata() throws IOException {
+        for (Path directory : metadataDirectories()) {
+            DiskDirectory.open(directory).fsync();
+        }
+    }
+
+    private List<Path> metadataDirectories() throws IOException {
+        if (!Files.exists(directory)) {
+            return List.of();
+        }
+        try (Stream<Path> groups = Files.list(directory)) {
+            return groups.map(group -> group.resolve("current"))
+                    .filter(current -> Files.exists(current.resolve(METADATA)))
+                    .toList();
+        }
+    }
+
+    /** Renames the Raft state to {@code raft.replaced}, so that Ratis starts without any. */
+    public void setAside() throws IOException {
+        if (!hasMetadata() && segments().isEmpty()) {
+            ShardFiles.delete(directory);
+            return;
+        }
+        Path aside = directory.resolveSibling(DIRECTORY + ".replaced");
+        for (int i = 2; Files.exists(aside); i++) {
+            aside = directory.resolveSibling(DIRECTORY + ".replaced-" + i);
+        }
+        Files.move(directory, aside);
+        DiskDirectory.open(directory.resolveSibling("")).fsync();
+    }
+
+    private static long lastIndex(List<LogSegmentPath> segments) throws IOException {
+        long[] last = {-1};
+        for (int i = segments.size() - 1; i >= 0 && last[0] < 0; i--) { // the newest may be empty
+            read(segments.get(i), entry -> last[0] = entry.getIndex());
+        }
+        return last[0];
+    }
+
+    private List<LogSegmentPath> segments() throws IOException {
+        List<LogSegmentPath> segments = new ArrayList<>();
+        if (!Files.exists(directory)) {
+            return segments;
+        }
+        try (Stream<Path> files = Files.walk(directory)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                LogSegmentPath segment = LogSegmentPath.matchLogSegment(file);
+                if (segment != null) {
+                    segments.add(segment);
+                }
+            }
+        }
+        segments.sort(Comparator.comparing(LogSegmentPath::getStartEnd));
+        return segments;
+    }
+
+    private static void read(LogSegmentPath segment, Consumer<LogEntryProto> reader) throws IOException {
+        int unused = LogSegment.readSegmentFile(
+                segment.getPath().toFile(),
+                segment.getStartEnd(),
+                ENTRY_MAX,
+                CorruptionPolicy.WARN_AND_RETURN, // a torn tail was never acknowledged by this node
+                null,
+                reader);
+    }
+}

@@ -1,0 +1,189 @@
+package io.ternmq.cluster.proxy;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ternmq.cluster.proxy.LeaderProxy.ServingNode;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Clients of a node that does not lead, by plain connections. */
+class LeaderProxyTest {
+    private static final String HOST = InetAddress.getLoopbackAddress().getHostAddress();
+
+    private static final int ACCEPT_MS_MAX = 30_000;
+
+    private final AtomicReference<@Nullable ServingNode> leader = new AtomicReference<>();
+    private final AtomicBoolean expectsLeader = new AtomicBoolean(true);
+    private int port;
+    private ServerSocket serving;
+    private LeaderProxy leaderProxy;
+
+    @BeforeEach
+    void open() throws IOException {
+        serving = listen(0);
+        try (ServerSocket free = listen(0)) {
+            port = free.getLocalPort();
+        }
+        leaderProxy = new LeaderProxy(HOST, List.of(port), leader::get, expectsLeader::get);
+        leaderProxy.listen();
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        leaderProxy.close();
+        serving.close();
+    }
+
+    private static ServerSocket listen(int port) throws IOException {
+        var socket = new ServerSocket(port, 50, InetAddress.getByName(HOST));
+        socket.setSoTimeout(ACCEPT_MS_MAX);
+        return socket;
+    }
+
+    private void comeAndGo() throws IOException {
+        try (var client = new Socket(HOST, port)) {
+            leave(client);
+        }
+    }
+
+    /** Returns when the relay has noticed. */
+    private static void leave(Socket client) throws IOException {
+        client.shutdownOutput();
+        assertThat(client.getInputStream().read()).isEqualTo(-1);
+    }
+
+    private ServingNode there() {
+        return new ServingNode(HOST, List.of(serving.getLocalPort()));
+    }
+
+    private static void write(Socket to, String text) throws IOException {
+        to.getOutputStream().write(text.getBytes(US_ASCII));
+    }
+
+    private static String read(Socket from, int length) throws IOException {
+        return new String(from.getInputStream().readNBytes(length), US_ASCII);
+    }
+
+    @Test
+    void aClientWaitsForTheNextLeader() throws IOException {
+        try (var client = new Socket(HOST, port)) {
+            write(client, "ask");
+            leader.set(there());
+            try (Socket server = serving.accept()) {
+                assertThat(read(server, 3)).isEqualTo("ask");
+                write(server, "answer");
+                assertThat(read(client, 6)).isEqualTo("answer");
+            }
+            assertThat(client.getInputStream().read()).isEqualTo(-1);
+        }
+    }
+
+    @Test
+    void aNodeThatFindsNoLeaderSendsClientsAway() throws IOException {
+        expectsLeader.set(false);
+        try (var client = new Socket(HOST, port)) {
+            assertThat(client.getInputStream().read()).isEqualTo(-1);
+        }
+    }
+
+    @Test
+    void aRequestIsForgottenWhenItsClientHasGoneElsewhere() throws IOException {
+        try (var gone = new Socket(HOST, port);
+                var next = new Socket(HOST, port)) {
+            write(gone, "first");
+            leave(gone);
+            write(next, "again");
+            leader.set(there());
+            try (Socket server = serving.accept()) {
+                assertThat(read(server, 5)).isEqualTo("again");
+            }
+        }
+    }
+
+    @Test
+    void aNodeThatEndsHandsOnTheAnswerThatIsUnderWay() throws Exception {
+        leader.set(there());
+        try (var client = new Socket(HOST, port)) {
+            write(client, "ask");
+            try (Socket server = serving.accept()) {
+                assertThat(read(server, 3)).isEqualTo("ask");
+                Thread end = new Thread(leaderProxy::close);
+                end.start();
+                write(server, "answer");
+                assertThat(read(client, 6)).isEqualTo("answer");
+                assertThat(client.getInputStream().read()).isEqualTo(-1);
+                end.join();
+            }
+        }
+    }
+
+    @Test
+    void thePortsAreFreeForWhoLeadsHereAndItsClientsStay() throws Exception {
+        try (var client = new Socket(HOST, port)) {
+            write(client, "ask");
+            comeAndGo(); // the client was accepted before
+            leaderProxy.stopListening();
+            try (ServerSocket own = listen(port)) {
+                leader.set(new ServingNode(HOST, List.of(port)));
+                try (Socket server = own.accept()) {
+                    assertThat(read(server, 3)).isEqualTo("ask");
+                }
+            }
+            leader.set(there());
+            leaderProxy.listen();
+            try (var later = new Socket(HOST, port);
+                    Socket server = serving.accept()) {
+                write(later, "more");
+                assertThat(read(server, 4)).isEqualTo("more");
+            }
+        }
+    }
+
+    @Test
+    void aReservedPortIsNobodyElsesAndRefusesClients() throws IOException {
+        leaderProxy.reserve();
+        assertThatThrownBy(() -> new Socket(HOST, port)).isInstanceOf(ConnectException.class);
+        try (var other = new LeaderProxy(HOST, List.of(port), leader::get, expectsLeader::get)) {
+            leaderProxy.listen();
+            assertThatThrownBy(other::reserve).hasMessageContaining(HOST + ":" + port + " cannot be listened on");
+        }
+    }
+
+    /** A closed port is not free at once where somebody connects at that moment. */
+    @Test
+    void thePortsAreFreeEachTimeWhileClientsCome() throws Exception {
+        var ended = new AtomicBoolean();
+        Thread clients = new Thread(() -> {
+            while (!ended.get()) {
+                try (var client = new Socket(HOST, port)) {
+                    client.getOutputStream().write(1);
+                } catch (IOException e) {
+                    // nobody listens for the moment
+                }
+            }
+        });
+        clients.start();
+        try {
+            for (int i = 0; i < 100; i++) {
+                leaderProxy.stopListening();
+                listen(port).close();
+                leaderProxy.listen();
+            }
+        } finally {
+            ended.set(true);
+            clients.join();
+        }
+    }
+}
