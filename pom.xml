@@ -45,6 +45,7 @@
     <module>protocols/mqtt</module>
     <module>protocols/http</module>
     <module>protocols/console</module>
+    <module>cli</module>
     <module>server</module>
     <!-- Takes longest, so it begins first of those that nothing else waits for. -->
     <module>tests/compatibility</module>
@@ -238,6 +239,11 @@
       <dependency>
         <groupId>io.ternmq</groupId>
         <artifactId>ternmq-http</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.ternmq</groupId>
+        <artifactId>ternmq-cli</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -10,7 +10,7 @@
 
   <artifactId>ternmq-server</artifactId>
   <name>TernMQ server</name>
-  <description>Configuration, life cycle, main class, command line, distribution.</description>
+  <description>Configuration, life cycle, main class, distribution.</description>
 
   <dependencies>
     <dependency>
@@ -20,6 +20,10 @@
     <dependency>
       <groupId>io.ternmq</groupId>
       <artifactId>ternmq-admin</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.ternmq</groupId>
+      <artifactId>ternmq-cli</artifactId>
     </dependency>
     <dependency>
       <groupId>io.ternmq</groupId>
@@ -51,36 +55,6 @@
       <artifactId>ternmq-console</artifactId>
       <version>${project.version}</version>
       <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <!-- What the commands talk to servers with. -->
-      <groupId>io.ternmq</groupId>
-      <artifactId>ternmq-client</artifactId>
-      <version>${project.version}</version>
-      <exclusions>
-        <!-- 8.5 MB for bodies of two kinds, which a command shows as they are stored. -->
-        <exclusion>
-          <groupId>at.yawk.lz4</groupId>
-          <artifactId>lz4-java</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>com.github.luben</groupId>
-          <artifactId>zstd-jni</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>io.ternmq</groupId>
-      <artifactId>ternmq-api</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.ternmq</groupId>
-      <artifactId>ternmq-engine</artifactId>
-    </dependency>
-    <dependency>
-      <!-- The commands also work on a queue in a database. -->
-      <groupId>io.ternmq</groupId>
-      <artifactId>ternmq-jdbc</artifactId>
     </dependency>
     <dependency>
       <groupId>io.ternmq</groupId>
@@ -115,22 +89,12 @@
       <version>0.10.2</version>
     </dependency>
     <dependency>
-      <groupId>org.yaml</groupId>
-      <artifactId>snakeyaml</artifactId>
-      <version>2.7</version>
-    </dependency>
-    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
-    </dependency>
-    <dependency>
-      <!-- Latencies of 'tern bench'. -->
-      <groupId>org.hdrhistogram</groupId>
-      <artifactId>HdrHistogram</artifactId>
     </dependency>
     <dependency>
       <groupId>ch.qos.logback</groupId>

@@ -7,6 +7,7 @@ import io.ternmq.broker.account.Secrets;
 import io.ternmq.broker.admin.AdminExecutor;
 import io.ternmq.broker.admin.AdminService;
 import io.ternmq.broker.admin.Topics;
+import io.ternmq.cli.text.OwnerOnlyFile;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
 import java.io.IOException;

@@ -1,5 +1,6 @@
 package io.ternmq.server;
 
+import io.ternmq.cli.text.ValueType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package io.ternmq.server;
 
+import io.ternmq.cli.text.ValueType;
 import io.ternmq.cluster.config.ClusterLayout;
 import java.util.Optional;
 

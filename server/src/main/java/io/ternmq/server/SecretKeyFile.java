@@ -1,6 +1,8 @@
 package io.ternmq.server;
 
 import io.ternmq.broker.account.SecretKeys;
+import io.ternmq.cli.text.OwnerOnlyFile;
+import io.ternmq.cli.text.TextFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileAlreadyExistsException;

@@ -1,6 +1,7 @@
 package io.ternmq.server;
 
 import io.ternmq.broker.account.AccessMode;
+import io.ternmq.cli.text.Quantity;
 import io.ternmq.http.auth.TrustedProxies;
 import io.ternmq.shard.memory.MemoryBudget;
 import java.util.List;

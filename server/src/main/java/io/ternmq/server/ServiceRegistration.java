@@ -1,5 +1,6 @@
 package io.ternmq.server;
 
+import io.ternmq.cli.text.TextFile;
 import io.ternmq.cluster.config.ClusterSettings;
 import io.ternmq.registry.RegistryAccess;
 import io.ternmq.registry.RegistryRegistration;

@@ -1,5 +1,7 @@
 package io.ternmq.server;
 
+import io.ternmq.cli.text.NearestWord;
+import io.ternmq.cli.text.TextFile;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Path;

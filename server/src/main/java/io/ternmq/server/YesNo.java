@@ -1,5 +1,6 @@
 package io.ternmq.server;
 
+import io.ternmq.cli.text.ValueType;
 import java.util.Locale;
 import java.util.Optional;
 

@@ -51,7 +51,9 @@ class ArchitectureTest {
             "io.ternmq.jdbc.JdbcProvider");
 
     /** These talk to the person at the terminal. */
-    private static final String[] TALKING = {"io.ternmq.server.cli..", "io.ternmq.jdbc.schema..", "io.ternmq.bench.."};
+    private static final String[] TALKING = {
+        "io.ternmq.cli..", "io.ternmq.server.cli..", "io.ternmq.jdbc.schema..", "io.ternmq.bench.."
+    };
 
     /** Classes that are extended, and whose methods are not abstract. Empty is best. */
     private static final Set<String> OPEN_CLASSES = Set.of();
@@ -104,6 +106,8 @@ class ArchitectureTest {
             .definedBy("io.ternmq.http..")
             .layer("console")
             .definedBy("io.ternmq.console..")
+            .layer("cli")
+            .definedBy("io.ternmq.cli..")
             .layer("server")
             .definedBy("io.ternmq.server..")
             .layer("bench")
@@ -148,8 +152,11 @@ class ArchitectureTest {
             .mayOnlyAccessLayers("node", "admin", "tls", "alert", "broker", "log", "protocol")
             .whereLayer("console")
             .mayOnlyAccessLayers("http")
+            .whereLayer("cli")
+            .mayOnlyAccessLayers("admin", "client", "jdbc", "engine", "api", "protocol", "broker")
             .whereLayer("server")
             .mayOnlyAccessLayers(
+                    "cli",
                     "node",
                     "admin",
                     "registry",
@@ -187,7 +194,7 @@ class ArchitectureTest {
             .resideInAPackage("io.ternmq.server")
             .should()
             .dependOnClassesThat()
-            .resideInAnyPackage("io.ternmq.client..", "io.ternmq.server.client..");
+            .resideInAnyPackage("io.ternmq.client..", "io.ternmq.cli.client..");
 
     @ArchTest
     static final ArchRule theShardKnowsNeitherNetworkNorFiles = noClasses()

@@ -1,9 +1,13 @@
 package io.ternmq.server.cli;
 
+import io.ternmq.cli.CommandContext;
+import io.ternmq.cli.terminal.CommonOptions;
+import io.ternmq.cli.terminal.ExitStatus;
+import io.ternmq.cli.terminal.Listing;
+import io.ternmq.cli.terminal.Listing.Column;
 import io.ternmq.cluster.control.ClusterControl;
 import io.ternmq.cluster.control.NodeView;
 import io.ternmq.cluster.control.ShardsControl;
-import io.ternmq.server.cli.Listing.Column;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,10 @@
 package io.ternmq.server.cli;
 
+import io.ternmq.cli.CommandContext;
+import io.ternmq.cli.terminal.CommonOptions;
+import io.ternmq.cli.terminal.ExitStatus;
+import io.ternmq.cli.terminal.Ranges;
+import io.ternmq.cli.terminal.UsageException;
 import io.ternmq.log.LogDump;
 import io.ternmq.log.storage.DiskDirectory;
 import io.ternmq.server.DataDirectory;

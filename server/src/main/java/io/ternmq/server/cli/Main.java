@@ -1,5 +1,11 @@
 package io.ternmq.server.cli;
 
+import io.ternmq.cli.ClientCommands;
+import io.ternmq.cli.CommandContext;
+import io.ternmq.cli.terminal.Console;
+import io.ternmq.cli.terminal.ExitStatus;
+import io.ternmq.cli.terminal.RawArguments;
+import io.ternmq.cli.terminal.UsageException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +42,8 @@ public final class Main {
         if (!words.isEmpty() && words.get(0).equals("server")) {
             return new ServerCommand(console).run(words.subList(1, words.size()));
         }
-        var context = new CommandContext(console, SystemEpochClock.INSTANCE, SystemNanoClock.INSTANCE);
+        var context = new CommandContext(
+                console, SystemEpochClock.INSTANCE, SystemNanoClock.INSTANCE, new ServerCommandParts());
         return new ClientCommands(context).run(words);
     }
 

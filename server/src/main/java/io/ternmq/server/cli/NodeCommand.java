@@ -1,5 +1,8 @@
 package io.ternmq.server.cli;
 
+import io.ternmq.cli.terminal.Console;
+import io.ternmq.cli.terminal.ExitStatus;
+import io.ternmq.cli.terminal.StopSignal;
 import io.ternmq.server.ClusteredServer;
 import java.io.IOException;
 

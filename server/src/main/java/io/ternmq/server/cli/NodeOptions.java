@@ -1,5 +1,6 @@
 package io.ternmq.server.cli;
 
+import io.ternmq.cli.terminal.UsageException;
 import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.cluster.config.NodeIdentity;
 import io.ternmq.cluster.control.ShardsControl;

@@ -1,5 +1,6 @@
 package io.ternmq.server.cli;
 
+import io.ternmq.cli.terminal.UsageException;
 import io.ternmq.server.ServerConfig;
 import io.ternmq.server.SettingException;
 import io.ternmq.server.SettingsReader;

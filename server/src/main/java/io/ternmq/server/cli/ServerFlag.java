@@ -1,5 +1,6 @@
 package io.ternmq.server.cli;
 
+import io.ternmq.cli.terminal.UsageException;
 import io.ternmq.server.ServerSetting;
 import io.ternmq.server.Setting;
 import java.util.Arrays;

@@ -1,5 +1,8 @@
 package io.ternmq.server.cli;
 
+import io.ternmq.cli.CommandContext;
+import io.ternmq.cli.terminal.CommonOptions;
+import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.client.json.JsonText;
 import io.ternmq.server.Version;
 import java.util.Map;

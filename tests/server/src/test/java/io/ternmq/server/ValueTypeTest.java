@@ -2,6 +2,7 @@ package io.ternmq.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.cli.text.Quantity;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -2,6 +2,7 @@ package io.ternmq.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.cli.terminal.ExitStatus;
 import org.junit.jupiter.api.Test;
 
 class CommandLineTest {

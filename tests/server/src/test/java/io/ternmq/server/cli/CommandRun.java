@@ -1,5 +1,7 @@
 package io.ternmq.server.cli;
 
+import io.ternmq.cli.terminal.Console;
+import io.ternmq.cli.terminal.OutputReader;
 import io.ternmq.client.json.JsonObject;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;

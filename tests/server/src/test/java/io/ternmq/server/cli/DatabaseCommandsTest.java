@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.ternmq.Retry;
 import io.ternmq.TernMQ;
+import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
 import java.time.Duration;

@@ -2,6 +2,9 @@ package io.ternmq.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.cli.terminal.Console;
+import io.ternmq.cli.terminal.ExitStatus;
+import io.ternmq.cli.terminal.OutputReader;
 import io.ternmq.client.wire.Call;
 import io.ternmq.client.wire.ConnectionLimits;
 import io.ternmq.client.wire.ConnectionSettings;

@@ -3,6 +3,7 @@ package io.ternmq.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.client.json.JsonObject;
 import io.ternmq.server.ServerFixture;
 import java.io.IOException;

@@ -3,6 +3,7 @@ package io.ternmq.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ternmq.cli.terminal.UsageException;
 import io.ternmq.server.FlushMode;
 import io.ternmq.server.ServerConfig;
 import io.ternmq.server.ServerSetting;

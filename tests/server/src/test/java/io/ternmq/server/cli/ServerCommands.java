@@ -2,6 +2,7 @@ package io.ternmq.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.client.json.JsonObject;
 import java.util.List;
 import java.util.stream.Stream;

@@ -1,0 +1,77 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project>
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>io.ternmq</groupId>
+    <artifactId>ternmq</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+  </parent>
+
+  <artifactId>ternmq-cli</artifactId>
+  <name>TernMQ command line</name>
+  <description>The commands that are clients of a server or of a queue in a database.</description>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.ternmq</groupId>
+      <artifactId>ternmq-admin</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.ternmq</groupId>
+      <artifactId>ternmq-api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.ternmq</groupId>
+      <artifactId>ternmq-engine</artifactId>
+    </dependency>
+    <dependency>
+      <!-- What the commands talk to servers with. -->
+      <groupId>io.ternmq</groupId>
+      <artifactId>ternmq-client</artifactId>
+      <version>${project.version}</version>
+      <exclusions>
+        <!-- 8.5 MB for bodies of two kinds, which a command shows as they are stored. -->
+        <exclusion>
+          <groupId>at.yawk.lz4</groupId>
+          <artifactId>lz4-java</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>com.github.luben</groupId>
+          <artifactId>zstd-jni</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <!-- The commands also work on a queue in a database. -->
+      <groupId>io.ternmq</groupId>
+      <artifactId>ternmq-jdbc</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.ternmq</groupId>
+      <artifactId>ternmq-protocol</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.ternmq</groupId>
+      <artifactId>ternmq-broker</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.agrona</groupId>
+      <artifactId>agrona</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.yaml</groupId>
+      <artifactId>snakeyaml</artifactId>
+      <version>2.7</version>
+    </dependency>
+    <dependency>
+      <groupId>info.picocli</groupId>
+      <artifactId>picocli</artifactId>
+    </dependency>
+    <dependency>
+      <!-- Latencies of 'tern bench'. -->
+      <groupId>org.hdrhistogram</groupId>
+      <artifactId>HdrHistogram</artifactId>
+    </dependency>
+  </dependencies>
+</project>

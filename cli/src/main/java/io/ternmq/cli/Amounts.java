@@ -1,0 +1,56 @@
+package io.ternmq.cli;
+
+import io.ternmq.cli.terminal.UsageException;
+import io.ternmq.cli.text.Quantity;
+import java.time.Duration;
+import java.util.Locale;
+
+/** Parses sizes, durations and switches on the command line. */
+final class Amounts {
+
+    private Amounts() {}
+
+    /**
+     * Parses a size; a number without a unit is in bytes.
+     *
+     * @throws UsageException if the value is invalid
+     */
+    static long bytes(String option, String text, long min, long max) {
+        return parse(option, text, Quantity.bytes(min, max));
+    }
+
+    /**
+     * Parses a duration; a number without a unit is in seconds.
+     *
+     * @throws UsageException if the value is invalid
+     */
+    static Duration duration(String option, String text, Duration min, Duration max) {
+        boolean isBare = !text.isEmpty() && text.chars().allMatch(c -> c >= '0' && c <= '9');
+        Quantity type = Quantity.time(min.toMillis(), max.toMillis());
+        return Duration.ofMillis(parse(option, isBare ? text + "s" : text, type));
+    }
+
+    /** Formats milliseconds as a duration argument, such as {@code 90s}. */
+    static String text(long ms) {
+        return Quantity.time(0, Long.MAX_VALUE).format(ms);
+    }
+
+    /**
+     * Parses an on/off value.
+     *
+     * @throws UsageException if the value is invalid
+     */
+    static boolean isOn(String option, String text) {
+        return switch (text.toLowerCase(Locale.ROOT)) {
+            case "on", "true", "yes" -> true;
+            case "off", "false", "no" -> false;
+            default -> throw new UsageException(option + ": '" + text + "' (expected: on or off)");
+        };
+    }
+
+    private static long parse(String option, String text, Quantity type) {
+        return type.parse(text.strip())
+                .orElseThrow(() -> new UsageException(
+                        option + ": '" + text + "' (expected: " + type.expectation() + "; " + type.hint() + ")"));
+    }
+}

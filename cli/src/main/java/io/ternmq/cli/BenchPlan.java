@@ -1,0 +1,32 @@
+package io.ternmq.cli;
+
+import io.ternmq.cli.client.CliConsumer;
+
+/**
+ * The parameters of a benchmark.
+ *
+ * @param subscription the topic and group
+ * @param threadCount the number of senders, each with its own connection
+ * @param sizeBytes the body size
+ * @param seconds the measurement time
+ * @param inFlight the in-flight sends per thread
+ * @param rate the total messages per second; 0 for unlimited
+ */
+record BenchPlan(
+        CliConsumer.Subscription subscription,
+        int threadCount,
+        int sizeBytes,
+        int seconds,
+        int warmUpSeconds,
+        int inFlight,
+        int rate,
+        boolean consume) {
+
+    /** Each body starts with its send timestamp. */
+    static final int STAMP_BYTES = Long.BYTES;
+
+    /** Returns the interval between one thread's sends; 0 if unlimited. */
+    long gapNs() {
+        return rate == 0 ? 0 : 1_000_000_000L * threadCount / rate;
+    }
+}

@@ -1,0 +1,23 @@
+package io.ternmq.cli;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/** Formats the differences between two sets of settings. */
+final class Changes {
+
+    private Changes() {}
+
+    /** Returns a text such as {@code queues 4 -> 8, type any -> fifo}, or {@code nothing changed}. */
+    static String text(Map<String, ?> before, Map<String, ?> after) {
+        List<String> changes = new ArrayList<>();
+        after.forEach((name, value) -> {
+            if (!Objects.equals(before.get(name), value)) {
+                changes.add(name + " " + before.get(name) + " -> " + value);
+            }
+        });
+        return changes.isEmpty() ? "nothing changed" : String.join(", ", changes);
+    }
+}

@@ -1,0 +1,109 @@
+package io.ternmq.cli;
+
+import io.ternmq.cli.terminal.ExitStatus;
+import io.ternmq.cli.terminal.UsageException;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.UnmatchedArgumentException;
+
+/** Runs every command except {@code tern server}. */
+public final class ClientCommands {
+
+    private final CommandContext context;
+
+    public ClientCommands(CommandContext context) {
+        this.context = context;
+    }
+
+    public int run(List<String> arguments) {
+        boolean isDatabase = DatabaseUrl.isSelectedBy(arguments);
+        if (isDatabase && !arguments.isEmpty() && CommandTree.ONLY_FOR_SERVERS.contains(arguments.get(0))) {
+            context.console()
+                    .err()
+                    .println("tern " + arguments.get(0) + ": only for a server, and the queue is in a database");
+            context.console().err().flush();
+            return ExitStatus.USAGE;
+        }
+        CommandLine line = new CommandTree(context, isDatabase).commandLine(arguments);
+        line.setOut(context.console().out())
+                .setErr(context.console().err())
+                .setUsageHelpAutoWidth(true)
+                .setParameterExceptionHandler((error, words) -> isDatabase && isOnlyForServers(error, arguments)
+                        ? reportServerOnly(error)
+                        : reportUsageError(error, words))
+                .setExecutionExceptionHandler(this::reportFailure);
+        int status = unknownCommand(line, arguments)
+                .map(unknown -> reportUsageError(unknown, arguments.toArray(String[]::new)))
+                .orElseGet(() -> line.execute(arguments.toArray(String[]::new)));
+        context.console().out().flush();
+        context.console().err().flush();
+        return status;
+    }
+
+    /** Picocli skips an unknown word and would report the command after it instead. */
+    private static Optional<UnmatchedArgumentException> unknownCommand(CommandLine line, List<String> arguments) {
+        CommandLine family = line;
+        for (String word : arguments) {
+            if (family.getSubcommands().isEmpty() || word.startsWith("-")) {
+                return Optional.empty();
+            }
+            CommandLine command = family.getSubcommands().get(word);
+            if (command == null) {
+                return Optional.of(new UnmatchedArgumentException(family, List.of(word)));
+            }
+            family = command;
+        }
+        return Optional.empty();
+    }
+
+    /** Returns whether the arguments would be valid against a server. */
+    private boolean isOnlyForServers(ParameterException error, List<String> arguments) {
+        try {
+            new CommandTree(context, false).commandLine(arguments).parseArgs(arguments.toArray(String[]::new));
+            return error instanceof UnmatchedArgumentException;
+        } catch (ParameterException alsoInvalid) {
+            return false;
+        }
+    }
+
+    private int reportServerOnly(ParameterException error) {
+        String command = error.getCommandLine().getCommandSpec().qualifiedName();
+        String words = String.join(" ", ((UnmatchedArgumentException) error).getUnmatched());
+        context.console()
+                .err()
+                .println(command + ": '" + words + "' is only for a server, and the queue is in a database");
+        context.console().err().println("Try '" + command + " --help' with the same address.");
+        return ExitStatus.USAGE;
+    }
+
+    /** Prints the usage error on one line and a pointer to the help on the next. */
+    private int reportUsageError(ParameterException error, String[] arguments) {
+        CommandLine line = error.getCommandLine();
+        if (line.getCommandSpec().userObject() instanceof TernCommand && arguments.length == 0) {
+            line.usage(context.console().err());
+            return ExitStatus.USAGE;
+        }
+        String command = line.getCommandSpec().qualifiedName();
+        context.console().err().println(command + ": " + Misspelling.explain(error));
+        context.console().err().println("Try '" + command + " --help'.");
+        return ExitStatus.USAGE;
+    }
+
+    private int reportFailure(Exception error, CommandLine line, ParseResult parsed) {
+        String command = line.getCommandSpec().qualifiedName();
+        String message = error.getMessage();
+        context.console()
+                .err()
+                .println(command + ": " + (message == null ? error.getClass().getSimpleName() : message));
+        if (message != null && message.contains("no login (")) {
+            context.console().err().println("Authenticate with --credentials FILE, or TERN_CREDENTIALS=FILE.");
+        }
+        if (line.getParseResult().hasMatchedOption("--verbose")) {
+            error.printStackTrace(context.console().err());
+        }
+        return error instanceof UsageException ? ExitStatus.USAGE : ExitStatus.FAILED;
+    }
+}

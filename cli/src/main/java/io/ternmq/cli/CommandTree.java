@@ -1,0 +1,151 @@
+package io.ternmq.cli;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import picocli.CommandLine;
+
+/**
+ * Builds the picocli tree of all commands except the server. Only the requested command is instantiated, because
+ * reading all annotations is slow; for an unknown name all are, so that help and errors can list them.
+ */
+final class CommandTree {
+
+    /** Commands that are unavailable for a queue in a database. */
+    static final Set<String> ONLY_FOR_SERVERS =
+            Set.of("schedule", "alert", "cluster", "audit", "bench", "user", "grant", "token");
+
+    private final CommandContext context;
+    private final boolean isDatabase;
+
+    /** @param isDatabase whether the queue is in a database, which selects reduced variants of some commands */
+    CommandTree(CommandContext context, boolean isDatabase) {
+        this.context = context;
+        this.isDatabase = isDatabase;
+    }
+
+    CommandLine commandLine(List<String> arguments) {
+        var line = new CommandLine(new TernCommand());
+        Map<String, Supplier<CommandLine>> commands = commands(arguments);
+        if (!isOneOf(commands, arguments, 0)) {
+            line.addSubcommand("server", context.serverParts().server());
+        }
+        addRequested(line, commands, arguments, 0);
+        HelpPages.applyLayout(line);
+        return line;
+    }
+
+    private Map<String, Supplier<CommandLine>> commands(List<String> arguments) {
+        Map<String, Supplier<CommandLine>> commands = new LinkedHashMap<>();
+        commands.put("pub", () -> new CommandLine(new PubCommand(context)));
+        commands.put("sub", () -> new CommandLine(new SubCommand(context)));
+        commands.put("list", () -> new CommandLine(new ListCommand(context)));
+        commands.put(
+                "topic",
+                () -> family("Lists, creates, changes, describes and deletes topics.", topicCommands(), arguments));
+        commands.put(
+                "group",
+                () -> family(
+                        "Lists, creates, changes, describes, resets and deletes consumer groups.",
+                        groupCommands(),
+                        arguments));
+        commands.put(
+                "dlq",
+                () -> family("Lists, shows, edits, redrives and purges dead letters.", dlqCommands(), arguments));
+        commands.put(
+                "timer",
+                () -> family("Lists, reschedules and cancels pending delayed messages.", timerCommands(), arguments));
+        if (isDatabase) {
+            commands.put("topic", () -> new CommandLine(new DatabaseTopicCommands(context)));
+            commands.put("group", () -> new CommandLine(new DatabaseGroupCommands(context)));
+            commands.put("dlq", () -> new CommandLine(new DatabaseDeadLetterCommands(context)));
+            commands.put("timer", () -> new CommandLine(new DatabaseTimerCommands(context)));
+        }
+        commands.put("schedule", () -> new CommandLine(new ScheduleCommands(context)));
+        commands.put("alert", () -> new CommandLine(new AlertCommands(context)));
+        commands.put(
+                "cluster",
+                () -> family(
+                        "Shows and manages the nodes of a cluster.",
+                        context.serverParts().cluster(context),
+                        arguments));
+        commands.put("user", () -> new CommandLine(new UserCommands(context)));
+        commands.put("grant", () -> new CommandLine(new GrantCommands(context)));
+        commands.put("token", () -> new CommandLine(new TokenCommands(context)));
+        commands.put("audit", () -> new CommandLine(new AuditCommand(context)));
+        commands.put("health", () -> new CommandLine(new HealthCommand(context)));
+        commands.put("schema", () -> new CommandLine(new SchemaCommand(context)));
+        commands.put(
+                "log",
+                () -> family("Inspects a data directory.", context.serverParts().log(context), arguments));
+        commands.put("bench", () -> new CommandLine(new BenchCommand(context)));
+        commands.put("completion", () -> new CommandLine(new CompletionCommand(context)));
+        commands.put("version", () -> context.serverParts().version(context));
+        if (isDatabase) {
+            commands.keySet().removeAll(ONLY_FOR_SERVERS);
+        }
+        return commands;
+    }
+
+    private Map<String, Supplier<CommandLine>> topicCommands() {
+        Map<String, Supplier<CommandLine>> commands = new LinkedHashMap<>();
+        commands.put("list", () -> new CommandLine(new TopicListCommand(context)));
+        commands.put("create", () -> new CommandLine(new TopicCreateCommand(context)));
+        commands.put("set", () -> new CommandLine(new TopicSetCommand(context)));
+        commands.put("describe", () -> new CommandLine(new TopicDescribeCommand(context)));
+        commands.put("delete", () -> new CommandLine(new TopicDeleteCommand(context)));
+        return commands;
+    }
+
+    private Map<String, Supplier<CommandLine>> groupCommands() {
+        Map<String, Supplier<CommandLine>> commands = new LinkedHashMap<>();
+        commands.put("list", () -> new CommandLine(new GroupListCommand(context)));
+        commands.put("create", () -> new CommandLine(new GroupCreateCommand(context)));
+        commands.put("set", () -> new CommandLine(new GroupSetCommand(context)));
+        commands.put("describe", () -> new CommandLine(new GroupDescribeCommand(context)));
+        commands.put("reset", () -> new CommandLine(new GroupResetCommand(context)));
+        commands.put("delete", () -> new CommandLine(new GroupDeleteCommand(context)));
+        return commands;
+    }
+
+    private Map<String, Supplier<CommandLine>> dlqCommands() {
+        Map<String, Supplier<CommandLine>> commands = new LinkedHashMap<>();
+        commands.put("list", () -> new CommandLine(new DlqListCommand(context)));
+        commands.put("show", () -> new CommandLine(new DlqShowCommand(context)));
+        commands.put("redrive", () -> new CommandLine(new DlqRedriveCommand(context)));
+        commands.put("edit", () -> new CommandLine(new DlqEditCommand(context)));
+        commands.put("purge", () -> new CommandLine(new DlqPurgeCommand(context)));
+        return commands;
+    }
+
+    private Map<String, Supplier<CommandLine>> timerCommands() {
+        Map<String, Supplier<CommandLine>> commands = new LinkedHashMap<>();
+        commands.put("list", () -> new CommandLine(new TimerListCommand(context)));
+        commands.put("move", () -> new CommandLine(new TimerMoveCommand(context)));
+        commands.put("cancel", () -> new CommandLine(new TimerCancelCommand(context)));
+        return commands;
+    }
+
+    private static CommandLine family(String doc, Map<String, Supplier<CommandLine>> commands, List<String> arguments) {
+        var line = new CommandLine(new ParentCommand());
+        line.getCommandSpec().usageMessage().description(doc);
+        addRequested(line, commands, arguments, 1);
+        return line;
+    }
+
+    private static void addRequested(
+            CommandLine parent, Map<String, Supplier<CommandLine>> commands, List<String> arguments, int index) {
+        boolean known = isOneOf(commands, arguments, index);
+        commands.forEach((name, command) -> {
+            if (!known || name.equals(arguments.get(index))) {
+                parent.addSubcommand(name, command.get());
+            }
+        });
+    }
+
+    private static boolean isOneOf(Map<String, ?> commands, List<String> arguments, int index) {
+        return arguments.size() > index && commands.containsKey(arguments.get(index));
+    }
+}

@@ -1,0 +1,46 @@
+package io.ternmq.cli;
+
+import io.ternmq.cli.terminal.CommonOptions;
+import io.ternmq.cli.terminal.ExitStatus;
+import io.ternmq.client.json.JsonText;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.AutoComplete;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code tern completion}. */
+@Command(
+        name = "completion",
+        description = {
+            "Prints a script that lets bash or zsh complete commands and options with the Tab key.",
+            "With --json it prints an object: script."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  source <(tern completion)                                      in this shell",
+            "  tern completion > ~/.local/share/bash-completion/completions/tern   in every bash",
+            "  echo 'autoload -U +X bashcompinit && bashcompinit; source <(tern completion)' >> ~/.zshrc   in every zsh"
+        })
+final class CompletionCommand implements Callable<Integer> {
+
+    private static final String PROGRAM = "tern";
+
+    private final CommandContext context;
+
+    @Mixin
+    private final CommonOptions common = new CommonOptions();
+
+    CompletionCommand(CommandContext context) {
+        this.context = context;
+    }
+
+    @Override
+    public Integer call() {
+        String script = AutoComplete.bash(PROGRAM, new CommandTree(context, false).commandLine(List.of()));
+        context.console().out().print(common.json() ? JsonText.line(Map.of("script", script)) + "\n" : script);
+        return ExitStatus.OK;
+    }
+}

@@ -1,0 +1,58 @@
+package io.ternmq.cli;
+
+import io.ternmq.cli.terminal.UsageException;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Recognises JDBC URLs. They may contain a password, so no message repeats them. */
+final class DatabaseUrl {
+
+    private static final String SCHEME = "jdbc:";
+    private static final String OPTION = "--connect";
+
+    /** Set by the launcher script: the directory for JDBC drivers. */
+    private static final String DRIVERS_PROPERTY = "tern.drivers";
+
+    private DatabaseUrl() {}
+
+    static boolean isJdbc(String address) {
+        return address.startsWith(SCHEME);
+    }
+
+    /** Returns whether the command line, or else the environment, names a database. */
+    static boolean isSelectedBy(List<String> arguments) {
+        String address = System.getenv("TERN_CONNECT");
+        for (int i = 0; i < arguments.size(); i++) {
+            String argument = arguments.get(i);
+            if (argument.equals(OPTION) && i + 1 < arguments.size()) {
+                address = arguments.get(i + 1);
+            } else if (argument.startsWith(OPTION + "=")) {
+                address = argument.substring(OPTION.length() + 1);
+            }
+        }
+        return address != null && isJdbc(address);
+    }
+
+    /** @throws UsageException if no driver is installed; the message says where to put one */
+    static void requireDriver(String url) {
+        try {
+            var unused = DriverManager.getDriver(url);
+        } catch (SQLException missing) {
+            String kind = url.split(":", 3)[1];
+            @Nullable String directory = System.getProperty(DRIVERS_PROPERTY);
+            throw new UsageException("no driver for jdbc:" + kind + " (expected: the jar of " + artifact(kind) + " in "
+                    + (directory == null ? "the class path" : directory) + ")");
+        }
+    }
+
+    private static String artifact(String kind) {
+        return switch (kind) {
+            case "postgresql" -> "org.postgresql:postgresql";
+            case "mariadb" -> "org.mariadb.jdbc:mariadb-java-client";
+            case "mysql" -> "com.mysql:mysql-connector-j";
+            default -> "a driver for PostgreSQL, MariaDB or MySQL";
+        };
+    }
+}

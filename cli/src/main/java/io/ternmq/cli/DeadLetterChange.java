@@ -1,0 +1,124 @@
+package io.ternmq.cli;
+
+import io.ternmq.cli.terminal.UsageException;
+import io.ternmq.client.json.JsonText;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Options that select a dead letter and the changes to apply before it is resent. */
+final class DeadLetterChange {
+
+    /** Printed when the user closes the editor without a change. */
+    static final String UNCHANGED_MESSAGE = "tern dlq edit: nothing was changed, so nothing was sent";
+
+    @Mixin
+    private final NewBodyOptions newBody = new NewBodyOptions();
+
+    @Option(names = "--offset", paramLabel = "N", description = "the dead letter at this offset")
+    private @Nullable Long offset;
+
+    @Option(names = "--id", paramLabel = "ID", description = "the dead letter with this id")
+    private @Nullable String id;
+
+    @Option(names = "--to", paramLabel = "TOPIC", description = "send to this topic instead of the original one")
+    private @Nullable String topic;
+
+    @Option(names = "--tag", paramLabel = "TAG", description = "new tag")
+    private @Nullable String tag;
+
+    @Option(names = "--key", paramLabel = "KEY", description = "new keys; may be repeated")
+    private List<String> keys = List.of();
+
+    @Option(names = "--property", paramLabel = "NAME=VALUE", description = "set a property; may be repeated")
+    private Map<String, String> properties = Map.of();
+
+    /**
+     * A resent dead letter.
+     *
+     * @param offset its offset in the dead-letter queue
+     * @param topic the topic it was sent to
+     */
+    record Sent(String group, long offset, String topic, String id) {
+
+        String text(boolean json) {
+            if (!json) {
+                return "sent dead letter " + offset + " of group " + group + ", changed, to " + topic;
+            }
+            Map<String, Object> fields = new LinkedHashMap<>();
+            fields.put("group", group);
+            fields.put("offset", offset);
+            fields.put("topic", topic);
+            fields.put("id", id);
+            return JsonText.line(fields);
+        }
+    }
+
+    /** @param terminal whether an interactive editor can be used */
+    void check(boolean terminal) {
+        if ((offset == null) == (id == null)) {
+            throw new UsageException("which dead letter? (expected: --offset or --id)");
+        }
+        if (changesNothingElse() && !newBody.isGiven() && !terminal) {
+            throw new UsageException("nothing to change (expected: --body, --file, --tag, --key, --property or --to,"
+                    + " or a terminal for the editor)");
+        }
+        if (topic != null) {
+            NameArguments.checkTopic(topic);
+        }
+        if (tag != null) {
+            MessageTexts.checkTag("--tag", tag);
+        }
+        keys.forEach(key -> MessageTexts.checkKey("--key", key));
+        MessageTexts.checkProperties(properties);
+    }
+
+    private boolean changesNothingElse() {
+        return topic == null && tag == null && keys.isEmpty() && properties.isEmpty();
+    }
+
+    /** Returns the dead letter's id; empty if it is selected by {@link #offset}. */
+    Optional<String> id() {
+        return Optional.ofNullable(id);
+    }
+
+    long offset() {
+        return offset == null ? -1 : offset;
+    }
+
+    Optional<String> topic() {
+        return Optional.ofNullable(topic);
+    }
+
+    Optional<String> tag() {
+        return Optional.ofNullable(tag);
+    }
+
+    List<String> keys() {
+        return keys;
+    }
+
+    Map<String, String> properties() {
+        return properties;
+    }
+
+    /** Returns the new body, or empty to keep the old one. Opens the editor if no option specifies a change. */
+    Optional<byte[]> body(byte[] old) throws IOException {
+        Optional<byte[]> given = newBody.body();
+        if (given.isPresent() || !changesNothingElse()) {
+            return given;
+        }
+        return Optional.of(EditorSession.edit(old, System.getenv()));
+    }
+
+    /** Returns whether the message would be resent unchanged. */
+    boolean isUnchanged(byte[] old, Optional<byte[]> body) {
+        return changesNothingElse() && body.isPresent() && Arrays.equals(body.get(), old);
+    }
+}

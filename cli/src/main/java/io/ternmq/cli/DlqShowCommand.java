@@ -1,0 +1,124 @@
+package io.ternmq.cli;
+
+import io.ternmq.cli.client.AdminConnection;
+import io.ternmq.cli.client.DeadLetterAdminClient;
+import io.ternmq.cli.client.DeadLetterQueue;
+import io.ternmq.cli.client.MessageDetails;
+import io.ternmq.cli.terminal.CommonOptions;
+import io.ternmq.cli.terminal.ExitStatus;
+import io.ternmq.cli.terminal.Ranges;
+import io.ternmq.client.json.JsonText;
+import io.ternmq.protocol.message.PropertyNames;
+import java.time.Instant;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code tern dlq show}. */
+@Command(
+        name = "show",
+        description = {
+            "Shows a group's dead letters, oldest first, with their original topics. If the "
+                    + "consumer's client reported it (TernMQ's does), also shows the last failure: member, time"
+                    + " and exception.",
+            "With --json it prints a line for each message, as 'tern sub --json' does, with originTopic, redriven,"
+                    + " failure and failedMs."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  tern dlq show billing",
+            "  tern dlq show billing --left --max 100 --json",
+            "  tern dlq show billing --from-offset 40"
+        })
+final class DlqShowCommand implements Callable<Integer> {
+
+    private final CommandContext context;
+
+    @Mixin
+    private final ServerOptions server = new ServerOptions();
+
+    @Mixin
+    private final CommonOptions common = new CommonOptions();
+
+    @Parameters(paramLabel = "GROUP", description = "consumer group")
+    private String group = "";
+
+    @Option(names = "--from-offset", paramLabel = "N", description = "start at this offset")
+    private long fromOffset;
+
+    @Option(
+            names = "--max",
+            paramLabel = "N",
+            defaultValue = "20",
+            description = "maximum number of messages (default: ${DEFAULT-VALUE})")
+    private int countMax;
+
+    @Option(names = "--left", description = "only those that were not redriven")
+    private boolean onlyLeft;
+
+    @Option(names = "--hex", description = "show bodies in hex")
+    private boolean hex;
+
+    private int shownCount;
+
+    DlqShowCommand(CommandContext context) {
+        this.context = context;
+    }
+
+    @Override
+    public Integer call() {
+        NameArguments.checkGroup(group);
+        Ranges.check("--max", countMax, 1, Integer.MAX_VALUE);
+        Ranges.check("--from-offset", fromOffset, 0, Long.MAX_VALUE);
+        try (AdminConnection adminConnection = server.open(context)) {
+            for (DeadLetterQueue queue : new DeadLetterAdminClient(adminConnection).queues(group)) {
+                show(adminConnection, queue);
+            }
+        }
+        return ExitStatus.OK;
+    }
+
+    private void show(AdminConnection adminConnection, DeadLetterQueue queue) {
+        long offset = Math.max(fromOffset, onlyLeft ? queue.firstLeftOffset() : queue.minOffset());
+        while (offset < queue.endOffset() && shownCount < countMax) {
+            var response = adminConnection.read(queue.queue(), offset, AdminConnection.TOOLS_COUNT_MAX);
+            for (MessageDetails message : response.messages()) {
+                show(message, queue.isRedriven(message));
+            }
+            if (response.nextOffset() <= offset) {
+                break;
+            }
+            offset = response.nextOffset();
+        }
+    }
+
+    private static String failure(MessageDetails message) {
+        String reason = message.properties().getOrDefault(PropertyNames.FAILURE, "");
+        long atMs = Long.parseLong(message.properties().getOrDefault(PropertyNames.FAILURE_MS, "0"));
+        return reason.isEmpty() ? "" : "  failed " + Instant.ofEpochMilli(atMs) + " " + reason;
+    }
+
+    private void show(MessageDetails message, boolean redriven) {
+        if (shownCount >= countMax || (redriven && onlyLeft)) {
+            return;
+        }
+        shownCount++;
+        String origin = DeadLetterAdminClient.originTopic(message).orElse("");
+        if (common.json()) {
+            Map<String, Object> fields = MessageFormat.fields(message);
+            fields.put("originTopic", origin);
+            fields.put("redriven", redriven);
+            fields.put("failure", message.properties().getOrDefault(PropertyNames.FAILURE, ""));
+            fields.put("failedMs", Long.parseLong(message.properties().getOrDefault(PropertyNames.FAILURE_MS, "0")));
+            context.console().out().println(JsonText.line(fields));
+        } else {
+            String suffix =
+                    "  from=" + (origin.isEmpty() ? "?" : origin) + (redriven ? "  redriven" : "") + failure(message);
+            context.console().out().println(MessageFormat.line(message, hex) + suffix);
+        }
+    }
+}

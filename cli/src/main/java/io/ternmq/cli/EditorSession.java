@@ -1,0 +1,53 @@
+package io.ternmq.cli;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Map;
+
+/** Lets the user edit a text in their preferred editor. */
+final class EditorSession {
+
+    private static final String DEFAULT_EDITOR = "vi";
+
+    private EditorSession() {}
+
+    /**
+     * Opens the editor and waits until it exits.
+     *
+     * @return the edited text, without a trailing newline that the editor added
+     * @throws IOException if the editor is missing or fails
+     */
+    static byte[] edit(byte[] text, Map<String, String> environment) throws IOException {
+        String editor = environment.getOrDefault("VISUAL", environment.getOrDefault("EDITOR", DEFAULT_EDITOR));
+        Path file = Files.createTempFile("tern-", ".txt");
+        try {
+            Files.write(file, text);
+            // through a shell, because EDITOR may include options
+            Process process = new ProcessBuilder("sh", "-c", editor + " \"$1\"", "sh", file.toString())
+                    .inheritIO()
+                    .start();
+            int status = process.waitFor();
+            if (status != 0) {
+                throw new IOException("editor '" + editor + "' ended with " + status
+                        + " (expected: 0; set EDITOR, or use --body or --file)");
+            }
+            return withoutAddedLineEnd(text, Files.readAllBytes(file));
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted while the editor was open", stopped);
+        } finally {
+            Files.delete(file);
+        }
+    }
+
+    static byte[] withoutAddedLineEnd(byte[] before, byte[] after) {
+        boolean added = endsLine(after) && !endsLine(before);
+        return added ? Arrays.copyOf(after, after.length - 1) : after;
+    }
+
+    private static boolean endsLine(byte[] text) {
+        return text.length > 0 && text[text.length - 1] == '\n';
+    }
+}

@@ -1,0 +1,177 @@
+package io.ternmq.cli;
+
+import io.ternmq.cli.client.AccountAdminClient;
+import io.ternmq.cli.client.AdminConnection;
+import io.ternmq.cli.terminal.CommonOptions;
+import io.ternmq.cli.terminal.ExitStatus;
+import io.ternmq.cli.terminal.UsageException;
+import io.ternmq.client.json.JsonObject;
+import io.ternmq.client.json.JsonText;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code tern grant}. */
+@Command(
+        name = "grant",
+        synopsisSubcommandLabel = "COMMAND",
+        description = "Grants and revokes users' permissions on topics and groups. 'tern user list' shows them.")
+final class GrantCommands {
+    private static final String FIELDS = "user, role, enabled, hasPassword, hasSecret, grants.";
+    private static final String NAMES = "comma-separated names; 'orders*' matches a prefix";
+
+    private final CommandContext context;
+
+    @SuppressWarnings("unused") // read by picocli
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "show this help")
+    private boolean help;
+
+    GrantCommands(CommandContext context) {
+        this.context = context;
+    }
+
+    @Command(
+            name = "add",
+            description = {
+                "Grants permissions to a user. Replaces earlier permissions on exactly the same name.",
+                "To consume, a user needs the topic (--receive) and the group (--group).",
+                "With --json it prints an object: " + FIELDS
+            },
+            footer = {
+                "",
+                "Examples:",
+                "  tern grant add shop --send orders",
+                "  tern grant add billing --receive 'orders*' --group billing",
+                "  tern grant add deploy --manage 'orders*' --manage-group 'billing*'"
+            })
+    int add(
+            @Mixin ServerOptions server,
+            @Mixin CommonOptions common,
+            @Parameters(paramLabel = "USER", description = "user name") String name,
+            @Option(
+                            names = "--send",
+                            paramLabel = "TOPICS",
+                            split = ",",
+                            description = "allow sending to these topics; " + NAMES)
+                    @Nullable
+                    List<String> send,
+            @Option(names = "--receive", paramLabel = "TOPICS", split = ",", description = "allow reading these topics")
+                    @Nullable
+                    List<String> receive,
+            @Option(
+                            names = "--group",
+                            paramLabel = "GROUPS",
+                            split = ",",
+                            description = "allow consuming as a member of these groups")
+                    @Nullable
+                    List<String> groups,
+            @Option(
+                            names = "--manage",
+                            paramLabel = "TOPICS",
+                            split = ",",
+                            description = "allow creating, changing and deleting these topics")
+                    @Nullable
+                    List<String> manage,
+            @Option(
+                            names = "--manage-group",
+                            paramLabel = "GROUPS",
+                            split = ",",
+                            description = "allow creating, changing, resetting and deleting these groups")
+                    @Nullable
+                    List<String> manageGroups) {
+        Map<String, List<String>> rights = new LinkedHashMap<>();
+        put(rights, "topic:", send, "send");
+        put(rights, "topic:", receive, "receive");
+        put(rights, "topic:", manage, "manage");
+        put(rights, "group:", groups, "receive");
+        put(rights, "group:", manageGroups, "manage");
+        if (rights.isEmpty()) {
+            throw new UsageException("no rights (expected: --send, --receive, --group, --manage or --manage-group)");
+        }
+        List<Map<String, String>> requests = rights.entrySet().stream()
+                .map(one -> Map.of("grant", one.getKey() + "=" + String.join(",", one.getValue())))
+                .toList();
+        return change(server, common, "grant", name, requests);
+    }
+
+    private static void put(Map<String, List<String>> rights, String kind, @Nullable List<String> names, String right) {
+        if (names != null) {
+            names.forEach(name -> rights.computeIfAbsent(kind + name.strip(), missing -> new ArrayList<>())
+                    .add(right));
+        }
+    }
+
+    @Command(
+            name = "remove",
+            description = {
+                "Revokes all of a user's permissions on exactly these names.",
+                "With --json it prints an object: " + FIELDS
+            },
+            footer = {
+                "",
+                "Examples:",
+                "  tern grant remove shop --topic orders",
+                "  tern grant remove billing --topic 'orders*' --group billing"
+            })
+    int remove(
+            @Mixin ServerOptions server,
+            @Mixin CommonOptions common,
+            @Parameters(paramLabel = "USER", description = "user name") String name,
+            @Option(
+                            names = "--topic",
+                            paramLabel = "TOPICS",
+                            split = ",",
+                            description = "topic names or patterns, exactly as granted")
+                    @Nullable
+                    List<String> topics,
+            @Option(
+                            names = "--group",
+                            paramLabel = "GROUPS",
+                            split = ",",
+                            description = "group names or patterns, exactly as granted")
+                    @Nullable
+                    List<String> groups) {
+        List<Map<String, String>> requests = new ArrayList<>();
+        (topics == null ? List.<String>of() : topics).forEach(topic -> requests.add(Map.of("on", "topic:" + topic)));
+        (groups == null ? List.<String>of() : groups).forEach(group -> requests.add(Map.of("on", "group:" + group)));
+        if (requests.isEmpty()) {
+            throw new UsageException("rights on what? (expected: --topic or --group)");
+        }
+        return change(server, common, "revoke", name, requests);
+    }
+
+    private int change(
+            ServerOptions server,
+            CommonOptions common,
+            String action,
+            String name,
+            List<Map<String, String>> requests) {
+        JsonObject user = null;
+        try (AdminConnection adminConnection = server.open(context)) {
+            for (Map<String, String> request : requests) {
+                user = new AccountAdminClient(adminConnection)
+                        .users(action, name, request)
+                        .get(0);
+            }
+        }
+        if (user != null) {
+            String grants = String.join(" ", user.texts("grants"));
+            context.console()
+                    .out()
+                    .println(
+                            common.json()
+                                    ? JsonText.line(UserCommands.fields(user))
+                                    : "user " + name + " has " + (grants.isEmpty() ? "no grants" : grants));
+        }
+        return ExitStatus.OK;
+    }
+}

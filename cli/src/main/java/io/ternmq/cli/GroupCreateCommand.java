@@ -1,0 +1,77 @@
+package io.ternmq.cli;
+
+import io.ternmq.cli.client.AdminConnection;
+import io.ternmq.cli.client.GroupAdminClient;
+import io.ternmq.cli.client.GroupSettings;
+import io.ternmq.cli.terminal.CommonOptions;
+import io.ternmq.cli.terminal.ExitStatus;
+import io.ternmq.client.json.JsonText;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.function.UnaryOperator;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code tern group create}. */
+@Command(
+        name = "create",
+        description = {
+            "Creates a consumer group, or updates an existing one. Omitted options keep their values.",
+            "With --json it prints an object: group, created, and its settings, named like the options."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  tern group create billing",
+            "  tern group create billing --retries 5 --retry-delays 1s,10s,1m",
+            "  tern group create reports --rate 100 --byte-rate 1mb"
+        })
+final class GroupCreateCommand implements Callable<Integer> {
+
+    private final CommandContext context;
+
+    @Mixin
+    private final ServerOptions server = new ServerOptions();
+
+    @Mixin
+    private final CommonOptions common = new CommonOptions();
+
+    @Mixin
+    private final GroupOptions options = new GroupOptions();
+
+    @Parameters(paramLabel = "GROUP", description = "group name")
+    private String group = "";
+
+    GroupCreateCommand(CommandContext context) {
+        this.context = context;
+    }
+
+    @Override
+    public Integer call() {
+        NameArguments.checkGroup(group);
+        UnaryOperator<GroupSettings> change = options.change();
+        try (AdminConnection adminConnection = server.open(context)) {
+            var groupAdminClient = new GroupAdminClient(adminConnection);
+            Optional<GroupSettings> known = groupAdminClient.settings(group);
+            GroupSettings after = change.apply(known.orElse(GroupSettings.defaults(group)));
+            groupAdminClient.put(group, after);
+            Map<String, Object> fields = GroupOptions.fields(after);
+            if (common.json()) {
+                Map<String, Object> line = new LinkedHashMap<>();
+                line.put("group", group);
+                line.put("created", known.isEmpty());
+                line.putAll(fields);
+                context.console().out().println(JsonText.line(line));
+            } else {
+                String what = known.map(
+                                before -> " already exists: " + Changes.text(GroupOptions.fields(before), fields))
+                        .orElse(" is created");
+                context.console().out().println("group " + group + what);
+            }
+        }
+        return ExitStatus.OK;
+    }
+}

@@ -1,0 +1,66 @@
+package io.ternmq.cli;
+
+import io.ternmq.Health;
+import io.ternmq.TernMQException;
+import io.ternmq.cli.client.QueueAccess;
+import io.ternmq.cli.terminal.CommonOptions;
+import io.ternmq.cli.terminal.ExitStatus;
+import io.ternmq.client.json.JsonText;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code tern health}. */
+@Command(
+        name = "health",
+        description = {
+            "Reports the health of a server or database queue, with reasons: up, degraded (working, "
+                    + "but needs attention) or down. Exits with 1 if it is down.",
+            "With --json it prints an object: status (UP, DEGRADED, DOWN), reasons."
+        },
+        footer = {"", "Examples:", "  tern health", "  tern health --connect jdbc:postgresql://db/shop?user=shop"})
+final class HealthCommand implements Callable<Integer> {
+
+    private final CommandContext context;
+
+    @Mixin
+    private final ServerOptions server = new ServerOptions();
+
+    @Mixin
+    private final CommonOptions common = new CommonOptions();
+
+    HealthCommand(CommandContext context) {
+        this.context = context;
+    }
+
+    @Override
+    public Integer call() {
+        Health health = health();
+        if (common.json()) {
+            Map<String, Object> fields = new LinkedHashMap<>();
+            fields.put("status", health.status().name());
+            fields.put("reasons", health.reasons());
+            context.console().out().println(JsonText.line(fields));
+        } else {
+            context.console().out().println(health.status().name().toLowerCase(Locale.ROOT));
+            health.reasons().forEach(context.console().out()::println);
+        }
+        return health.status() == Health.Status.DOWN ? ExitStatus.FAILED : ExitStatus.OK;
+    }
+
+    private Health health() {
+        try (QueueAccess queue = server.queue(context, false)) {
+            return queue.health();
+        } catch (TernMQException unreachable) {
+            String reason = String.valueOf(unreachable.getMessage());
+            return Health.down(
+                    reason.contains("is a server running there?")
+                            ? reason
+                                    + "; a cluster node also rejects clients while it has no leader: see 'tern cluster status'"
+                            : reason);
+        }
+    }
+}

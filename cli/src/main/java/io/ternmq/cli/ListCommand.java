@@ -1,0 +1,148 @@
+package io.ternmq.cli;
+
+import io.ternmq.InvalidRequestException;
+import io.ternmq.Partition;
+import io.ternmq.cli.client.AdminConnection;
+import io.ternmq.cli.client.MessageDetails;
+import io.ternmq.cli.client.QueueAccess;
+import io.ternmq.cli.terminal.CommonOptions;
+import io.ternmq.cli.terminal.ExitStatus;
+import io.ternmq.cli.terminal.Ranges;
+import io.ternmq.cli.terminal.UsageException;
+import io.ternmq.engine.OffsetRange;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code tern list}. */
+@Command(
+        name = "list",
+        description = {
+            "Browses a topic's messages, queue by queue, without consuming them. Can also look "
+                    + "messages up by key or id.",
+            "With --json it prints a line for each message, as 'tern sub --json' does."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  tern list orders --max 5",
+            "  tern list orders --queue 0 --from-offset 1000",
+            "  tern list orders --from-time 2026-01-31T12:00:00Z --json",
+            "  tern list orders --key 42"
+        })
+final class ListCommand implements Callable<Integer> {
+
+    private final CommandContext context;
+
+    @Mixin
+    private final ServerOptions server = new ServerOptions();
+
+    @Mixin
+    private final CommonOptions common = new CommonOptions();
+
+    @Parameters(paramLabel = "TOPIC", description = "topic name")
+    private String topic = "";
+
+    @Option(names = "--queue", paramLabel = "N", description = "only this queue")
+    private @Nullable Integer queueId;
+
+    @Option(names = "--from-offset", paramLabel = "N", description = "start at this offset in each queue")
+    private @Nullable Long fromOffset;
+
+    @Option(
+            names = "--from-time",
+            paramLabel = "TIME",
+            description = "start with messages stored at this time: '1h ago', '2026-01-31 12:00'")
+    private @Nullable String fromTime;
+
+    @Option(
+            names = "--max",
+            paramLabel = "N",
+            defaultValue = "20",
+            description = "maximum number of messages (default: ${DEFAULT-VALUE})")
+    private int countMax;
+
+    @Option(names = "--key", paramLabel = "KEY", description = "only messages with this key")
+    private @Nullable String key;
+
+    @Option(names = "--id", paramLabel = "ID", description = "only the message with this id")
+    private @Nullable String id;
+
+    @Option(names = "--hex", description = "show bodies in hex")
+    private boolean hex;
+
+    ListCommand(CommandContext context) {
+        this.context = context;
+    }
+
+    @Override
+    public Integer call() {
+        NameArguments.checkTopic(topic);
+        Ranges.check("--max", countMax, 1, Integer.MAX_VALUE);
+        if (key != null) {
+            MessageTexts.checkKey("--key", key);
+        }
+        if (fromOffset != null && fromTime != null) {
+            throw new UsageException("--from-offset and --from-time together (expected: one of them)");
+        }
+        try (QueueAccess queue = server.queue(context, false)) {
+            List<Partition> all = queue.get(topic);
+            if (id != null) {
+                MessageDetails message = queue.byId(topic, id)
+                        .orElseThrow(
+                                () -> new InvalidRequestException("no message with id '" + id + "' in topic " + topic));
+                show(message);
+            } else if (key != null) {
+                queue.byKey(topic, key, countMax).stream().limit(countMax).forEach(this::show);
+            } else {
+                browse(queue, queues(all));
+            }
+        }
+        return ExitStatus.OK;
+    }
+
+    private List<Partition> queues(List<Partition> all) {
+        List<Partition> chosen = all.stream()
+                .filter(queue -> queueId == null || queue.id() == queueId)
+                .toList();
+        if (chosen.isEmpty()) {
+            throw new UsageException("--queue: '" + queueId + "' (expected: 0.." + (all.size() - 1) + ")");
+        }
+        return chosen;
+    }
+
+    private void browse(QueueAccess access, List<Partition> queues) {
+        int left = countMax;
+        for (Partition queue : queues) {
+            OffsetRange range = access.range(queue);
+            long offset = Math.max(first(access, queue), range.begin());
+            while (offset < range.end() && left > 0) {
+                var response = access.read(queue, offset, Math.min(left, AdminConnection.TOOLS_COUNT_MAX));
+                response.messages().forEach(this::show);
+                left -= response.messages().size();
+                if (response.nextOffset() <= offset) {
+                    break;
+                }
+                offset = response.nextOffset();
+            }
+        }
+    }
+
+    private long first(QueueAccess access, Partition queue) {
+        if (fromTime != null) {
+            Instant time = Instant.ofEpochMilli(
+                    TimeArgument.any("--from-time", fromTime, context.clock().time()));
+            return access.offsetAt(queue, time);
+        }
+        return fromOffset == null ? 0 : Ranges.check("--from-offset", fromOffset, 0, Long.MAX_VALUE);
+    }
+
+    private void show(MessageDetails message) {
+        context.console().out().println(common.json() ? MessageFormat.json(message) : MessageFormat.line(message, hex));
+    }
+}

@@ -1,0 +1,47 @@
+package io.ternmq.cli;
+
+import io.ternmq.cli.terminal.UsageException;
+import java.util.Map;
+
+/** Validates keys, tags and properties, rejecting those that could not be queried or read back. */
+final class MessageTexts {
+
+    private static final int CONTROL_MAX = 2;
+
+    private MessageTexts() {}
+
+    /** @throws UsageException if the key is invalid */
+    static void checkKey(String option, String key) {
+        boolean valid =
+                !key.isEmpty() && key.codePoints().noneMatch(c -> Character.isWhitespace(c) || c <= CONTROL_MAX);
+        if (!valid) {
+            throw new UsageException(
+                    option + ": '" + key + "' (expected: a key without spaces; repeat " + option + " for several)");
+        }
+    }
+
+    /** @throws UsageException if no consumer could subscribe to this tag */
+    static void checkTag(String option, String tag) {
+        boolean valid = tag.equals(tag.strip()) && !tag.contains("||") && !tag.equals("*") && isStorable(tag);
+        if (!valid) {
+            throw new UsageException(option + ": '" + tag
+                    + "' (expected: a tag that consumers can subscribe to, without '||' and without spaces "
+                    + "around it)");
+        }
+    }
+
+    /** @throws UsageException if a property cannot be stored in a message */
+    static void checkProperties(Map<String, String> properties) {
+        properties.forEach((name, value) -> {
+            if (name.isEmpty() || value.isEmpty() || !isStorable(name) || !isStorable(value)) {
+                throw new UsageException("--property: '" + name + "=" + value
+                        + "' (expected: a name and a value, neither of them empty or with control characters)");
+            }
+        });
+    }
+
+    /** The characters 1 and 2 are the separators of stored properties. */
+    private static boolean isStorable(String text) {
+        return text.chars().noneMatch(c -> c <= CONTROL_MAX);
+    }
+}

@@ -1,0 +1,180 @@
+package io.ternmq.cli;
+
+import io.ternmq.OutcomeUnknownException;
+import io.ternmq.SendReceipt;
+import io.ternmq.TernMQException;
+import io.ternmq.UnavailableException;
+import io.ternmq.cli.client.CliMessage;
+import io.ternmq.cli.client.OutageReporter;
+import io.ternmq.cli.client.QueueAccess;
+import io.ternmq.cli.terminal.ProgressLine;
+import io.ternmq.client.json.JsonText;
+import io.ternmq.client.send.RawSendResult;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+
+/**
+ * Sends messages with several in flight. While the server is unavailable, a message is retried with the same id. Not
+ * thread-safe.
+ */
+final class PipelinedSender {
+
+    private static final int IN_FLIGHT_MAX = 256;
+    /** In text mode, this many messages are printed individually; after that only the count. */
+    private static final int SHOWN_MAX = 20;
+
+    private static final long RETRY_INTERVAL_NS = 500_000_000;
+
+    private final CommandContext context;
+    private final Function<CliMessage, QueueAccess.PreparedSend> sender;
+    private final Options options;
+    private final ProgressLine progress;
+    private final OutageReporter outageReporter;
+    private final Queue<InFlight> inFlight = new ArrayDeque<>();
+    private final long startNs;
+    private long sentCount;
+
+    /**
+     * @param timeout the timeout of one attempt
+     * @param retryDuration how long to retry while the server is unavailable; may be zero
+     * @param json whether to print JSON
+     */
+    record Options(Duration timeout, Duration retryDuration, boolean json) {}
+
+    private record InFlight(QueueAccess.PreparedSend message, CompletableFuture<RawSendResult> future) {}
+
+    PipelinedSender(CommandContext context, Function<CliMessage, QueueAccess.PreparedSend> sender, Options options) {
+        this.context = context;
+        this.sender = sender;
+        this.options = options;
+        this.progress = new ProgressLine(context.console(), context.nanoClock());
+        this.outageReporter = new OutageReporter(this::notice, context.nanoClock());
+        this.startNs = context.nanoClock().nanoTime();
+    }
+
+    private void notice(String text) {
+        progress.clear();
+        context.console().err().println("tern pub: " + text);
+        context.console().err().flush();
+    }
+
+    /** @throws TernMQException if an earlier message was rejected */
+    void send(CliMessage message) {
+        QueueAccess.PreparedSend prepared = sender.apply(message);
+        inFlight.add(new InFlight(prepared, prepared.send()));
+        while (inFlight.size() >= IN_FLIGHT_MAX || isOldestDone()) {
+            awaitOldest();
+        }
+    }
+
+    private boolean isOldestDone() {
+        InFlight oldest = inFlight.peek();
+        return oldest != null && oldest.future().isDone();
+    }
+
+    /** Waits for all in-flight sends and prints their results. */
+    void flush() {
+        while (!inFlight.isEmpty()) {
+            awaitOldest();
+        }
+        context.console().out().flush();
+    }
+
+    /** Flushes and prints the summary. */
+    void finish() {
+        flush();
+        progress.clear();
+        if (!options.json() && sentCount != 1) {
+            double seconds = (context.nanoClock().nanoTime() - startNs) / 1e9;
+            context.console().out().printf("sent %,d messages in %.1f s%n", sentCount, seconds);
+        }
+        context.console().out().flush();
+    }
+
+    private void awaitOldest() {
+        InFlight oldest = inFlight.remove();
+        Optional<RawSendResult> stored = outcome(oldest.future());
+        if (stored.isEmpty()) {
+            while (stored.isEmpty()) {
+                LockSupport.parkNanos(RETRY_INTERVAL_NS);
+                stored = outcome(oldest.message().sendUnlessStored());
+            }
+            outageReporter.onSuccess();
+            retryFailed();
+        }
+        report(stored.get());
+    }
+
+    /** Retries the later sends, which failed during the outage that just ended. */
+    private void retryFailed() {
+        for (int i = inFlight.size(); i > 0; i--) {
+            InFlight next = inFlight.remove();
+            boolean failed = next.future().isCompletedExceptionally();
+            inFlight.add(failed ? new InFlight(next.message(), next.message().sendUnlessStored()) : next);
+        }
+    }
+
+    /** Returns empty if the send should be retried. */
+    private Optional<RawSendResult> outcome(CompletableFuture<RawSendResult> future) {
+        try {
+            return Optional.of(future.get(options.timeout().toMillis(), TimeUnit.MILLISECONDS));
+        } catch (ExecutionException failed) {
+            Throwable cause = failed.getCause() == null ? failed : failed.getCause();
+            boolean isRetryable = cause instanceof UnavailableException || cause instanceof OutcomeUnknownException;
+            return retryOrFail(String.valueOf(cause.getMessage()), isRetryable, failed);
+        } catch (TimeoutException timedOut) {
+            return retryOrFail("no response within " + options.timeout().toMillis() + " ms", true, timedOut);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            return retryOrFail("interrupted", false, interrupted);
+        }
+    }
+
+    private Optional<RawSendResult> retryOrFail(String reason, boolean isRetryable, Exception cause) {
+        if (isRetryable
+                && outageReporter.elapsedSeconds() < options.retryDuration().toSeconds()) {
+            outageReporter.onFailure(reason);
+            return Optional.empty();
+        }
+        progress.clear();
+        String sent = sentCount == 0 ? "" : " (after " + sentCount + " messages that are stored)";
+        throw new UnavailableException(reason + sent, cause);
+    }
+
+    private void report(RawSendResult rawSendResult) {
+        SendReceipt receipt = rawSendResult.receipt();
+        sentCount++;
+        if (options.json()) {
+            context.console().out().println(JsonText.line(fields(rawSendResult)));
+        } else if (sentCount <= SHOWN_MAX) {
+            context.console()
+                    .out()
+                    .println("sent " + receipt.id() + " to " + receipt.partition() + " at offset " + receipt.offset());
+        } else {
+            progress.show(() -> String.format("%,d sent", sentCount));
+        }
+    }
+
+    private static Map<String, Object> fields(RawSendResult rawSendResult) {
+        SendReceipt receipt = rawSendResult.receipt();
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("topic", receipt.partition().topic());
+        fields.put("broker", receipt.partition().broker());
+        fields.put("queue", receipt.partition().id());
+        fields.put("offset", receipt.offset());
+        fields.put("id", receipt.id());
+        fields.put("offsetId", rawSendResult.offsetId());
+        receipt.recallHandle().ifPresent(handle -> fields.put("recallHandle", handle));
+        return fields;
+    }
+}

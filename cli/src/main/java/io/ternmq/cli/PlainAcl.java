@@ -1,0 +1,228 @@
+package io.ternmq.cli;
+
+import io.ternmq.cli.terminal.UsageException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.yaml.snakeyaml.LoaderOptions;
+import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.error.Mark;
+import org.yaml.snakeyaml.error.MarkedYAMLException;
+import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.nodes.MappingNode;
+import org.yaml.snakeyaml.nodes.Node;
+import org.yaml.snakeyaml.nodes.NodeTuple;
+import org.yaml.snakeyaml.nodes.ScalarNode;
+import org.yaml.snakeyaml.nodes.SequenceNode;
+import org.yaml.snakeyaml.reader.UnicodeReader;
+
+/**
+ * Converts the accounts in RocketMQ 4's {@code plain_acl.yml} to users. Values are read verbatim: a secret key such as
+ * 0123 is not a number. An unsupported entry fails the import, or only produces a warning if omitting it makes the
+ * server stricter.
+ */
+final class PlainAcl {
+    private static final String DENY = "DENY";
+    private static final Set<String> KNOWN = Set.of(
+            "accessKey",
+            "secretKey",
+            "whiteRemoteAddress",
+            "admin",
+            "defaultTopicPerm",
+            "defaultGroupPerm",
+            "topicPerms",
+            "groupPerms");
+
+    private final Path file;
+    private final List<User> users = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
+
+    /**
+     * A user to create.
+     *
+     * @param name the access key
+     * @param fields the request fields for the server
+     */
+    record User(String name, boolean admin, Map<String, String> fields) {
+
+        /** Omits the secret. */
+        @Override
+        public String toString() {
+            return name + ", " + fields.get("role") + ", " + fields.get("grants");
+        }
+    }
+
+    private PlainAcl(Path file) {
+        this.file = file;
+    }
+
+    /** @throws UsageException if the file is unreadable or has an entry that cannot be imported */
+    static PlainAcl read(Path file) {
+        var read = new PlainAcl(file);
+        try (InputStream bytes = Files.newInputStream(file)) {
+            Node root = new Yaml(new LoaderOptions()).compose(new UnicodeReader(bytes));
+            if (!(root instanceof MappingNode all)) {
+                throw read.invalid(root, "no accounts", "accounts, as RocketMQ's plain_acl.yml has them");
+            }
+            read.parseRoot(all);
+        } catch (IOException unreadable) {
+            throw new UsageException("cannot read " + file + ": " + unreadable);
+        } catch (MarkedYAMLException noYaml) {
+            Mark where = noYaml.getProblemMark();
+            throw new UsageException(file + (where == null ? "" : ", line " + (where.getLine() + 1)) + ": "
+                    + noYaml.getProblem() + " (expected: YAML, indented by spaces)");
+        } catch (YAMLException noYaml) { // for example, a file with control characters
+            throw new UsageException(file + ": no YAML: "
+                    + String.valueOf(noYaml.getMessage()).lines().findFirst().orElse(""));
+        }
+        return read;
+    }
+
+    /** Returns the users, administrators first, because the first user must be an administrator. */
+    List<User> users() {
+        return users.stream()
+                .sorted((one, other) -> Boolean.compare(other.admin(), one.admin()))
+                .toList();
+    }
+
+    /** Returns one warning for each entry that is not imported. */
+    List<String> warnings() {
+        return warnings;
+    }
+
+    private void parseRoot(MappingNode all) {
+        if (!texts(value(all, "globalWhiteRemoteAddresses")).isEmpty()) {
+            warnings.add("globalWhiteRemoteAddresses: clients there have to sign as well");
+        }
+        Node accounts = value(all, "accounts");
+        if (!(accounts instanceof SequenceNode list)) {
+            throw invalid(accounts == null ? all : accounts, "no list of accounts", "accounts:");
+        }
+        for (Node account : list.getValue()) {
+            if (!(account instanceof MappingNode fields)) {
+                throw invalid(account, "no account", "accessKey and secretKey");
+            }
+            users.add(user(fields));
+        }
+    }
+
+    private User user(MappingNode account) {
+        String name = text(account, "accessKey", "");
+        String secret = text(account, "secretKey", "");
+        if (name.isEmpty() || secret.isEmpty()) {
+            throw invalid(account, "an account without accessKey or secretKey", "both");
+        }
+        if (!texts(value(account, "whiteRemoteAddress")).isEmpty()) {
+            warnings.add(name + ": whiteRemoteAddress: clients there have to sign as well");
+        }
+        for (NodeTuple field : account.getValue()) {
+            if (field.getKeyNode() instanceof ScalarNode key
+                    && !KNOWN.contains(key.getValue().strip())) {
+                warnings.add(name + ": " + key.getValue() + ": not known");
+            }
+        }
+        boolean admin = text(account, "admin", "false").equalsIgnoreCase("true");
+        Map<String, String> fields = new LinkedHashMap<>();
+        fields.put("secret", secret);
+        fields.put("role", admin ? "admin" : "application");
+        List<String> grants = new ArrayList<>();
+        if (!admin) {
+            grants(account, "topic", "defaultTopicPerm", "topicPerms", grants);
+            grants(account, "group", "defaultGroupPerm", "groupPerms", grants);
+        }
+        fields.put("grants", String.join(" ", grants));
+        return new User(name, admin, fields);
+    }
+
+    /** Permissions are only additive here, so an exception from a broader default cannot be expressed. */
+    private void grants(MappingNode account, String kind, String defaultName, String listName, List<String> grants) {
+        Node defaultNode = value(account, defaultName);
+        Set<String> defaultRights =
+                defaultNode == null ? Set.of() : rights(kind, defaultNode, text(account, defaultName, DENY));
+        add(grants, kind, "*", defaultRights);
+        Node list = value(account, listName);
+        for (Node entry : list instanceof SequenceNode several ? several.getValue() : List.<Node>of()) {
+            String text = entry instanceof ScalarNode scalar ? scalar.getValue() : "";
+            int equals = text.indexOf('=');
+            if (equals < 1) {
+                throw invalid(entry, listName + ": " + text, "NAME=PUB|SUB");
+            }
+            Set<String> rights = rights(kind, entry, text.substring(equals + 1));
+            if (!rights.containsAll(defaultRights)) {
+                throw invalid(
+                        entry,
+                        listName + ": " + text + ", less than " + defaultName,
+                        defaultName + ": DENY, and each " + kind
+                                + " that is allowed, since permissions are only additive");
+            }
+            add(grants, kind, text.substring(0, equals).strip(), rights);
+        }
+    }
+
+    private static void add(List<String> grants, String kind, String name, Set<String> rights) {
+        if (!rights.isEmpty()) {
+            grants.add(kind + ":" + name + "=" + String.join(",", rights));
+        }
+    }
+
+    /** PUB has no meaning for a group and is ignored. */
+    private Set<String> rights(String kind, Node where, String text) {
+        Set<String> rights = new LinkedHashSet<>();
+        for (String word : text.strip().toUpperCase(Locale.ROOT).split("\\|", -1)) {
+            switch (word.strip()) {
+                case "PUB" -> rights.add("send");
+                case "SUB" -> rights.add("receive");
+                case "ANY" -> rights.addAll(List.of("send", "receive"));
+                case DENY, "" -> {}
+                default -> throw invalid(where, "permission: " + word.strip(), "PUB, SUB, PUB|SUB or DENY");
+            }
+        }
+        if (kind.equals("group")) {
+            rights.remove("send");
+        }
+        return rights;
+    }
+
+    private static @Nullable Node value(MappingNode fields, String name) {
+        for (NodeTuple field : fields.getValue()) {
+            if (field.getKeyNode() instanceof ScalarNode key
+                    && key.getValue().strip().equals(name)) {
+                return field.getValueNode();
+            }
+        }
+        return null;
+    }
+
+    private static String text(MappingNode fields, String name, String missing) {
+        return value(fields, name) instanceof ScalarNode scalar
+                        && !scalar.getValue().isBlank()
+                ? scalar.getValue().strip()
+                : missing;
+    }
+
+    private static List<String> texts(@Nullable Node node) {
+        if (node instanceof SequenceNode several) {
+            return several.getValue().stream()
+                    .flatMap(each -> texts(each).stream())
+                    .collect(Collectors.toList());
+        }
+        return node instanceof ScalarNode scalar && !scalar.getValue().isBlank()
+                ? List.of(scalar.getValue())
+                : List.of();
+    }
+
+    private UsageException invalid(@Nullable Node where, String what, String expected) {
+        int line = where == null ? 1 : where.getStartMark().getLine() + 1;
+        return new UsageException(file + ", line " + line + ": " + what + " (expected: " + expected + ")");
+    }
+}

@@ -1,0 +1,175 @@
+package io.ternmq.cli;
+
+import io.ternmq.InvalidRequestException;
+import io.ternmq.cli.client.CliMessage;
+import io.ternmq.cli.client.QueueAccess;
+import io.ternmq.cli.terminal.CommonOptions;
+import io.ternmq.cli.terminal.ExitStatus;
+import io.ternmq.cli.terminal.Ranges;
+import io.ternmq.cli.terminal.UsageException;
+import io.ternmq.protocol.message.PropertyNames;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code tern pub}. */
+@Command(
+        name = "pub",
+        description = {
+            "Sends messages: one with --body, --file or --size, or one for each line of standard "
+                    + "input. Bodies are sent byte for byte. On standard input, a leading UTF-8 byte order mark"
+                    + " is dropped and UTF-16 is rejected.",
+            "While the server is unavailable, lines of standard input are retried until it is back " + "(--retry-for).",
+            "With --json it prints a line for each message: topic, broker, queue, offset, id, "
+                    + "offsetId; and recallHandle for a delayed message."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  tern pub orders --body 'hello' --tag paid --key 42",
+            "  tern pub orders --body 'pay now' --delay '3 days'",
+            "  tern pub orders --file order.json --at '2026-12-24 18:00'",
+            "  tern pub orders --size 1kb --count 100000",
+            "  tail -f app.log | tern pub logs"
+        })
+final class PubCommand implements Callable<Integer> {
+
+    private static final int DELAY_LEVEL_MAX = 18;
+    private static final Duration DELAY_MIN = Duration.ofMillis(1);
+    private static final Duration DELAY_MAX = Duration.ofDays(3_650);
+    /** Long enough for a server restart, move or repair; the upstream process blocks meanwhile. */
+    private static final Duration STDIN_RETRY_DURATION = Duration.ofHours(1);
+
+    private final CommandContext context;
+
+    @Mixin
+    private final ServerOptions server = new ServerOptions();
+
+    @Mixin
+    private final BodyOptions bodies = new BodyOptions();
+
+    @Mixin
+    private final CommonOptions common = new CommonOptions();
+
+    @Parameters(paramLabel = "TOPIC", description = "topic to send to")
+    private String topic = "";
+
+    @Option(
+            names = "--key",
+            paramLabel = "KEY",
+            description = "a key for looking the message up, without spaces; may be repeated")
+    private List<String> keys = List.of();
+
+    @Option(names = "--tag", paramLabel = "TAG", description = "a tag that consumers can filter by")
+    private String tag = "";
+
+    @Option(names = "--property", paramLabel = "NAME=VALUE", description = "a property; may be repeated")
+    private Map<String, String> properties = Map.of();
+
+    @Option(
+            names = "--delay-level",
+            paramLabel = "1..18",
+            description = "RocketMQ delay level: 1s 5s 10s 30s 1m 2m 3m 4m 5m 6m 7m 8m 9m 10m 20m 30m 1h 2h")
+    private int delayLevel;
+
+    @Option(names = "--delay", paramLabel = "DURATION", description = "deliver after this delay: 90s, 15m, '3 days'")
+    private @Nullable String delay;
+
+    @Option(
+            names = "--at",
+            paramLabel = "TIME",
+            description = "deliver at this time: '2026-12-24 18:00', 2026-12-24T18:00:00Z, 'in 3 days'")
+    private @Nullable String at;
+
+    @Option(
+            names = "--retry-for",
+            paramLabel = "DURATION",
+            description = "how long to retry while the server is unavailable (default: 1h for standard input, else 0)")
+    private @Nullable String retryFor;
+
+    PubCommand(CommandContext context) {
+        this.context = context;
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        NameArguments.checkTopic(topic);
+        Ranges.check("--delay-level", delayLevel, 0, DELAY_LEVEL_MAX);
+        Map<String, String> allProperties = messageProperties();
+        var options = new PipelinedSender.Options(server.timeout(), retryDuration(), common.json());
+        try (QueueAccess queue = server.queue(context, true);
+                MessageBodies source = bodies.open(context.console().in())) {
+            var pipelinedSender = new PipelinedSender(context, queue.sender(topic), options);
+            try {
+                publish(source, allProperties, pipelinedSender);
+            } catch (InvalidRequestException notSent) {
+                pipelinedSender.flush();
+                throw notSent;
+            }
+            pipelinedSender.finish();
+        }
+        return ExitStatus.OK;
+    }
+
+    private void publish(MessageBodies source, Map<String, String> allProperties, PipelinedSender pipelinedSender)
+            throws IOException {
+        if (bodies.areLines() && context.console().interactiveInput()) {
+            context.console().err().println("tern pub: each line that you type is a message; Ctrl-D ends");
+            context.console().err().flush();
+        }
+        while (true) {
+            if (source.isIdle()) {
+                pipelinedSender.flush();
+            }
+            byte[] body = source.next();
+            if (body.length == 0) {
+                return;
+            }
+            pipelinedSender.send(new CliMessage(topic, allProperties, body));
+        }
+    }
+
+    private Duration retryDuration() {
+        Duration byDefault = bodies.areLines() ? STDIN_RETRY_DURATION : Duration.ZERO;
+        return retryFor == null ? byDefault : Amounts.duration("--retry-for", retryFor, Duration.ZERO, DELAY_MAX);
+    }
+
+    private Map<String, String> messageProperties() {
+        Map<String, String> allProperties = new LinkedHashMap<>(properties);
+        MessageTexts.checkProperties(properties);
+        keys.forEach(key -> MessageTexts.checkKey("--key", key));
+        MessageTexts.checkTag("--tag", tag);
+        if (!keys.isEmpty()) {
+            allProperties.put(PropertyNames.KEYS, String.join(" ", keys));
+        }
+        if (!tag.isEmpty()) {
+            allProperties.put(PropertyNames.TAGS, tag);
+        }
+        if (delayLevel > 0) {
+            allProperties.put(PropertyNames.DELAY_LEVEL, Integer.toString(delayLevel));
+        }
+        deliverAtMs().ifPresent(ms -> allProperties.put(PropertyNames.TIMER_DELIVER_MS, Long.toString(ms)));
+        return allProperties;
+    }
+
+    private OptionalLong deliverAtMs() {
+        if ((delayLevel > 0 ? 1 : 0) + (delay == null ? 0 : 1) + (at == null ? 0 : 1) > 1) {
+            throw new UsageException("--delay, --at and --delay-level together (expected: one of them)");
+        }
+        long nowMs = context.clock().time();
+        if (delay != null) {
+            return OptionalLong.of(nowMs
+                    + Amounts.duration("--delay", delay, DELAY_MIN, DELAY_MAX).toMillis());
+        }
+        return at == null ? OptionalLong.empty() : OptionalLong.of(TimeArgument.future("--at", at, nowMs));
+    }
+}

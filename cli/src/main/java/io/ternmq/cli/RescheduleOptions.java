@@ -1,0 +1,53 @@
+package io.ternmq.cli;
+
+import io.ternmq.cli.terminal.UsageException;
+import io.ternmq.client.json.JsonText;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** Options for the new delivery time of a delayed message. */
+final class RescheduleOptions {
+
+    /**
+     * The server stores a copy first. This delay leaves time to recall the copy if the original was delivered
+     * meanwhile.
+     */
+    private static final Duration SOONEST = Duration.ofSeconds(2);
+
+    private static final Duration LATEST = Duration.ofDays(3_650);
+
+    @Option(names = "--at", paramLabel = "TIME", description = "deliver at this time: '2026-12-24 18:00', 'in 3 days'")
+    private @Nullable String at;
+
+    @Option(names = "--delay", paramLabel = "DURATION", description = "deliver after this delay from now: 90s, 15m")
+    private @Nullable String delay;
+
+    @Option(names = "--now", description = "deliver it within two seconds")
+    private boolean now;
+
+    /** Returns the delivery time in epoch milliseconds. */
+    long dueMs(long nowMs) {
+        if ((at == null ? 0 : 1) + (delay == null ? 0 : 1) + (now ? 1 : 0) != 1) {
+            throw new UsageException("when? (expected: one of --at, --delay and --now)");
+        }
+        if (at != null) {
+            return TimeArgument.future("--at", at, nowMs);
+        }
+        return nowMs + (delay == null ? SOONEST : Amounts.duration("--delay", delay, SOONEST, LATEST)).toMillis();
+    }
+
+    /** Formats the confirmation. */
+    static String text(String topic, String id, long dueMs, long nowMs, boolean json) {
+        if (!json) {
+            return id + " is due " + TimeArgument.describe(dueMs, nowMs);
+        }
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("topic", topic);
+        fields.put("id", id);
+        fields.put("dueMs", dueMs);
+        return JsonText.line(fields);
+    }
+}

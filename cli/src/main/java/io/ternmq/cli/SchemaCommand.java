@@ -1,0 +1,63 @@
+package io.ternmq.cli;
+
+import io.ternmq.cli.terminal.CommonOptions;
+import io.ternmq.cli.terminal.ExitStatus;
+import io.ternmq.cli.terminal.UsageException;
+import io.ternmq.jdbc.schema.PrintSchema;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code tern schema}. */
+@Command(
+        name = "schema",
+        description = {
+            "Prints the DDL for the tables of a queue in a database, for a DBA. Applications create "
+                    + "the tables themselves if they have permission.",
+            "It does not connect to a database. Use mysql for MariaDB too."
+        },
+        footer = {"", "Examples:", "  tern schema postgresql > tern.sql", "  tern schema mysql --prefix shop_ --from 1"
+        })
+final class SchemaCommand implements Callable<Integer> {
+
+    private final CommandContext context;
+
+    @SuppressWarnings("unused") // for --help and --verbose
+    @Mixin
+    private final CommonOptions common = new CommonOptions();
+
+    @Parameters(paramLabel = "postgresql|mysql", description = "database type")
+    private String family = "";
+
+    @Option(
+            names = "--prefix",
+            paramLabel = "TEXT",
+            defaultValue = "tern_",
+            description = "table name prefix (default: ${DEFAULT-VALUE})")
+    private String prefix = "";
+
+    @Option(
+            names = "--from",
+            paramLabel = "VERSION",
+            defaultValue = "0",
+            description = "the installed schema version; prints only later migrations")
+    private int from;
+
+    SchemaCommand(CommandContext context) {
+        this.context = context;
+    }
+
+    @Override
+    public Integer call() {
+        try {
+            context.console()
+                    .out()
+                    .print(PrintSchema.script("schema", family, "--prefix", prefix, "--from", Integer.toString(from)));
+        } catch (IllegalArgumentException mistake) {
+            throw new UsageException(String.valueOf(mistake.getMessage()));
+        }
+        return ExitStatus.OK;
+    }
+}

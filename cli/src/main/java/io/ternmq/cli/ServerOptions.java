@@ -1,0 +1,211 @@
+package io.ternmq.cli;
+
+import io.ternmq.Credentials;
+import io.ternmq.TernMQ;
+import io.ternmq.TernMQBuilder;
+import io.ternmq.Tls;
+import io.ternmq.cli.client.AdminConnection;
+import io.ternmq.cli.client.CredentialsFile;
+import io.ternmq.cli.client.QueueAccess;
+import io.ternmq.cli.client.ServerQueue;
+import io.ternmq.cli.database.DatabaseQueueAccess;
+import io.ternmq.cli.terminal.UsageException;
+import io.ternmq.client.ServerAddress;
+import io.ternmq.client.route.ServerList;
+import io.ternmq.jdbc.DatabaseTools;
+import io.ternmq.protocol.remoting.HostPort;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** Options of every command that talks to a server. */
+final class ServerOptions {
+
+    private static final Duration TIMEOUT_MIN = Duration.ofMillis(100);
+    private static final Duration TIMEOUT_MAX = Duration.ofHours(1);
+
+    @Option(
+            names = "--connect",
+            paramLabel = "ADDRESS",
+            defaultValue = "${env:TERN_CONNECT:-127.0.0.1:9876}",
+            description = "the server, HOST:PORT or tern://HOST:PORT; a service registry, such as "
+                    + "tern+consul://HOST:PORT; or the JDBC URL of a database (default: $TERN_CONNECT, else "
+                    + "127.0.0.1:9876)")
+    private String connect = "";
+
+    @Option(
+            names = "--config",
+            paramLabel = "FILE",
+            defaultValue = "${env:TERN_CONFIG:-}",
+            description = "a server's configuration file, for its registry.* settings if --connect names a registry"
+                    + " (default: $TERN_CONFIG)")
+    private String config = "";
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "DURATION",
+            defaultValue = "5",
+            description = "request timeout, in seconds or with a unit (default: ${DEFAULT-VALUE})")
+    private String timeout = "";
+
+    @Option(
+            names = "--prefix",
+            paramLabel = "TEXT",
+            defaultValue = "tern_",
+            description = "table name prefix, for a queue in a database (default: ${DEFAULT-VALUE})")
+    private String prefix = "";
+
+    @Option(
+            names = "--credentials",
+            paramLabel = "FILE",
+            defaultValue = "${env:TERN_CREDENTIALS}",
+            description = "credentials for a server with users: a file with the lines user=NAME and secret=SECRET "
+                    + "(default: $TERN_CREDENTIALS, else $TERN_USER and $TERN_SECRET)")
+    private @Nullable String credentials;
+
+    @Option(
+            names = "--trust",
+            paramLabel = "FILE",
+            defaultValue = "${env:TERN_TRUST}",
+            description = "use TLS, and trust the server or CA certificates in this PEM file; 'java' for the JVM's "
+                    + "trust store (default: $TERN_TRUST, else plaintext)")
+    private @Nullable String trust;
+
+    /** @throws UsageException when there is no such file */
+    Optional<Tls> tls() {
+        if (trust == null || trust.isEmpty()) {
+            return Optional.empty();
+        }
+        if (trust.equals("java")) {
+            return Optional.of(Tls.defaults());
+        }
+        if (!Files.isReadable(Path.of(trust))) {
+            throw new UsageException(
+                    "--trust: cannot read " + trust + " (expected: a file with certificates, or java)");
+        }
+        return Optional.of(Tls.trusting(Path.of(trust)));
+    }
+
+    /**
+     * @throws UsageException if the credentials file is invalid, or only one of the two environment variables is set
+     */
+    Optional<Credentials> credentials() {
+        if (credentials != null && !credentials.isEmpty()) {
+            try {
+                return Optional.of(CredentialsFile.read(Path.of(credentials)));
+            } catch (IOException unreadable) {
+                throw new UsageException("--credentials: cannot read " + credentials + ": " + unreadable.getMessage());
+            } catch (IllegalArgumentException invalid) {
+                throw new UsageException("--credentials: " + invalid.getMessage());
+            }
+        }
+        String user = System.getenv().getOrDefault("TERN_USER", "");
+        String secret = System.getenv().getOrDefault("TERN_SECRET", "");
+        if (user.isEmpty() != secret.isEmpty()) {
+            throw new UsageException((user.isEmpty() ? "TERN_SECRET" : "TERN_USER")
+                    + " alone (expected: both TERN_USER and TERN_SECRET)");
+        }
+        return user.isEmpty() ? Optional.empty() : Optional.of(new Credentials(user, secret));
+    }
+
+    /** @throws UsageException if it is not a server address */
+    private String address() {
+        if (DatabaseUrl.isJdbc(connect)) {
+            throw new UsageException(
+                    "only for a server, and --connect names a database (docs/databases.md lists the commands "
+                            + "for databases)");
+        }
+        boolean hasScheme = connect.startsWith(ServerAddress.SCHEME + "://") || ServerAddress.isRegistry(connect);
+        if (!hasScheme && HostPort.parse(connect).isEmpty()) {
+            throw invalidAddress();
+        }
+        String address = hasScheme ? connect : ServerAddress.SCHEME + "://" + connect;
+        return address.endsWith("/") ? address.substring(0, address.length() - 1) : address;
+    }
+
+    /** Returns the client library's registry settings, if the address needs them. */
+    private Map<String, String> registry(CommandContext context) {
+        return config.isEmpty() || !ServerAddress.isRegistry(connect)
+                ? Map.of()
+                : context.serverParts().registrySettings(Path.of(config));
+    }
+
+    private ServerList servers(CommandContext context) {
+        String address = address();
+        Map<String, String> registry = registry(context);
+        return checked(() -> ServerAddress.servers(address, registry));
+    }
+
+    /**
+     * Connects through the public API, as applications do.
+     *
+     * @throws UsageException if the address is not a server address
+     */
+    TernMQ api(CommandContext context) {
+        TernMQBuilder queue = TernMQ.at(address());
+        registry(context).forEach(queue::set);
+        credentials().ifPresent(queue::credentials);
+        tls().ifPresent(queue::tls);
+        return checked(queue::open);
+    }
+
+    private <T> T checked(Supplier<T> opening) {
+        try {
+            return opening.get();
+        } catch (IllegalArgumentException wrong) {
+            throw ServerAddress.isRegistry(connect)
+                    ? new UsageException("--connect: " + wrong.getMessage())
+                    : invalidAddress();
+        }
+    }
+
+    private UsageException invalidAddress() {
+        return new UsageException(
+                "--connect: '" + connect + "' (expected: host:port, such as 127.0.0.1:9876, or tern://host:port)");
+    }
+
+    /** @throws UsageException when it is out of range */
+    Duration timeout() {
+        return Amounts.duration("--timeout", timeout, TIMEOUT_MIN, TIMEOUT_MAX);
+    }
+
+    AdminConnection.Options connectionOptions(CommandContext context) {
+        return new AdminConnection.Options(
+                servers(context), timeout(), context.clock(), context.nanoClock(), credentials(), tls());
+    }
+
+    /**
+     * Connects to a server or a database, depending on the address.
+     *
+     * @param createTables whether to create missing tables in a database
+     */
+    QueueAccess queue(CommandContext context, boolean createTables) {
+        return DatabaseUrl.isJdbc(connect) ? database(context, createTables) : new ServerQueue(open(context));
+    }
+
+    /**
+     * Connects to a queue in a database.
+     *
+     * @param createTables whether to create missing tables
+     */
+    DatabaseQueueAccess database(CommandContext context, boolean createTables) {
+        Duration requestTimeout = timeout();
+        DatabaseUrl.requireDriver(connect);
+        Map<String, String> settings = Map.of("prefix", prefix, "schema", createTables ? "auto" : "check");
+        try {
+            return new DatabaseQueueAccess(DatabaseTools.open(connect, settings), requestTimeout, context.nanoClock());
+        } catch (IllegalArgumentException invalid) {
+            throw new UsageException(String.valueOf(invalid.getMessage()));
+        }
+    }
+
+    AdminConnection open(CommandContext context) {
+        return new AdminConnection(connectionOptions(context));
+    }
+}

@@ -1,0 +1,25 @@
+package io.ternmq.cli;
+
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.function.Supplier;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+
+/** The parts of the command line that need the server's own code, which this module does not depend on. */
+public interface ServerParts {
+    /** Returns the flags of {@code tern server}, for help and completion only: the server parses them itself. */
+    CommandSpec server();
+
+    /** Returns the subcommands of {@code tern cluster} by name. */
+    Map<String, Supplier<CommandLine>> cluster(CommandContext context);
+
+    /** Returns the subcommands of {@code tern log} by name. */
+    Map<String, Supplier<CommandLine>> log(CommandContext context);
+
+    /** Returns {@code tern version}. */
+    CommandLine version(CommandContext context);
+
+    /** Reads the registry settings from a server's configuration file, keyed as the client library expects. */
+    Map<String, String> registrySettings(Path configFile);
+}

@@ -1,0 +1,40 @@
+package io.ternmq.cli;
+
+import picocli.CommandLine.Command;
+
+/** The root command, which only lists the subcommands. */
+@Command(
+        name = "tern",
+        mixinStandardHelpOptions = false,
+        description = "TernMQ: a lightweight message queue that RocketMQ clients use unchanged.",
+        synopsisSubcommandLabel = "COMMAND",
+        footer = {
+            "",
+            "First steps:",
+            "  tern server                                start a server in this terminal",
+            "  tern pub orders --body hello --key 42      send, from another terminal",
+            "  tern sub orders --group billing --from earliest",
+            "  tern group describe billing                show members and lag",
+            "",
+            "Common to all commands:",
+            "  tern COMMAND --help   its options, with examples",
+            "  --connect ADDRESS     the server, HOST:PORT or tern://HOST:PORT;",
+            "                        default: TERN_CONNECT, else 127.0.0.1:9876",
+            "  --json                output for programs; each command's help names",
+            "                        the fields",
+            "  sizes                 64mb, 64MiB or 67108864 (B, KiB, MiB, GiB, TiB)",
+            "  durations             90s, 15m or '3 days' (ms, s, m, h, d)",
+            "  times                 '1h ago', 'in 3 days', 2026-01-31,",
+            "                        '2026-01-31 12:00', 20260131120000,",
+            "                        2026-01-31T12:00:00Z, seconds or milliseconds",
+            "                        since 1970"
+        })
+final class TernCommand {
+
+    @SuppressWarnings("unused") // read by picocli
+    @picocli.CommandLine.Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "show this help")
+    private boolean help;
+}

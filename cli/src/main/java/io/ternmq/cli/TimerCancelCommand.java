@@ -1,0 +1,74 @@
+package io.ternmq.cli;
+
+import io.ternmq.RecallResult;
+import io.ternmq.cli.client.AdminConnection;
+import io.ternmq.cli.client.TimerAdminClient;
+import io.ternmq.cli.terminal.CommonOptions;
+import io.ternmq.cli.terminal.ExitStatus;
+import io.ternmq.client.json.JsonText;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code tern timer cancel}. */
+@Command(
+        name = "cancel",
+        description = {
+            "Cancels delayed messages, so that they are never delivered. Exits with 1 if any was "
+                    + "already delivered.",
+            "With --json it prints an object: topic, cancelled (ids), delivered (ids that were " + "already delivered)."
+        },
+        footer = {"", "Example:", "  tern timer cancel orders 7F0000010B2018B4AAC2512C4C7E0000"})
+final class TimerCancelCommand implements Callable<Integer> {
+
+    private final CommandContext context;
+
+    @Mixin
+    private final ServerOptions server = new ServerOptions();
+
+    @Mixin
+    private final CommonOptions common = new CommonOptions();
+
+    @Parameters(index = "0", paramLabel = "TOPIC", description = "topic of the messages")
+    private String topic = "";
+
+    @Parameters(
+            index = "1..*",
+            arity = "1..*",
+            paramLabel = "ID",
+            description = "message ids, as shown by 'tern timer list'")
+    private List<String> ids = List.of();
+
+    TimerCancelCommand(CommandContext context) {
+        this.context = context;
+    }
+
+    @Override
+    public Integer call() {
+        NameArguments.checkTopic(topic);
+        List<String> cancelled = new ArrayList<>();
+        List<String> delivered = new ArrayList<>();
+        try (AdminConnection adminConnection = server.open(context)) {
+            var waiting = new TimerAdminClient(adminConnection);
+            for (String id : ids) {
+                boolean inTime = waiting.cancel(waiting.get(topic, id)) == RecallResult.CANCELLED;
+                (inTime ? cancelled : delivered).add(id);
+            }
+            if (!cancelled.isEmpty()) {
+                CommandAudit.add(context, adminConnection, "timer cancel", topic, Map.of("ids", cancelled));
+            }
+        }
+        if (common.json()) {
+            Map<String, Object> fields = Map.of("topic", topic, "cancelled", cancelled, "delivered", delivered);
+            context.console().out().println(JsonText.line(fields));
+        } else {
+            cancelled.forEach(id -> context.console().out().println("cancelled " + id));
+            delivered.forEach(id -> context.console().err().println(id + " was delivered already"));
+        }
+        return delivered.isEmpty() ? ExitStatus.OK : ExitStatus.FAILED;
+    }
+}

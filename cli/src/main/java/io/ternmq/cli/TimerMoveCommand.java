@@ -1,0 +1,71 @@
+package io.ternmq.cli;
+
+import io.ternmq.cli.client.AdminConnection;
+import io.ternmq.cli.client.TimerAdminClient;
+import io.ternmq.cli.terminal.CommonOptions;
+import io.ternmq.cli.terminal.ExitStatus;
+import java.time.Instant;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code tern timer move}. */
+@Command(
+        name = "move",
+        description = {
+            "Reschedules a delayed message, or delivers it now. It keeps its id. Exits with 1 if it "
+                    + "was already delivered.",
+            "With --json it prints an object: topic, id, dueMs."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  tern timer move orders 7F0000010B2018B4AAC2512C4C7E0000 --at '2026-12-24 18:00'",
+            "  tern timer move orders 7F0000010B2018B4AAC2512C4C7E0000 --delay 15m",
+            "  tern timer move orders 7F0000010B2018B4AAC2512C4C7E0000 --now"
+        })
+final class TimerMoveCommand implements Callable<Integer> {
+
+    private final CommandContext context;
+
+    @Mixin
+    private final ServerOptions server = new ServerOptions();
+
+    @Mixin
+    private final CommonOptions common = new CommonOptions();
+
+    @Mixin
+    private final RescheduleOptions newTime = new RescheduleOptions();
+
+    @Parameters(index = "0", paramLabel = "TOPIC", description = "topic of the message")
+    private String topic = "";
+
+    @Parameters(index = "1", paramLabel = "ID", description = "message id, as shown by 'tern timer list'")
+    private String id = "";
+
+    TimerMoveCommand(CommandContext context) {
+        this.context = context;
+    }
+
+    @Override
+    public Integer call() {
+        NameArguments.checkTopic(topic);
+        long dueMs = newTime.dueMs(context.clock().time());
+        try (AdminConnection adminConnection = server.open(context)) {
+            var waiting = new TimerAdminClient(adminConnection);
+            if (!waiting.move(waiting.get(topic, id), dueMs)) {
+                context.console().err().println("tern timer move: " + id + " was delivered already");
+                return ExitStatus.FAILED;
+            }
+            context.console()
+                    .out()
+                    .println(RescheduleOptions.text(
+                            topic, id, dueMs, context.clock().time(), common.json()));
+            CommandAudit.add(
+                    context, adminConnection, "timer move", topic, Map.of("id", id, "to", Instant.ofEpochMilli(dueMs)));
+        }
+        return ExitStatus.OK;
+    }
+}

@@ -1,0 +1,56 @@
+package io.ternmq.cli;
+
+import io.ternmq.cli.client.AdminConnection;
+import io.ternmq.cli.client.TopicAdminClient;
+import io.ternmq.cli.terminal.CommonOptions;
+import io.ternmq.cli.terminal.ExitStatus;
+import io.ternmq.client.json.JsonText;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code tern topic delete}. */
+@Command(
+        name = "delete",
+        description = {
+            "Deletes a topic with all its messages and every group's offsets in it, without confirmation.",
+            "With --json it prints an object: topic, deleted."
+        },
+        footer = {"", "Example:", "  tern topic delete orders"})
+final class TopicDeleteCommand implements Callable<Integer> {
+
+    private final CommandContext context;
+
+    @Mixin
+    private final ServerOptions server = new ServerOptions();
+
+    @Mixin
+    private final CommonOptions common = new CommonOptions();
+
+    @Parameters(paramLabel = "TOPIC", description = "topic name")
+    private String topic = "";
+
+    TopicDeleteCommand(CommandContext context) {
+        this.context = context;
+    }
+
+    @Override
+    public Integer call() {
+        NameArguments.checkTopic(topic);
+        try (AdminConnection adminConnection = server.open(context)) {
+            var topicAdminClient = new TopicAdminClient(adminConnection);
+            topicAdminClient.get(topic);
+            topicAdminClient.delete(topic);
+            CommandAudit.add(context, adminConnection, "topic delete", topic, Map.of());
+        }
+        context.console()
+                .out()
+                .println(
+                        common.json()
+                                ? JsonText.line(Map.of("topic", topic, "deleted", true))
+                                : "topic " + topic + " is deleted");
+        return ExitStatus.OK;
+    }
+}

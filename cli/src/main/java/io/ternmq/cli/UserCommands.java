@@ -1,0 +1,329 @@
+package io.ternmq.cli;
+
+import io.ternmq.Credentials;
+import io.ternmq.cli.client.AccountAdminClient;
+import io.ternmq.cli.client.AdminConnection;
+import io.ternmq.cli.client.CredentialsFile;
+import io.ternmq.cli.terminal.CommonOptions;
+import io.ternmq.cli.terminal.Console;
+import io.ternmq.cli.terminal.ExitStatus;
+import io.ternmq.cli.terminal.Listing;
+import io.ternmq.cli.terminal.Listing.Column;
+import io.ternmq.cli.terminal.UsageException;
+import io.ternmq.cli.text.TextFile;
+import io.ternmq.client.json.JsonObject;
+import io.ternmq.client.json.JsonText;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code tern user}. */
+@Command(
+        name = "user",
+        synopsisSubcommandLabel = "COMMAND",
+        description = "Lists, creates, changes and deletes users. Once a user exists, the server requires "
+                + "authentication.")
+final class UserCommands {
+    private static final int SECRET_BYTES = 24;
+    private static final String FIELDS = "user, role, enabled, hasPassword, hasSecret, grants.";
+
+    private final CommandContext context;
+
+    @SuppressWarnings("unused") // read by picocli
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "show this help")
+    private boolean help;
+
+    UserCommands(CommandContext context) {
+        this.context = context;
+    }
+
+    @Command(
+            name = "list",
+            description = {
+                "Lists the users with their permissions.",
+                "With --json it prints an array of objects: " + FIELDS
+            },
+            footer = {"", "Example:", "  tern user list"})
+    int list(@Mixin ServerOptions server, @Mixin CommonOptions common) {
+        var listing = new Listing(
+                new Column("USER", "user"),
+                new Column("ROLE", "role"),
+                new Column("ENABLED", "enabled"),
+                new Column("PASSWORD", "hasPassword"),
+                new Column("SECRET", "hasSecret"),
+                new Column("GRANTS", "grants"));
+        try (AdminConnection adminConnection = server.open(context)) {
+            for (JsonObject user : new AccountAdminClient(adminConnection).users("list", "", Map.of())) {
+                listing.row(
+                        user.text("name", ""),
+                        user.text("role", ""),
+                        Boolean.parseBoolean(user.text("enabled", "false")),
+                        Boolean.parseBoolean(user.text("hasPassword", "false")),
+                        Boolean.parseBoolean(user.text("hasSecret", "false")),
+                        common.json() ? user.texts("grants") : String.join(" ", user.texts("grants")));
+            }
+        }
+        listing.print(common.json(), context.console().out());
+        return ExitStatus.OK;
+    }
+
+    @Command(
+            name = "create",
+            description = {
+                "Creates a user. The first user must be an administrator; from then on the server "
+                        + "requires authentication on every port.",
+                "Unless a secret or password file is given, a random secret is generated and printed "
+                        + "once. Applications sign requests with it: in RocketMQ clients, the user name is the "
+                        + "access key and the secret is the secret key.",
+                "With --json it prints an object: " + FIELDS + " Also secret, if one was generated."
+            },
+            footer = {
+                "",
+                "Roles: application (only what 'tern grant' allows), reader (reads everything), operator " + "(changes",
+                "everything except users), admin.",
+                "",
+                "Examples:",
+                "  tern user create admin --role admin --save admin.credentials",
+                "  tern --help; export TERN_CREDENTIALS=admin.credentials",
+                "  tern user create shop",
+                "  tern user create anna --role reader --password-file -"
+            })
+    int create(
+            @Mixin ServerOptions server,
+            @Mixin CommonOptions common,
+            @Parameters(paramLabel = "USER", description = "user name") String name,
+            @Mixin UserOptions options,
+            @Option(
+                            names = "--save",
+                            paramLabel = "FILE",
+                            description =
+                                    "write the name and secret to this file, for --credentials, instead of printing the secret")
+                    @Nullable
+                    Path save) {
+        Map<String, String> fields = options.fields(context.console());
+        boolean isGenerated = !fields.containsKey("secret") && !fields.containsKey("password");
+        if (isGenerated) {
+            fields.put("secret", randomSecret());
+        }
+        String secret = fields.get("secret");
+        if (save != null && secret == null) {
+            throw new UsageException("--save: " + save + " (expected: only for a user with a secret)");
+        }
+        if (save != null && Files.exists(save)) {
+            throw new UsageException("--save: " + save + " (expected: a file that does not exist yet)");
+        }
+        Map<String, Object> created;
+        try (AdminConnection adminConnection = server.open(context)) {
+            created = fields(new AccountAdminClient(adminConnection)
+                    .users("create", name, fields)
+                    .get(0));
+        }
+        boolean isSaved = save != null && secret != null && save(save, new Credentials(name, secret));
+        if (isGenerated && !isSaved && secret != null) {
+            created.put("secret", secret);
+        }
+        print(common, created, "user " + name + " is created, role " + created.get("role"));
+        if (!common.json() && created.containsKey("secret")) {
+            context.console().out().println("secret  " + secret + "  (it is not shown again)");
+        }
+        return ExitStatus.OK;
+    }
+
+    private static String randomSecret() {
+        byte[] bytes = new byte[SECRET_BYTES];
+        new SecureRandom().nextBytes(bytes);
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
+    }
+
+    /** Returns false if the file cannot be written, so that the secret is printed instead of lost. */
+    private boolean save(Path file, Credentials credentials) {
+        try {
+            CredentialsFile.write(file, credentials);
+            return true;
+        } catch (IOException unwritable) {
+            context.console().err().println("tern user create: --save: " + unwritable + "; here is the secret instead");
+            return false;
+        }
+    }
+
+    @Command(
+            name = "set",
+            description = {
+                "Updates a user. Omitted options keep their values.",
+                "With --json it prints an object: " + FIELDS
+            },
+            footer = {
+                "",
+                "Examples:",
+                "  tern user set anna --role operator",
+                "  tern user set shop --enabled no",
+                "  tern user set shop --secret-file new-secret.txt"
+            })
+    int set(
+            @Mixin ServerOptions server,
+            @Mixin CommonOptions common,
+            @Parameters(paramLabel = "USER", description = "user name") String name,
+            @Mixin UserOptions options) {
+        Map<String, String> fields = options.fields(context.console());
+        if (fields.isEmpty()) {
+            throw new UsageException(
+                    "nothing to change (expected: --role, --enabled, --secret-file or --password-file)");
+        }
+        try (AdminConnection adminConnection = server.open(context)) {
+            print(
+                    common,
+                    fields(new AccountAdminClient(adminConnection)
+                            .users("change", name, fields)
+                            .get(0)),
+                    "user " + name + " is changed");
+        }
+        return ExitStatus.OK;
+    }
+
+    @Command(
+            name = "delete",
+            description = {
+                "Deletes a user and the user's tokens, without confirmation. The last administrator "
+                        + "cannot be deleted.",
+                "With --json it prints an object: " + FIELDS
+            },
+            footer = {"", "Example:", "  tern user delete shop"})
+    int delete(
+            @Mixin ServerOptions server,
+            @Mixin CommonOptions common,
+            @Parameters(paramLabel = "USER", description = "user name") String name) {
+        try (AdminConnection adminConnection = server.open(context)) {
+            print(
+                    common,
+                    fields(new AccountAdminClient(adminConnection)
+                            .users("delete", name, Map.of())
+                            .get(0)),
+                    "user " + name + " is deleted");
+        }
+        return ExitStatus.OK;
+    }
+
+    @Command(
+            name = "import",
+            description = {
+                "Imports RocketMQ 4 accounts from plain_acl.yml. Users with the same name are replaced.",
+                "With --json it prints an array of objects: user, role, grants."
+            },
+            footer = {
+                "",
+                "Examples:",
+                "  tern user import plain_acl.yml --dry-run",
+                "  tern user import /opt/rocketmq/conf/plain_acl.yml"
+            })
+    int importFile(
+            @Mixin ServerOptions server,
+            @Mixin CommonOptions common,
+            @Parameters(paramLabel = "FILE", description = "RocketMQ's plain_acl.yml") Path file,
+            @Option(names = "--dry-run", description = "only show what would be imported") boolean isTrial) {
+        PlainAcl found = PlainAcl.read(file);
+        found.warnings().forEach(warning -> context.console().err().println("not imported: " + warning));
+        if (!isTrial) {
+            try (AdminConnection adminConnection = server.open(context)) {
+                var accountAdminClient = new AccountAdminClient(adminConnection);
+                found.users().forEach(user -> accountAdminClient.users("put", user.name(), user.fields()));
+            }
+        }
+        var listing =
+                new Listing(new Column("USER", "user"), new Column("ROLE", "role"), new Column("GRANTS", "grants"));
+        found.users()
+                .forEach(user -> listing.row(
+                        user.name(),
+                        user.fields().getOrDefault("role", ""),
+                        user.fields().getOrDefault("grants", "")));
+        listing.print(common.json(), context.console().out());
+        return ExitStatus.OK;
+    }
+
+    private void print(CommonOptions common, Map<String, Object> user, String text) {
+        context.console().out().println(common.json() ? JsonText.line(user) : text);
+    }
+
+    static Map<String, Object> fields(JsonObject user) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("user", user.text("name", ""));
+        fields.put("role", user.text("role", ""));
+        for (String flag : List.of("enabled", "hasPassword", "hasSecret")) {
+            fields.put(flag, Boolean.parseBoolean(user.text(flag, "false")));
+        }
+        fields.put("grants", user.texts("grants"));
+        return fields;
+    }
+
+    /**
+     * A user's attributes. Secrets come from files, because command lines are visible to every user of the machine.
+     */
+    static final class UserOptions {
+        @Option(names = "--role", paramLabel = "ROLE", description = "application, reader, operator or admin")
+        private @Nullable String role;
+
+        @Option(names = "--enabled", paramLabel = "yes|no", description = "enable or disable the user")
+        private @Nullable String enabled;
+
+        @Option(
+                names = "--secret-file",
+                paramLabel = "FILE",
+                description = "file whose first line is the secret for signing requests; - for standard input")
+        private @Nullable String secretFile;
+
+        @Option(
+                names = "--password-file",
+                paramLabel = "FILE",
+                description = "file whose first line is the login password; - for standard input")
+        private @Nullable String passwordFile;
+
+        Map<String, String> fields(Console console) {
+            Map<String, String> fields = new LinkedHashMap<>();
+            if (role != null) {
+                fields.put("role", role);
+            }
+            if (enabled != null) {
+                if (!List.of("yes", "no").contains(enabled)) {
+                    throw new UsageException("--enabled: '" + enabled + "' (expected: yes or no)");
+                }
+                fields.put("enabled", Boolean.toString(enabled.equals("yes")));
+            }
+            if (secretFile != null) {
+                fields.put("secret", firstLine("--secret-file", secretFile, console));
+            }
+            if (passwordFile != null) {
+                fields.put("password", firstLine("--password-file", passwordFile, console));
+            }
+            return fields;
+        }
+
+        private static String firstLine(String option, String file, Console console) {
+            try {
+                String text = file.equals("-") ? TextFile.read(console.in()) : TextFile.read(Path.of(file));
+                String first = text.lines()
+                        .findFirst()
+                        .filter(line -> !line.isEmpty())
+                        .orElseThrow(() -> new UsageException(option + ": " + file + " is empty (expected: a line)"));
+                if (!first.equals(first.strip())) { // such as the one that "echo secret > file" leaves on Windows
+                    throw new UsageException(
+                            option + ": the line in " + file + " begins or ends with a space (expected: none)");
+                }
+                return first;
+            } catch (IOException unreadable) {
+                throw new UsageException(option + ": cannot read " + file + ": " + unreadable.getMessage());
+            }
+        }
+    }
+}

@@ -1,0 +1,118 @@
+package io.ternmq.cli.client;
+
+import io.ternmq.AllocationStrategies;
+import io.ternmq.AllocationStrategy;
+import io.ternmq.Filter;
+import io.ternmq.Partition;
+import io.ternmq.StartAt;
+import io.ternmq.client.member.ClientRegistration;
+import io.ternmq.client.route.TopicRoute;
+import io.ternmq.engine.MemberOptions;
+import io.ternmq.engine.OffsetRange;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** The queues assigned to this member, and its offsets in them. Confined to the member's thread. */
+final class AssignedQueues {
+
+    private final AllocationStrategy strategy = AllocationStrategies.average();
+    private final Map<Partition, QueueProgress> progressByQueue = new TreeMap<>();
+    private final AdminConnection adminConnection;
+    private final MemberOptions options;
+    private final String topic;
+    private final TopicAdminClient topicAdminClient;
+    /**
+     * The queues that existed when this member joined. Newer queues are read from the beginning, so that no message is
+     * skipped.
+     */
+    private final Set<Partition> initialQueues = new HashSet<>();
+
+    private boolean hasBegun;
+    private boolean topicExists;
+
+    /** @param topic the subscribed topic, as opposed to the retry topic */
+    AssignedQueues(AdminConnection adminConnection, MemberOptions options, String topic) {
+        this.adminConnection = adminConnection;
+        this.options = options;
+        this.topic = topic;
+        this.topicAdminClient = new TopicAdminClient(adminConnection);
+    }
+
+    Collection<QueueProgress> all() {
+        return progressByQueue.values();
+    }
+
+    /** Records that the topic did not exist at join time, so all its queues count as new. */
+    void beginBeforeTopic() {
+        hasBegun = true;
+    }
+
+    /** Returns whether the topic existed at the last rebalance; its first message may create it. */
+    boolean topicExists() {
+        return topicExists;
+    }
+
+    /**
+     * Recomputes the assignment.
+     *
+     * @param clientId this member
+     * @param membership the membership, which knows the other members
+     * @return the revoked queues
+     */
+    List<QueueProgress> rebalance(String clientId, ClientRegistration.Membership membership) {
+        Map<Partition, Filter> assigned = new TreeMap<>();
+        for (Map.Entry<String, Filter> wanted : options.topics().entrySet()) {
+            List<Partition> queues = topicAdminClient
+                    .find(wanted.getKey())
+                    .map(TopicRoute::readable)
+                    .orElse(List.of());
+            if (wanted.getKey().equals(topic)) {
+                topicExists = !queues.isEmpty();
+                if (!hasBegun) {
+                    initialQueues.addAll(queues);
+                }
+            }
+            strategy.allocate(clientId, membership.clients(), queues)
+                    .forEach(queue -> assigned.put(queue, wanted.getValue()));
+        }
+        hasBegun = true;
+        List<QueueProgress> revoked = new ArrayList<>();
+        progressByQueue.values().removeIf(progress -> !assigned.containsKey(progress.queue()) && revoked.add(progress));
+        assigned.forEach((queue, filter) -> progressByQueue.computeIfAbsent(queue, added -> begin(added, filter)));
+        return revoked;
+    }
+
+    private QueueProgress begin(Partition queue, Filter filter) {
+        OptionalLong committed = adminConnection.await(adminConnection.offsets().committed(options.group(), queue));
+        if (committed.isPresent()) {
+            return new QueueProgress(queue, filter, committed.getAsLong(), committed.getAsLong());
+        }
+        OffsetRange range = adminConnection.await(adminConnection.offsets().range(queue));
+        boolean fromEnd = options.start() == StartAt.LATEST && initialQueues.contains(queue);
+        return new QueueProgress(queue, filter, fromEnd ? range.end() : range.begin(), -1);
+    }
+
+    /** Commits the offsets that changed since the last commit. */
+    void commit(Collection<QueueProgress> queues) {
+        Map<Partition, Long> offsets = new HashMap<>();
+        for (QueueProgress progress : queues) {
+            if (progress.offsetToCommit() >= 0) {
+                offsets.put(progress.queue(), progress.offsetToCommit());
+            }
+        }
+        adminConnection.await(adminConnection.offsets().commit(options.group(), offsets));
+        for (QueueProgress progress : queues) {
+            Long offset = offsets.get(progress.queue());
+            if (offset != null) {
+                progress.committed(offset);
+            }
+        }
+    }
+}

@@ -1,0 +1,70 @@
+package io.ternmq.cli.client;
+
+import io.ternmq.Credentials;
+import io.ternmq.cli.text.OwnerOnlyFile;
+import io.ternmq.cli.text.TextFile;
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.file.Path;
+import java.util.Properties;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A user's name and secret in a file: the lines {@code user=NAME} and {@code secret=SECRET}. RocketMQ's {@code tools.yml}, which has {@code
+ * accessKey: NAME} and {@code secretKey: SECRET}, is read as well.
+ */
+public final class CredentialsFile {
+
+    /** A YAML scalar: quoted (group 2) or plain (group 3), and an optional comment. */
+    private static final Pattern SCALAR =
+            Pattern.compile("^(?:([\"'])(.*?)\\1|(.*?))(?:\\s+#.*|\\s*)$", Pattern.DOTALL);
+
+    private static final Pattern NOT_IN_NAMES = Pattern.compile("[\"'\\h]");
+
+    private CredentialsFile() {}
+
+    /**
+     * Reads a credentials file.
+     *
+     * @throws IOException if it cannot be read
+     * @throws IllegalArgumentException if the user or secret is missing or invalid
+     */
+    public static Credentials read(Path file) throws IOException {
+        var lines = new Properties();
+        lines.load(new StringReader(TextFile.read(file)));
+        String user = value(lines, "user", "accessKey");
+        String secret = value(lines, "secret", "secretKey");
+        if (user == null || secret == null) {
+            throw new IllegalArgumentException(file + ": no " + (user == null ? "user" : "secret")
+                    + " (expected: the lines user=NAME and secret=SECRET)");
+        }
+        if (NOT_IN_NAMES.matcher(user).find()) {
+            throw new IllegalArgumentException(
+                    file + ": user '" + user + "' (expected: a name without quotes or spaces)");
+        }
+        return new Credentials(user, secret);
+    }
+
+    private static @Nullable String value(Properties lines, String name, String rocketMqName) {
+        String value = lines.getProperty(name, unquoted(lines.getProperty(rocketMqName, "")))
+                .strip();
+        return value.isEmpty() ? null : value;
+    }
+
+    private static String unquoted(String yamlValue) {
+        return SCALAR.matcher(yamlValue).replaceFirst("$2$3");
+    }
+
+    /**
+     * Creates a credentials file that only its owner can read.
+     *
+     * @throws IOException if it exists or cannot be written
+     */
+    public static void write(Path file, Credentials credentials) throws IOException {
+        OwnerOnlyFile.create(
+                file,
+                "user=" + credentials.accessKey() + "\nsecret="
+                        + credentials.secretKey().replace("\\", "\\\\") + "\n");
+    }
+}

@@ -1,0 +1,104 @@
+package io.ternmq.cli.client;
+
+import io.ternmq.Partition;
+import io.ternmq.client.wire.ServerConnection;
+import io.ternmq.client.wire.WireErrors;
+import io.ternmq.protocol.message.OffsetMessageId;
+import io.ternmq.protocol.remoting.RequestCode;
+import io.ternmq.protocol.remoting.ResponseCode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Looks messages up by key or id. Thread-safe. */
+public final class MessageSearch {
+
+    private final AdminConnection adminConnection;
+
+    public MessageSearch(AdminConnection adminConnection) {
+        this.adminConnection = adminConnection;
+    }
+
+    /**
+     * Returns the messages with a key, newest first.
+     *
+     * @param countMax the maximum per broker
+     */
+    public List<MessageDetails> byKey(String topic, String key, int countMax) {
+        return query(topic, key, countMax, false).stream()
+                .filter(message -> List.of(message.keys().split(" ", -1)).contains(key))
+                .toList();
+    }
+
+    /** Finds a message by its producer-assigned id or its offset id. */
+    public Optional<MessageDetails> byId(String topic, String id) {
+        Optional<MessageDetails> found = query(topic, id, 1, true).stream()
+                .filter(message -> message.id().equals(id))
+                .findFirst();
+        return found.isPresent() ? found : byOffsetId(topic, id);
+    }
+
+    /** Finds a message on one broker by its producer-assigned id. */
+    CompletableFuture<Optional<MessageDetails>> byUniqueKey(Partition queue, String id) {
+        ServerConnection broker = adminConnection.routes().connection(queue.broker());
+        return queryBroker(broker, queue.topic(), id, 1, true)
+                .thenApply(found -> found.stream()
+                        .filter(message -> message.id().equals(id))
+                        .findFirst());
+    }
+
+    private List<MessageDetails> query(String topic, String key, int countMax, boolean unique) {
+        List<MessageDetails> messages = new ArrayList<>();
+        for (ServerConnection broker : adminConnection.brokersOf(topic)) {
+            messages.addAll(adminConnection.await(queryBroker(broker, topic, key, countMax, unique)));
+        }
+        return messages;
+    }
+
+    private CompletableFuture<List<MessageDetails>> queryBroker(
+            ServerConnection broker, String topic, String key, int countMax, boolean unique) {
+        String what = "search topic " + topic;
+        return adminConnection
+                .call(RequestCode.QUERY_MESSAGE, what)
+                .field("topic", topic)
+                .field("key", key)
+                .field("maxNum", countMax)
+                .field("beginTimestamp", 0)
+                .field("endTimestamp", Long.MAX_VALUE)
+                .field("_UNIQUE_KEY_QUERY", unique)
+                .to(broker, response -> switch (response.code()) {
+                    case ResponseCode.SUCCESS -> MessageDetails.read(topic, response.body());
+                    case ResponseCode.QUERY_NOT_FOUND -> List.of();
+                    default -> throw WireErrors.rejected(what, response);
+                });
+    }
+
+    /** Finds a message by the log position in its offset id. */
+    Optional<MessageDetails> byOffsetId(String topic, String id) {
+        OffsetMessageId offsetId;
+        try {
+            offsetId = OffsetMessageId.decode(id);
+        } catch (IllegalArgumentException otherForm) {
+            return Optional.empty();
+        }
+        for (ServerConnection broker : adminConnection.brokersOf(topic)) {
+            CompletableFuture<List<MessageDetails>> found = adminConnection
+                    .call(RequestCode.VIEW_MESSAGE_BY_ID, "find message " + id)
+                    .field("topic", topic)
+                    .field("offset", offsetId.position())
+                    .to(
+                            broker,
+                            response -> response.code() == ResponseCode.SUCCESS
+                                    ? MessageDetails.read(topic, response.body())
+                                    : List.of());
+            Optional<MessageDetails> message = adminConnection.await(found).stream()
+                    .filter(one -> one.offsetId().equalsIgnoreCase(id))
+                    .findFirst();
+            if (message.isPresent()) {
+                return message;
+            }
+        }
+        return Optional.empty();
+    }
+}

@@ -1,0 +1,100 @@
+package io.ternmq.cli.client;
+
+import io.ternmq.Partition;
+import io.ternmq.SendReceipt;
+import io.ternmq.client.message.Bodies;
+import io.ternmq.client.send.RawSendResult;
+import io.ternmq.client.send.SendClient;
+import io.ternmq.client.send.SendContext;
+import io.ternmq.client.send.WireMessage;
+import io.ternmq.protocol.message.MessageProperties;
+import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.runtime.message.MessageIds;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** Sends messages to the queues of one topic, round-robin. Thread-safe. */
+public final class MessageSender {
+
+    private static final String GROUP = "TERN_CLI";
+    /** The command line sends bodies unchanged. */
+    private static final int NEVER_COMPRESSED = Integer.MAX_VALUE;
+
+    private final AdminConnection adminConnection;
+    private final SendClient sendClient;
+    private final List<Partition> queues;
+    private final MessageIds ids;
+    private final AtomicInteger turn = new AtomicInteger();
+
+    /** @throws io.ternmq.TernMQException if the topic does not exist and cannot be auto-created, or is not writable */
+    public MessageSender(AdminConnection adminConnection, String topic) {
+        this.adminConnection = adminConnection;
+        this.sendClient = new SendClient(
+                new SendContext(GROUP, adminConnection.options().timeoutMs(), adminConnection.routes()),
+                new Bodies(NEVER_COMPRESSED),
+                adminConnection.options().clock());
+        this.queues = adminConnection.await(adminConnection.routes().writable(topic));
+        this.ids = new MessageIds(
+                () -> Instant.ofEpochMilli(adminConnection.options().clock().time()));
+    }
+
+    /** Sends a message and waits until it is stored. */
+    public RawSendResult send(CliMessage message) {
+        return adminConnection.await(sendAsync(message));
+    }
+
+    public CompletableFuture<RawSendResult> sendAsync(CliMessage message) {
+        return send(prepare(message));
+    }
+
+    /** Assigns a queue and an id to a message, which stay the same on retries. */
+    public WireMessage prepare(CliMessage message) {
+        String own = message.properties().get(PropertyNames.UNIQUE_KEY);
+        String id = own == null ? ids.next() : own;
+        Map<String, String> properties = new LinkedHashMap<>(message.properties());
+        properties.put(PropertyNames.UNIQUE_KEY, id);
+        return new WireMessage(
+                nextQueue(),
+                id,
+                MessageProperties.format(properties),
+                message.body(),
+                message.flag(),
+                message.sysFlag(),
+                adminConnection.options().clock().time());
+    }
+
+    public CompletableFuture<RawSendResult> send(WireMessage wireMessage) {
+        return sendClient.send(wireMessage);
+    }
+
+    /**
+     * Retries a failed send, unless the first attempt stored the message after all. The queue may have moved to
+     * another server meanwhile.
+     */
+    public CompletableFuture<RawSendResult> sendUnlessStored(WireMessage wireMessage) {
+        Partition queue = wireMessage.partition();
+        adminConnection.routes().invalidate(queue.topic());
+        return adminConnection
+                .routes()
+                .writable(queue.topic())
+                .thenCompose(queues -> new MessageSearch(adminConnection).byUniqueKey(queue, wireMessage.id()))
+                .thenCompose(found -> found.isPresent()
+                        ? CompletableFuture.completedFuture(stored(found.get(), queue))
+                        : send(wireMessage));
+    }
+
+    private static RawSendResult stored(MessageDetails message, Partition queue) {
+        Partition where = new Partition(queue.topic(), queue.broker(), message.queueId());
+        return new RawSendResult(
+                new SendReceipt(message.id(), where, message.queueOffset(), Optional.empty()), message.offsetId());
+    }
+
+    private Partition nextQueue() {
+        return queues.get(Math.floorMod(turn.getAndIncrement(), queues.size()));
+    }
+}

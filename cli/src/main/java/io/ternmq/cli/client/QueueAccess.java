@@ -1,0 +1,115 @@
+package io.ternmq.cli.client;
+
+import io.ternmq.Health;
+import io.ternmq.InvalidRequestException;
+import io.ternmq.Partition;
+import io.ternmq.cli.text.NearestWord;
+import io.ternmq.client.offset.PullClient;
+import io.ternmq.client.send.RawSendResult;
+import io.ternmq.engine.OffsetRange;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The send, consume and browse operations of the commands, on a server or a database. Failures are thrown as a
+ * {@link io.ternmq.TernMQException} with a one-line message.
+ */
+public interface QueueAccess extends AutoCloseable {
+
+    /** A message ready to send. On retries it keeps its id and is stored only once. */
+    interface PreparedSend {
+
+        /** Sends the message; the future completes when it is stored. */
+        CompletableFuture<RawSendResult> send();
+
+        /** Retries a failed send, unless the earlier attempt stored the message after all. */
+        CompletableFuture<RawSendResult> sendUnlessStored();
+    }
+
+    /** A group member that receives messages one at a time. Only {@link #wakeUp} is thread-safe. */
+    interface Member extends AutoCloseable {
+
+        void join();
+
+        /**
+         * Acknowledges the previous message and waits for the next.
+         *
+         * @return null on timeout or after {@link #wakeUp}
+         */
+        @Nullable
+        MessageDetails next(Duration timeout);
+
+        /** Acknowledges the last message returned. */
+        void acknowledge();
+
+        /** Makes a blocked {@link #next} return soon. Thread-safe. */
+        void wakeUp();
+
+        /** Leaves the group; unacknowledged messages are redelivered. */
+        @Override
+        void close();
+    }
+
+    Health health();
+
+    /** Returns the names of the user topics, sorted. */
+    List<String> topics();
+
+    /** Returns a topic's readable queues; empty if it does not exist. */
+    List<Partition> find(String topic);
+
+    /**
+     * Returns a topic's readable queues.
+     *
+     * @throws InvalidRequestException if there is no such topic
+     */
+    default List<Partition> get(String topic) {
+        List<Partition> queues = find(topic);
+        if (queues.isEmpty()) {
+            throw missing(topic, topics());
+        }
+        return queues;
+    }
+
+    /** Returns the exception for an unknown topic, with a spelling suggestion from {@code known}. */
+    static InvalidRequestException missing(String topic, List<String> known) {
+        String suggestion = NearestWord.of(topic, known)
+                .map(name -> "; did you mean '" + name + "'?")
+                .orElse("");
+        return new InvalidRequestException(
+                "topic '" + topic + "' does not exist" + suggestion + " (expected: one that 'tern topic list' shows)");
+    }
+
+    /** Returns a queue's first retained offset and its end offset (exclusive). */
+    OffsetRange range(Partition queue);
+
+    /** Returns the offset of the first message stored at or after the time. */
+    long offsetAt(Partition queue, Instant time);
+
+    /** Reads up to {@code countMax} messages without waiting. */
+    PullClient.Found<MessageDetails> read(Partition queue, long offset, int countMax);
+
+    /** Finds messages by key; {@code countMax} is approximate. */
+    List<MessageDetails> byKey(String topic, String key, int countMax);
+
+    Optional<MessageDetails> byId(String topic, String id);
+
+    /** Returns a function that assigns each message a queue and an id. The topic must exist or be auto-creatable. */
+    Function<CliMessage, PreparedSend> sender(String topic);
+
+    /**
+     * Creates a group member that has not joined yet. Close it before this object.
+     *
+     * @param notices receives a line when an operation fails and is retried
+     */
+    Member member(CliConsumer.Subscription subscription, Consumer<String> notices);
+
+    @Override
+    void close();
+}

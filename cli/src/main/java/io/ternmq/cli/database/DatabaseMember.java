@@ -1,0 +1,107 @@
+package io.ternmq.cli.database;
+
+import io.ternmq.Lease;
+import io.ternmq.OutcomeUnknownException;
+import io.ternmq.Receiver;
+import io.ternmq.TernMQ;
+import io.ternmq.TernMQException;
+import io.ternmq.UnavailableException;
+import io.ternmq.cli.client.CliConsumer;
+import io.ternmq.cli.client.MessageDetails;
+import io.ternmq.cli.client.OutageReporter;
+import io.ternmq.cli.client.QueueAccess;
+import io.ternmq.runtime.message.Received;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import org.agrona.concurrent.NanoClock;
+import org.jspecify.annotations.Nullable;
+
+/** A group member for a queue in a database. Not thread-safe; it waits in short intervals, so it needs no wake-up. */
+final class DatabaseMember implements QueueAccess.Member {
+
+    /** How long the next program in a pipe may take to read a message before it is redelivered to another member. */
+    private static final Duration INVISIBLE = Duration.ofMinutes(5);
+
+    private static final Duration WAIT_MAX = Duration.ofMillis(500);
+
+    private final TernMQ queue;
+    private final CliConsumer.Subscription subscription;
+    private final Consumer<String> notices;
+    private final OutageReporter outageReporter;
+    private @Nullable Receiver receiver;
+    private @Nullable Lease current;
+
+    DatabaseMember(TernMQ queue, CliConsumer.Subscription subscription, Consumer<String> notices, NanoClock nanoClock) {
+        this.queue = queue;
+        this.subscription = subscription;
+        this.notices = notices;
+        this.outageReporter = new OutageReporter(notices, nanoClock);
+    }
+
+    @Override
+    public void join() {
+        receiver = queue.receiver(subscription.group(), subscription.topic())
+                .filter(subscription.filter())
+                .startAt(subscription.startAt())
+                .open();
+    }
+
+    @Override
+    public @Nullable MessageDetails next(Duration timeout) {
+        acknowledge();
+        Receiver open = receiver;
+        if (open == null) {
+            throw new IllegalStateException("not joined (expected: join() first)");
+        }
+        try {
+            List<Lease> leases = open.receive(1, INVISIBLE, timeout.compareTo(WAIT_MAX) < 0 ? timeout : WAIT_MAX);
+            outageReporter.onSuccess();
+            if (leases.isEmpty()) {
+                return null;
+            }
+            current = leases.get(0);
+            return CliMessageConverter.toDetails(((Received) current.message()).stored());
+        } catch (UnavailableException | OutcomeUnknownException unavailable) {
+            outageReporter.onFailure(String.valueOf(unavailable.getMessage()));
+            LockSupport.parkNanos(WAIT_MAX.toNanos());
+            return null;
+        }
+    }
+
+    @Override
+    public void acknowledge() {
+        Lease lease = current;
+        current = null;
+        if (lease != null) {
+            try {
+                lease.ack();
+            } catch (TernMQException failure) {
+                notices.accept("message " + lease.message().id() + " may be redelivered: " + failure.getMessage());
+            }
+        }
+    }
+
+    @Override
+    public void wakeUp() {
+        // not needed: waits last at most 500 ms
+    }
+
+    @Override
+    public void close() {
+        Lease lease = current;
+        Receiver open = receiver;
+        if (open == null) {
+            return;
+        }
+        try (open) {
+            if (lease != null) {
+                lease.nack(Duration.ZERO);
+            }
+        } catch (TernMQException failure) {
+            notices.accept("a message will be redelivered after " + INVISIBLE.toMinutes() + " minutes: "
+                    + failure.getMessage());
+        }
+    }
+}

@@ -1,0 +1,210 @@
+package io.ternmq.cli.database;
+
+import io.ternmq.Filter;
+import io.ternmq.Health;
+import io.ternmq.InvalidRequestException;
+import io.ternmq.Message;
+import io.ternmq.Partition;
+import io.ternmq.QueueSelector;
+import io.ternmq.QueueSelectors;
+import io.ternmq.SendReceipt;
+import io.ternmq.cli.client.CliConsumer;
+import io.ternmq.cli.client.CliMessage;
+import io.ternmq.cli.client.MessageDetails;
+import io.ternmq.cli.client.QueueAccess;
+import io.ternmq.client.offset.PullClient;
+import io.ternmq.client.send.RawSendResult;
+import io.ternmq.engine.Engine;
+import io.ternmq.engine.OffsetRange;
+import io.ternmq.engine.ReadRequest;
+import io.ternmq.engine.ReadResponse;
+import io.ternmq.engine.StoredMessage;
+import io.ternmq.jdbc.DatabaseTools;
+import io.ternmq.runtime.message.Awaiting;
+import io.ternmq.runtime.message.MessageIds;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.agrona.concurrent.NanoClock;
+
+/** {@link QueueAccess} for a queue in a database. Thread-safe. */
+public final class DatabaseQueueAccess implements QueueAccess {
+
+    /** The batch size for scans. */
+    private static final int SCAN_COUNT = 1_000;
+
+    private final DatabaseTools tools;
+    private final Duration timeout;
+    private final NanoClock nanoClock;
+
+    /**
+     * @param tools closed with this object
+     * @param timeout the request timeout
+     */
+    public DatabaseQueueAccess(DatabaseTools tools, Duration timeout, NanoClock nanoClock) {
+        this.tools = tools;
+        this.timeout = timeout;
+        this.nanoClock = nanoClock;
+    }
+
+    /** Returns the database-specific operations. */
+    public DatabaseTools tools() {
+        return tools;
+    }
+
+    /**
+     * Waits for a result.
+     *
+     * @throws io.ternmq.OutcomeUnknownException on timeout
+     */
+    public <T> T await(CompletableFuture<T> response) {
+        return Awaiting.get(response, timeout);
+    }
+
+    private Engine engine() {
+        return tools.engine();
+    }
+
+    @Override
+    public Health health() {
+        return tools.queue().admin().health();
+    }
+
+    @Override
+    public List<String> topics() {
+        return await(engine().admin().topics());
+    }
+
+    @Override
+    public List<Partition> find(String topic) {
+        return await(engine().readable(topic));
+    }
+
+    @Override
+    public OffsetRange range(Partition queue) {
+        return await(engine().range(queue));
+    }
+
+    @Override
+    public long offsetAt(Partition queue, Instant time) {
+        return await(engine().offsetAt(queue, time));
+    }
+
+    @Override
+    public PullClient.Found<MessageDetails> read(Partition queue, long offset, int countMax) {
+        ReadResponse response = stored(queue, offset, countMax);
+        return new PullClient.Found<>(
+                response.messages().stream().map(CliMessageConverter::toDetails).toList(), response.nextOffset());
+    }
+
+    /** Reads up to {@code countMax} messages in their stored form. */
+    public ReadResponse stored(Partition queue, long offset, int countMax) {
+        return await(engine().read(new ReadRequest(
+                ReadRequest.TOOLS_GROUP, queue, offset, Filter.all(), countMax, Duration.ZERO)));
+    }
+
+    /** There is no key index, so the topic is scanned from the beginning. */
+    @Override
+    public List<MessageDetails> byKey(String topic, String key, int countMax) {
+        return search(topic, message -> message.headers().keys().contains(key), countMax);
+    }
+
+    @Override
+    public Optional<MessageDetails> byId(String topic, String id) {
+        return search(topic, message -> message.id().equals(id), 1).stream().findFirst();
+    }
+
+    private List<MessageDetails> search(String topic, Predicate<StoredMessage> wanted, int countMax) {
+        List<MessageDetails> found = new ArrayList<>();
+        for (Partition queue : get(topic)) {
+            OffsetRange range = range(queue);
+            long offset = range.begin();
+            while (offset < range.end() && found.size() < countMax) {
+                ReadResponse response = stored(queue, offset, SCAN_COUNT);
+                response.messages().stream()
+                        .filter(wanted)
+                        .limit(countMax - found.size())
+                        .map(CliMessageConverter::toDetails)
+                        .forEach(found::add);
+                if (response.nextOffset() <= offset) {
+                    break;
+                }
+                offset = response.nextOffset();
+            }
+        }
+        return found;
+    }
+
+    @Override
+    public Function<CliMessage, PreparedSend> sender(String topic) {
+        List<Partition> writable = await(engine().writable(topic));
+        QueueSelector selector = QueueSelectors.byKeyOrInTurn();
+        MessageIds ids = new MessageIds(engine().clock());
+        return outgoing -> {
+            Message message = CliMessageConverter.toMessage(outgoing);
+            return new DatabaseSend(
+                    selector.select(message, writable),
+                    new io.ternmq.engine.OutgoingMessage(ids.next(), message, outgoing.body()));
+        };
+    }
+
+    /** The engine itself resolves the outcome of a send whose response was lost. */
+    private final class DatabaseSend implements PreparedSend {
+        private final Partition partition;
+        private final io.ternmq.engine.OutgoingMessage message;
+
+        DatabaseSend(Partition partition, io.ternmq.engine.OutgoingMessage message) {
+            this.partition = partition;
+            this.message = message;
+        }
+
+        @Override
+        public CompletableFuture<RawSendResult> send() {
+            return engine().send(partition, message).thenApply(receipt -> new RawSendResult(receipt, ""));
+        }
+
+        @Override
+        public CompletableFuture<RawSendResult> sendUnlessStored() {
+            return engine().range(partition)
+                    .thenCompose(range -> found(range.end() - SCAN_COUNT))
+                    .thenCompose(found ->
+                            found.map(CompletableFuture::completedFuture).orElseGet(this::send));
+        }
+
+        private CompletableFuture<Optional<RawSendResult>> found(long from) {
+            return engine().read(new ReadRequest(
+                            ReadRequest.TOOLS_GROUP,
+                            partition,
+                            Math.max(0, from),
+                            Filter.all(),
+                            SCAN_COUNT,
+                            Duration.ZERO))
+                    .thenApply(response -> response.messages().stream()
+                            .filter(each -> each.id().equals(message.id()))
+                            .map(each -> new RawSendResult(
+                                    new SendReceipt(each.id(), partition, each.offset(), Optional.empty()), ""))
+                            .findFirst());
+        }
+    }
+
+    @Override
+    public Member member(CliConsumer.Subscription subscription, Consumer<String> notices) {
+        return new DatabaseMember(tools.queue(), subscription, notices, nanoClock);
+    }
+
+    public static InvalidRequestException missingGroup(String group) {
+        return new InvalidRequestException(
+                "group '" + group + "' does not exist (expected: one that 'tern group list' shows)");
+    }
+
+    @Override
+    public void close() {
+        tools.close();
+    }
+}

@@ -1,0 +1,5 @@
+/** The commands' access to a queue in a database. Start at {@link io.ternmq.cli.database.DatabaseQueueAccess}. */
+@NullMarked
+package io.ternmq.cli.database;
+
+import org.jspecify.annotations.NullMarked;

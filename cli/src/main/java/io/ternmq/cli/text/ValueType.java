@@ -1,0 +1,22 @@
+package io.ternmq.cli.text;
+
+import java.util.Optional;
+
+/**
+ * Parses and describes the values of a setting.
+ *
+ * @param <T> the type of the parsed value
+ */
+public interface ValueType<T> {
+
+    /** Parses a trimmed value. Returns empty if it does not meet the {@linkplain #expectation() expectation}. */
+    Optional<T> parse(String text);
+
+    /** Returns the kind, unit and range in a few words, to follow "expected: ". */
+    String expectation();
+
+    /** Returns extra help for a rejected value, such as the accepted units; empty if there is none. */
+    default String hint() {
+        return "";
+    }
+}

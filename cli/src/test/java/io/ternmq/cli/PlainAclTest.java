@@ -1,0 +1,82 @@
+package io.ternmq.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
+
+import io.ternmq.cli.terminal.UsageException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class PlainAclTest {
+    private static final String ACCOUNTS = """
+        globalWhiteRemoteAddresses:
+          - 10.0.0.*
+        accounts:
+          - accessKey: orders-service
+            secretKey: 00123456
+            whiteRemoteAddress:
+            admin: false
+            defaultTopicPerm: DENY
+            defaultGroupPerm: DENY
+            topicPerms:
+              - secrets=DENY
+              - orders=PUB|SUB
+              - payments=PUB
+            groupPerms:
+              - billing=SUB
+          - accessKey: operations
+            secretKey: yes-1e5
+            admin: true
+        """;
+
+    @TempDir
+    private Path folder;
+
+    private PlainAcl read(String text) throws IOException {
+        return PlainAcl.read(Files.writeString(folder.resolve("plain_acl.yml"), text));
+    }
+
+    @Test
+    void accountsBecomeUsersAdministratorsFirstWithSecretsAsTheyAreWritten() throws IOException {
+        PlainAcl read = read(ACCOUNTS);
+        assertThat(read.users())
+                .extracting(PlainAcl.User::name, PlainAcl.User::fields)
+                .containsExactly(
+                        tuple("operations", Map.of("secret", "yes-1e5", "role", "admin", "grants", "")),
+                        tuple(
+                                "orders-service",
+                                Map.of(
+                                        "secret",
+                                        "00123456",
+                                        "role",
+                                        "application",
+                                        "grants",
+                                        "topic:orders=send,receive topic:payments=send group:billing=receive")));
+        assertThat(read.warnings()).hasSize(1).first().asString().contains("globalWhiteRemoteAddresses");
+        assertThat(read.users().toString()).doesNotContain("00123456");
+    }
+
+    @Test
+    void whatRightsHereCannotSayStopsTheImportWithItsLine() {
+        String wide = ACCOUNTS.replace("defaultTopicPerm: DENY", "defaultTopicPerm: PUB");
+        assertThatThrownBy(() -> read(wide))
+                .isInstanceOf(UsageException.class)
+                .hasMessageContaining("line 11: topicPerms: secrets=DENY, less than defaultTopicPerm");
+        for (Map.Entry<String, String> mistake : List.of(
+                Map.entry(ACCOUNTS.replace("PUB|SUB", "PUBLISH"), "permission: PUBLISH"),
+                Map.entry(ACCOUNTS.replace("    secretKey: 00123456\n", ""), "without accessKey or secretKey"),
+                Map.entry("accounts: [", "expected: YAML"),
+                Map.entry(ACCOUNTS.replace("    admin: true", "\tadmin: true"), "line 18: found character"),
+                Map.entry("", "no accounts"))) {
+            assertThatThrownBy(() -> read(mistake.getKey()))
+                    .isInstanceOf(UsageException.class)
+                    .hasMessageContaining(mistake.getValue());
+        }
+    }
+}

@@ -1,0 +1,59 @@
+package io.ternmq.server.cli;
+
+import io.ternmq.cli.CommandContext;
+import io.ternmq.cli.ServerParts;
+import io.ternmq.server.ServiceRegistration;
+import io.ternmq.server.SettingsReader;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Supplier;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.UsageMessageSpec;
+
+/** Adds this module's commands to the command line. */
+final class ServerCommandParts implements ServerParts {
+    private static final String SERVER_DOC = "Runs the message queue in this process.";
+
+    @Override
+    public CommandSpec server() {
+        CommandSpec server = CommandSpec.create().usageMessage(new UsageMessageSpec().description(SERVER_DOC));
+        for (ServerFlag flag : ServerFlag.values()) {
+            server.addOption(OptionSpec.builder(flag.flag())
+                    .paramLabel(flag.valueName())
+                    .description(flag.doc())
+                    .type(String.class)
+                    .build());
+        }
+        return server.addOption(OptionSpec.builder("--json").build())
+                .addOption(OptionSpec.builder("--help", "-h").build());
+    }
+
+    @Override
+    public Map<String, Supplier<CommandLine>> cluster(CommandContext context) {
+        Map<String, Supplier<CommandLine>> commands = new LinkedHashMap<>();
+        commands.put("status", () -> new CommandLine(new ClusterStatusCommand(context)));
+        commands.put("add", () -> new CommandLine(new ClusterAddCommand(context)));
+        commands.put("transfer", () -> new CommandLine(new ClusterTransferCommand(context)));
+        commands.put("remove", () -> new CommandLine(new ClusterRemoveCommand(context)));
+        commands.put("rescue", () -> new CommandLine(new ClusterRescueCommand(context)));
+        return commands;
+    }
+
+    @Override
+    public Map<String, Supplier<CommandLine>> log(CommandContext context) {
+        return Map.of("dump", () -> new CommandLine(new LogDumpCommand(context)));
+    }
+
+    @Override
+    public CommandLine version(CommandContext context) {
+        return new CommandLine(new VersionCommand(context));
+    }
+
+    @Override
+    public Map<String, String> registrySettings(Path configFile) {
+        return ServiceRegistration.access(new SettingsReader().file(configFile).settings());
+    }
+}
