@@ -226,8 +226,8 @@ class SqlFilterTest {
             a IN ('x' 'y')             | the text 'y' at 11 (expected: ')')
             5 IN ('x')                 | the number 5 before IN at 3 (expected: a property)
             5 CONTAINS 'x'             | the number 5 before CONTAINS at 3
-            a IS 5                     | '5' at 6 (expected: NULL or NOT NULL behind IS)
-            -a > 5                     | the property a behind the sign at 1 (expected: a number)
+            a IS 5                     | '5' at 6 (expected: NULL or NOT NULL after IS)
+            -a > 5                     | the property a after the sign at 1 (expected: a number)
             a > 9223372036854775808    | is too large
             a > 1E999                  | is too large
             a > 1E                     | has no exponent

@@ -69,10 +69,10 @@ class BodiesTest {
     @Test
     void withoutTheLibrariesTheirBodiesAreHandedOverAsTheyCameAndTheOthersAreRead() throws Exception {
         Class<?> bare = new WithoutLibraries().loadClass(Bodies.class.getName());
-        Method whole = bare.getMethod("whole", byte[].class, int.class);
+        Method decompress = bare.getMethod("decompress", byte[].class, int.class);
         for (CompressionType type : CompressionType.values()) {
             byte[] sent = CompressorFactory.getCompressor(type).compress(LONG, 5);
-            assertThat(whole.invoke(null, sent, SysFlag.COMPRESSED | type.getCompressionFlag()))
+            assertThat(decompress.invoke(null, sent, SysFlag.COMPRESSED | type.getCompressionFlag()))
                     .isEqualTo(type == CompressionType.ZLIB ? LONG : sent);
         }
     }

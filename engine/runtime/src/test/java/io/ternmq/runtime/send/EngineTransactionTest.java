@@ -120,7 +120,7 @@ class EngineTransactionTest {
         assertThatThrownBy(transaction::commit).isInstanceOf(BusyException.class);
         assertThatThrownBy(transaction::rollback)
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("COMMIT again");
+                .hasMessageContaining("expected: COMMIT, which was already attempted");
         assertThat(half.decisions).containsExactly(Decision.COMMIT);
     }
 
