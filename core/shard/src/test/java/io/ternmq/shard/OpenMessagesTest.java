@@ -88,6 +88,17 @@ class OpenMessagesTest {
     }
 
     @Test
+    void anOrderedGroupStaysWithinTheInFlightLimit() {
+        shard.withOpenMessagesMax(1_030);
+        send(2_000);
+        billing.ordered = true;
+
+        assertThat(takeAll(billing, HOUR_MS)).isNotEmpty();
+
+        assertThat(openCount()).isEqualTo(515);
+    }
+
+    @Test
     void onlyWhatHasChangedIsRecorded() {
         send(2_000);
         assertThat(takeAll(billing, HOUR_MS)).hasSize(2_000);

@@ -190,8 +190,10 @@ final class QueueSelection {
                     && !search.tagFilter().test(entries.tagHash(i));
             if (entries.isHole(i) || !routingReader.isKnown(i) || isFilteredOut) {
                 queue.skipTo(entries.offset(i) + 1);
-            } else {
+            } else if (queue.hasCapacity()) {
                 admit(queue.open(entries.offset(i)), audience, routingReader.key(i));
+            } else {
+                break;
             }
         }
         return count > 0;
