@@ -59,7 +59,9 @@ class QueueLockingTest {
     }
 
     private int remembered() {
-        return shard.shard().catalog().settings().size();
+        return (int) shard.shard().catalog().settings().keySet().stream()
+                .filter(key -> key.namespace().equals("TERN_QUEUE_LOCKS"))
+                .count();
     }
 
     @Test

@@ -6,7 +6,11 @@ import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.protocol.message.KeyHash;
 import io.ternmq.shard.Sender.Heard;
+import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.GroupConfig;
+import io.ternmq.shard.catalog.Partitioner;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.KeyHashes;
 import io.ternmq.shard.command.StateCommands;
@@ -39,6 +43,21 @@ class SendingTest {
 
         assertThat(refused.refused).isNotNull();
         assertThat(refused.refused.errorCode()).isEqualTo(ErrorCode.UNKNOWN_TOPIC);
+    }
+
+    @Test
+    void onlyTopicsCreatedAfterAnUpgradeGetTheUnifiedPartitioner() {
+        shard.<Topic>ask(outcome -> StateCommands.putInternalTopicIfAbsent(TopicConfig.of("old", 4), outcome));
+        sender.send("auto-created", "one", Map.of());
+        shard.topic("old", 8);
+        shard.topic("created", 4);
+        shard.restart();
+
+        Catalog catalog = shard.shard().catalog();
+        assertThat(catalog.topics())
+                .filteredOn(topic -> Partitioner.isUnified(catalog, topic))
+                .extracting(Topic::name)
+                .containsExactlyInAnyOrder("auto-created", "created");
     }
 
     @Test

@@ -12,9 +12,9 @@ import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.catalog.GroupConfig;
-import io.ternmq.shard.catalog.KeyedQueue;
 import io.ternmq.shard.catalog.MessageType;
 import io.ternmq.shard.catalog.Names;
+import io.ternmq.shard.catalog.Partitioner;
 import io.ternmq.shard.catalog.Permission;
 import io.ternmq.shard.catalog.Priority;
 import io.ternmq.shard.catalog.Topic;
@@ -321,7 +321,7 @@ public final class ProduceService {
         }
         int queues = topic.config().writeQueues();
         return writer.properties().isOrdered()
-                ? KeyedQueue.of(writer.property(PropertyNames.SHARDING_KEY), queues)
+                ? Partitioner.queue(shard.catalog(), topic, writer.property(PropertyNames.SHARDING_KEY))
                 : Math.floorMod(rotation.counter(topic.name()).getAndIncrement(), queues);
     }
 

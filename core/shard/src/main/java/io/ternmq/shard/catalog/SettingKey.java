@@ -20,6 +20,9 @@ public record SettingKey(String namespace, String key) {
     /** MQTT persistent sessions and retained messages. */
     public static final String MQTT = "TERN_MQTT";
 
+    /** Marks the topics that have the unified {@link Partitioner}. */
+    public static final String PARTITIONER = "TERN_PARTITIONER";
+
     /** Returns whether the value must never be exposed. */
     public boolean isSecret() {
         return namespace.startsWith(ALERTS) || namespace.startsWith(ACCOUNTS);
@@ -32,6 +35,7 @@ public record SettingKey(String namespace, String key) {
         return namespace.startsWith(SCHEDULES)
                 || namespace.startsWith(ALERTS)
                 || namespace.startsWith(ACCOUNTS)
-                || namespace.startsWith(MQTT);
+                || namespace.startsWith(MQTT)
+                || namespace.equals(PARTITIONER);
     }
 }

@@ -4,6 +4,7 @@ import io.ternmq.shard.catalog.Attributes;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.GroupRates;
 import io.ternmq.shard.catalog.Names;
+import io.ternmq.shard.catalog.Partitioner;
 import io.ternmq.shard.catalog.SettingKey;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
@@ -13,6 +14,7 @@ import io.ternmq.shard.record.ControlRecord;
 import io.ternmq.shard.record.HalfMessage;
 import io.ternmq.shard.record.LeasesForgotten;
 import io.ternmq.shard.record.OffsetsCommitted;
+import io.ternmq.shard.record.SettingPut;
 import io.ternmq.shard.state.HeapBytes;
 import io.ternmq.shard.state.PendingProgress;
 import io.ternmq.shard.state.Settings;
@@ -231,6 +233,10 @@ public final class StateCommands {
         rejectIfInvalid(Attributes.problem(
                 config, existing == null ? Map.of() : existing.config().attributes()));
         requireMemory(decision, config);
+        if (existing == null && decision.state().settings().get(Partitioner.FIRST_UNIFIED_QUEUE) == null) {
+            int nextQueueNo = decision.state().topics().createdQueueCount();
+            append(decision, new SettingPut(Partitioner.FIRST_UNIFIED_QUEUE, Integer.toString(nextQueueNo)));
+        }
         decision.state().topics().decidePut(config).ifPresent(record -> append(decision, record));
         return Objects.requireNonNull(decision.state().topics().get(config.name()));
     }

@@ -1,0 +1,64 @@
+package io.ternmq.shard.catalog;
+
+/**
+ * Maps ordering keys to shards and queues. The unified mapping is that of the Java API's default selector, which
+ * hashes a key over the queues of all shards in the order of their broker names. Topics that are older than the
+ * unified mapping keep the legacy one, so that no key moves.
+ */
+public final class Partitioner {
+    /**
+     * The number of the first queue created under the unified mapping. Queue numbers only grow, so one setting marks
+     * every later topic, in a form that older nodes of a cluster replicate without understanding it.
+     */
+    public static final SettingKey FIRST_UNIFIED_QUEUE = new SettingKey(SettingKey.PARTITIONER, "first-queue");
+
+    private static final long JUMP_MULTIPLIER = 2_862_933_555_777_941_757L;
+    private static final long FIBONACCI_MULTIPLIER = 0x9E3779B97F4A7C15L;
+    private static final int SHIFT = 33;
+
+    private Partitioner() {}
+
+    /** @param catalog the catalog that the topic is from */
+    public static boolean isUnified(Catalog catalog, Topic topic) {
+        String first = catalog.setting(FIRST_UNIFIED_QUEUE);
+        return first != null && topic.queueNo(0) >= Integer.parseInt(first);
+    }
+
+    /** Returns the key's queue within its shard, which does not depend on the number of shards. */
+    public static int queue(Catalog catalog, Topic topic, String key) {
+        int queues = topic.config().writeQueues();
+        return isUnified(catalog, topic) ? Math.floorMod(spread(key), queues) : legacyQueue(key, queues);
+    }
+
+    /**
+     * Returns the position of the key's shard among the shards sorted by broker name.
+     *
+     * @param queues the write queues per shard
+     */
+    public static int unifiedShard(String key, int shards, int queues) {
+        return Math.floorMod(spread(key), shards * queues) / queues;
+    }
+
+    /** Returns the shard number for a message id, or for an ordering key of a legacy topic. */
+    public static int hashedShard(String key, int shards) {
+        return (int) (((key.hashCode() * FIBONACCI_MULTIPLIER) >>> SHIFT) % shards);
+    }
+
+    /** Jump consistent hash. */
+    static int legacyQueue(String key, int queues) {
+        long state = key.hashCode();
+        long queue = 0;
+        long next = 0;
+        while (next < queues) {
+            queue = next;
+            state = state * JUMP_MULTIPLIER + 1;
+            next = (long) ((queue + 1) * ((double) (1L << 31) / ((state >>> SHIFT) + 1)));
+        }
+        return (int) queue;
+    }
+
+    private static int spread(String key) {
+        int mixed = key.hashCode() * 0x9E3779B9;
+        return mixed ^ (mixed >>> 16);
+    }
+}
