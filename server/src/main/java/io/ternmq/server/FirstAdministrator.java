@@ -1,12 +1,12 @@
 package io.ternmq.server;
 
+import io.ternmq.admin.AccountAdmin;
+import io.ternmq.admin.AccountChange;
+import io.ternmq.admin.Role;
 import io.ternmq.broker.account.AccessMode;
-import io.ternmq.broker.account.AccountChange;
-import io.ternmq.broker.account.Role;
 import io.ternmq.broker.account.Secrets;
 import io.ternmq.broker.admin.AdminExecutor;
 import io.ternmq.broker.admin.AdminService;
-import io.ternmq.broker.admin.Topics;
 import io.ternmq.cli.text.OwnerOnlyFile;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
@@ -66,7 +66,7 @@ final class FirstAdministrator {
         }
         AccountChange administrator = new AccountChange(Role.ADMIN, null, null, secret, null);
         try {
-            var unused = adminService.accounts().put(NAME, administrator, Topics.Mode.CREATE);
+            var unused = adminService.accounts().put(NAME, administrator, AccountAdmin.Mode.CREATE);
         } catch (RejectedException rejected) {
             if (rejected.errorCode() != ErrorCode.NOT_PERMITTED && rejected.errorCode() != ErrorCode.BUSY) {
                 throw rejected; // the user may have been stored, so keep the file

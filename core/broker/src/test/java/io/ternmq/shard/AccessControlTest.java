@@ -3,19 +3,19 @@ package io.ternmq.shard;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ternmq.admin.AccountAdmin;
+import io.ternmq.admin.AccountChange;
+import io.ternmq.admin.Grant;
+import io.ternmq.admin.Role;
+import io.ternmq.admin.TopicAdmin;
 import io.ternmq.broker.account.AccessMode;
-import io.ternmq.broker.account.AccountChange;
 import io.ternmq.broker.account.Authentication;
-import io.ternmq.broker.account.Grant;
 import io.ternmq.broker.account.PasswordHashing;
 import io.ternmq.broker.account.Principal;
-import io.ternmq.broker.account.Role;
 import io.ternmq.broker.account.SecretKeys;
-import io.ternmq.broker.admin.Accounts;
 import io.ternmq.broker.admin.AdminExecutor;
 import io.ternmq.broker.admin.AdminService;
 import io.ternmq.broker.admin.ShardAccess;
-import io.ternmq.broker.admin.Topics;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.member.Membership;
 import io.ternmq.broker.request.Callback;
@@ -127,7 +127,7 @@ class AccessControlTest {
         assertThat(authentication.login(ShardFixture.HOST, "shop", "shop-secret"))
                 .isSameAs(shop);
 
-        ask(adminService -> adminService.accounts().revoke("shop", Grant.Kind.TOPIC, "orders*"));
+        ask(adminService -> adminService.accounts().revoke("shop", new Grant.Resource(Grant.Kind.TOPIC, "orders*")));
         assertRefused(
                 ErrorCode.NOT_PERMITTED, () -> signed("shop", "shop-secret").requireSend("orders"));
         put("shop", new AccountChange(null, false, null, null, null));
@@ -174,14 +174,14 @@ class AccessControlTest {
         Principal operator = authentication.login(ShardFixture.HOST, "operator", "operator-password");
 
         var unusedTopic =
-                as(operator, adminService -> adminService.topics().put("orders", change(), Topics.Mode.CREATE));
+                as(operator, adminService -> adminService.topics().create("orders", change()));
         TopicConfig seen = as(reader, adminService -> adminService.topics().config("orders"));
         assertThat(seen.name()).isEqualTo("orders");
         assertThat(seen)
                 .isEqualTo(as(shop, adminService -> adminService.topics().config("orders")));
         assertRefused(
                 ErrorCode.NOT_PERMITTED,
-                () -> as(reader, adminService -> adminService.topics().put("orders", change(), Topics.Mode.PUT)));
+                () -> as(reader, adminService -> adminService.topics().put("orders", change())));
         assertRefused(
                 ErrorCode.NOT_PERMITTED,
                 () -> as(shop, adminService -> adminService.topics().configs()));
@@ -191,7 +191,9 @@ class AccessControlTest {
         assertRefused(
                 ErrorCode.NOT_PERMITTED,
                 () -> as(
-                        reader, adminService -> adminService.keyValues().put(new SettingKey("tools", "key"), "value")));
+                        reader, adminService -> {
+ adminService.keyValues().put("tools", "key", "value");
+ return true; }));
         assertRefused(
                 ErrorCode.NOT_PERMITTED,
                 () -> as(operator, adminService -> adminService.accounts().list()));
@@ -215,8 +217,8 @@ class AccessControlTest {
     @Test
     void tokensStandForUsersUntilTheyEnd() {
         put("admin", ADMIN);
-        Accounts.NewToken token = ask(adminService -> adminService.accounts().createToken("admin", "backup", null));
-        Accounts.NewToken ended =
+        AccountAdmin.NewToken token = ask(adminService -> adminService.accounts().createToken("admin", "backup", null));
+        AccountAdmin.NewToken ended =
                 ask(adminService -> adminService.accounts().createToken("admin", "old", Instant.EPOCH));
 
         assertThat(authentication.byToken(ShardFixture.HOST, token.token()).name())
@@ -237,17 +239,17 @@ class AccessControlTest {
         assertThat(ADMIN.toString()).doesNotContain("admin-secret");
         assertRefused(
                 ErrorCode.NOT_PERMITTED,
-                () -> ask(adminService -> adminService.keyValues().in(SettingKey.ACCOUNTS)));
+                () -> ask(adminService -> adminService.keyValues().list(SettingKey.ACCOUNTS)));
         assertThat(ask(adminService -> adminService.accounts().list()).toString())
                 .doesNotContain("secret=");
     }
 
-    private static Topics.Change change() {
-        return new Topics.Change(1, null, null, null, null, null);
+    private static TopicAdmin.Change change() {
+        return new TopicAdmin.Change(1, null, null, null, null, null);
     }
 
     private void put(String name, AccountChange change) {
-        var unused = ask(adminService -> adminService.accounts().put(name, change, Topics.Mode.PUT));
+        var unused = ask(adminService -> adminService.accounts().put(name, change, AccountAdmin.Mode.PUT));
     }
 
     private <T> T ask(Function<AdminService, T> request) {

@@ -3,12 +3,11 @@ package io.ternmq.embedded;
 import io.ternmq.Health;
 import io.ternmq.Lag;
 import io.ternmq.TopicDescription;
+import io.ternmq.admin.OffsetAdmin;
+import io.ternmq.admin.TopicAdmin.Change;
 import io.ternmq.broker.admin.AdminExecutor;
 import io.ternmq.broker.admin.AdminService;
 import io.ternmq.broker.admin.Consumption;
-import io.ternmq.broker.admin.OffsetResets;
-import io.ternmq.broker.admin.Topics.Change;
-import io.ternmq.broker.admin.Topics.Mode;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.request.Client;
 import io.ternmq.engine.EngineAdmin;
@@ -92,13 +91,13 @@ final class EmbeddedAdmin implements EngineAdmin, AutoCloseable {
                         name,
                         EmbeddedTopics.partitions(topic, topic.queueCount()),
                         adminService.topics().get(name).messages(),
-                        adminService.timedMessages().counts().getOrDefault(name, 0L))));
+                        adminService.timers().counts().getOrDefault(name, 0L))));
     }
 
     @Override
     public CompletableFuture<Void> putTopic(String name, int partitions, Map<String, String> attributes) {
         Change change = new Change(partitions, null, null, null, null, attributes);
-        return execute(adminService -> adminService.topics().put(name, change, Mode.PUT))
+        return execute(adminService -> adminService.topics().put(name, change))
                 .thenAccept(created -> {});
     }
 
@@ -145,11 +144,11 @@ final class EmbeddedAdmin implements EngineAdmin, AutoCloseable {
 
     @Override
     public CompletableFuture<Void> reset(String group, String topic, Instant time) {
-        OffsetResets.Target target = new OffsetResets.Target(topic, null, null, time, null);
+        OffsetAdmin.Target target = new OffsetAdmin.Target(topic, null, null, time, null);
         return embeddedTopics
                 .getOrCreateGroup(group)
                 .thenCompose(
-                        created -> execute(adminService -> adminService.resets().resetReaders(group, target, true)))
+                        created -> execute(adminService -> adminService.offsets().resetReaders(group, target, true)))
                 .thenAccept(done -> {});
     }
 

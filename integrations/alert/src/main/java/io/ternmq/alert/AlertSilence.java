@@ -1,7 +1,7 @@
 package io.ternmq.alert;
 
+import io.ternmq.admin.AlertRule;
 import io.ternmq.alert.rule.Alert;
-import io.ternmq.alert.rule.AlertRule;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
 import java.util.concurrent.TimeUnit;

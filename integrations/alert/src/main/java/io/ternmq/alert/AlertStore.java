@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.ternmq.alert.rule.AlertRule;
+import io.ternmq.admin.AlertRule;
 import io.ternmq.broker.admin.ShardAccess;
 import io.ternmq.shard.catalog.SettingKey;
 import io.ternmq.shard.command.StateCommands;

@@ -1,5 +1,9 @@
 package io.ternmq.alert;
 
+import io.ternmq.admin.AdminException;
+import io.ternmq.admin.AlertMetric;
+import io.ternmq.admin.AlertRule;
+import io.ternmq.admin.Reading;
 import io.ternmq.alert.AlertStore.EntryKind;
 import io.ternmq.alert.channel.AlertNotification;
 import io.ternmq.alert.channel.Channel;
@@ -7,10 +11,7 @@ import io.ternmq.alert.channel.DeliveryException;
 import io.ternmq.alert.channel.NotificationSender;
 import io.ternmq.alert.rule.ActiveAlerts;
 import io.ternmq.alert.rule.Alert;
-import io.ternmq.alert.rule.AlertMetric;
-import io.ternmq.alert.rule.AlertRule;
 import io.ternmq.alert.rule.AlertSampler;
-import io.ternmq.alert.rule.Reading;
 import io.ternmq.alert.rule.RuleEvaluator;
 import io.ternmq.alert.rule.RuleViolation;
 import io.ternmq.broker.account.Authentication;
@@ -108,8 +109,8 @@ public final class Alerts implements AutoCloseable {
     private synchronized void restore(StoredChannel stored, NotifiedAlerts notified) {
         try {
             notifiers.put(stored.name(), new ChannelNotifier(stored.withoutSecrets(), notified));
-        } catch (RejectedException invalid) {
-            LOG.error("Ignoring invalid alert channel {}: {}", stored.name(), invalid.detail());
+        } catch (RejectedException | AdminException invalid) {
+            LOG.error("Ignoring invalid alert channel {}: {}", stored.name(), invalid.getMessage());
             return;
         }
         sealed.put(stored.name(), stored);

@@ -1,9 +1,9 @@
 package io.ternmq.alert;
 
+import io.ternmq.admin.AlertRule;
 import io.ternmq.alert.channel.AlertNotification;
 import io.ternmq.alert.channel.Channel;
 import io.ternmq.alert.rule.Alert;
-import io.ternmq.alert.rule.AlertRule;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,8 +1,8 @@
 package io.ternmq.alert;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.ternmq.admin.ChannelKind;
 import io.ternmq.alert.channel.Channel;
-import io.ternmq.alert.channel.ChannelKind;
 import io.ternmq.alert.channel.MailServer;
 import io.ternmq.broker.account.AccountRecords;
 import io.ternmq.shard.command.RejectedException;

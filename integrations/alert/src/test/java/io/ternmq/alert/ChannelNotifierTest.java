@@ -2,12 +2,12 @@ package io.ternmq.alert;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.admin.AlertMetric;
+import io.ternmq.admin.AlertRule;
+import io.ternmq.admin.ChannelKind;
 import io.ternmq.alert.channel.AlertNotification;
 import io.ternmq.alert.channel.Channel;
-import io.ternmq.alert.channel.ChannelKind;
 import io.ternmq.alert.rule.Alert;
-import io.ternmq.alert.rule.AlertMetric;
-import io.ternmq.alert.rule.AlertRule;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

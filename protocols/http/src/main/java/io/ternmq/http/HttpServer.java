@@ -31,7 +31,6 @@ import io.ternmq.http.api.PendingMessageResource;
 import io.ternmq.http.api.ScheduleResource;
 import io.ternmq.http.api.SearchResource;
 import io.ternmq.http.api.ServerResource;
-import io.ternmq.http.api.TopicGroupResource;
 import io.ternmq.http.api.TopicResource;
 import io.ternmq.http.api.TraceResource;
 import io.ternmq.http.api.UserResource;
@@ -266,7 +265,7 @@ public final class HttpServer implements AutoCloseable {
         all.addAll(new DefinitionResource(backgroundServices.schedules(), backgroundServices.alerts()).operations());
         all.addAll(new HistoryResource(history).operations());
         all.addAll(TopicResource.operations());
-        all.addAll(TopicGroupResource.operations());
+        
         all.addAll(TraceResource.operations());
         all.addAll(MessageResource.operations());
         all.addAll(SearchResource.operations());
@@ -274,7 +273,7 @@ public final class HttpServer implements AutoCloseable {
         all.addAll(KeyValueResource.operations());
         all.addAll(UserResource.operations());
         all.addAll(GroupResource.operations());
-        all.addAll(new MemberResource(broker, rules).operations());
+        all.addAll(MemberResource.operations());
         all.addAll(new ClusterResource(broker).operations());
         all.addAll(DeadLetterResource.operations());
         all.addAll(PendingMessageResource.operations());

@@ -1,5 +1,8 @@
 package io.ternmq.broker.account;
 
+import io.ternmq.admin.AccountChange;
+import io.ternmq.admin.Grant;
+import io.ternmq.admin.Role;
 import io.ternmq.shard.catalog.SettingKey;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.ErrorCode;

@@ -1,5 +1,8 @@
 package io.ternmq.broker.account;
 
+import io.ternmq.admin.Grant;
+import io.ternmq.admin.Right;
+import io.ternmq.admin.Role;
 import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.catalog.SettingKey;
 import io.ternmq.shard.command.ErrorCode;
@@ -235,7 +238,7 @@ public final class Principal {
     // ---- internals
 
     private static boolean has(Right right, int rights) {
-        return (rights & right.bit) != 0;
+        return (rights & right.bit()) != 0;
     }
 
     private int topicRights(String topic) {

@@ -1,11 +1,16 @@
 package io.ternmq.broker.admin;
 
+import io.ternmq.admin.AccountAdmin;
+import io.ternmq.admin.AccountChange;
+import io.ternmq.admin.AccountView;
+import io.ternmq.admin.AuditAdmin;
+import io.ternmq.admin.Grant;
+import io.ternmq.admin.TokenView;
 import io.ternmq.broker.account.AccessToken;
 import io.ternmq.broker.account.Account;
-import io.ternmq.broker.account.AccountChange;
 import io.ternmq.broker.account.AccountRecords;
-import io.ternmq.broker.account.Grant;
 import io.ternmq.broker.account.Secrets;
+import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.catalog.SettingKey;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.ErrorCode;
@@ -16,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * Admin operations on users, grants and tokens. A change is durable and in effect when its method returns. Admin
  * threads only.
  */
-public final class Accounts {
+public final class Accounts implements AccountAdmin {
     private static final Logger LOG = LoggerFactory.getLogger(Accounts.class);
 
     private final ShardAccess shard;
@@ -42,7 +48,7 @@ public final class Accounts {
         this.records = shard.broker().authentication().records();
     }
 
-    /** Returns all users, sorted by name. */
+    @Override
     public List<AccountView> list() {
         shard.principal().requireAdmin();
         List<AccountView> found = new ArrayList<>();
@@ -55,7 +61,7 @@ public final class Accounts {
         return found;
     }
 
-    /** Returns the user, or throws if there is none. Users may always view their own account. */
+    @Override
     public AccountView get(String name) {
         if (!shard.principal().name().equals(name)) {
             shard.principal().requireAdmin();
@@ -67,46 +73,41 @@ public final class Accounts {
         return view(Account.parse(name, text));
     }
 
-    /**
-     * Creates or updates a user. The first user must be an administrator, and one administrator must always remain.
-     *
-     * @param mode whether the user may or must already exist
-     */
-    public AccountView put(String name, AccountChange change, Topics.Mode mode) {
+    @Override
+    public AccountView put(String name, AccountChange change, Mode mode) {
         shard.principal().requireAdmin();
+        Objects.requireNonNullElse(change.grants(), List.<Grant>of()).forEach(Accounts::checkPattern);
         AccountRecords.Prepared prepared = records.prepare(name, change); // slow: hashes the password
         return audited(
                 "user put",
                 change.toString(),
                 change(decision ->
-                        records.put(decision, prepared, mode != Topics.Mode.CHANGE, mode != Topics.Mode.CREATE)));
+                        records.put(decision, prepared, mode != Mode.CHANGE, mode != Mode.CREATE)));
     }
 
-    /** Adds a grant, replacing any grant of the same kind and pattern. */
+    @Override
     public AccountView grant(String name, Grant grant) {
         shard.principal().requireAdmin();
+        checkPattern(grant);
         return audited("user grant", grant.toString(), change(decision -> records.grant(decision, name, grant)));
     }
 
-    /** Removes the grant with exactly this kind and pattern, or throws if there is none. */
-    public AccountView revoke(String name, Grant.Kind kind, String pattern) {
+    @Override
+    public AccountView revoke(String name, Grant.Resource resource) {
         shard.principal().requireAdmin();
         return audited(
                 "user revoke",
-                kind.label() + ":" + pattern,
-                change(decision -> records.revoke(decision, name, kind, pattern)));
+                resource.toString(),
+                change(decision -> records.revoke(decision, name, resource.kind(), resource.pattern())));
     }
 
-    /**
-     * Deletes a user and the user's tokens, and returns the deleted user. Throws if the user does not exist or is the
-     * last administrator.
-     */
+    @Override
     public AccountView delete(String name) {
         shard.principal().requireAdmin();
         return audited("user delete", "", change(decision -> records.delete(decision, name)));
     }
 
-    /** Returns the tokens of a user, or of all users if null, oldest first. */
+    @Override
     public List<TokenView> tokens(@Nullable String user) {
         shard.principal().requireAdmin();
         return tokens().stream()
@@ -115,25 +116,8 @@ public final class Accounts {
                 .toList();
     }
 
-    /**
-     * A newly created token.
-     *
-     * @param token the secret value, which is revealed only this once
-     * @param view its metadata
-     */
-    public record NewToken(String token, TokenView view) {
-        /** Omits the secret. */
-        @Override
-        public String toString() {
-            return view.toString();
-        }
-    }
 
-    /**
-     * Creates a token for a user.
-     *
-     * @param expiresAt null for never
-     */
+    @Override
     public NewToken createToken(String user, String label, @Nullable Instant expiresAt) {
         shard.principal().requireAdmin();
         String secret = AccessToken.PREFIX + Secrets.random();
@@ -144,8 +128,8 @@ public final class Accounts {
         return new NewToken(secret, viewOf(created));
     }
 
-    /** Deletes a token, or throws if it does not exist. */
-    public void deleteToken(String id) {
+    @Override
+    public TokenView deleteToken(String id) {
         shard.principal().requireAdmin();
         AccessToken found = tokens().stream()
                 .filter(accessToken -> accessToken.id().equals(id))
@@ -154,6 +138,7 @@ public final class Accounts {
                         ErrorCode.UNKNOWN_NAME, "token: " + id + " (expected: the id of one that exists)"));
         AccessToken unused = change(decision -> records.deleteToken(decision, found));
         audit("token delete", found.user(), id);
+        return viewOf(found);
     }
 
     private List<AccessToken> tokens() {
@@ -185,7 +170,7 @@ public final class Accounts {
         } catch (RejectedException rejected) {
             LOG.warn(
                     "Failed to write the audit entry to {}: {} {} by {}: {}",
-                    Audit.TOPIC,
+                    AuditAdmin.TOPIC,
                     action,
                     subject,
                     principal,
@@ -215,5 +200,17 @@ public final class Accounts {
                 accessToken.label(),
                 Instant.ofEpochMilli(accessToken.createdMs()),
                 accessToken.expiresMs() == Long.MAX_VALUE ? null : Instant.ofEpochMilli(accessToken.expiresMs()));
+    }
+
+    private static void checkPattern(Grant grant) {
+        String pattern = grant.pattern();
+        if (!pattern.equals("*")) {
+            String name = pattern.endsWith("*") ? pattern.substring(0, pattern.length() - 1) : pattern;
+            if (grant.kind() == Grant.Kind.TOPIC) {
+                Names.checkTopic(name);
+            } else {
+                Names.checkGroup(name);
+            }
+        }
     }
 }

@@ -1,11 +1,19 @@
 package io.ternmq.broker.admin;
 
+import io.ternmq.admin.AdminException;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
+import java.util.Locale;
 
 /** Creates the rejections that several admin operations share. */
-final class AdminErrors {
+public final class AdminErrors {
     private AdminErrors() {}
+
+    /** Converts a rejection to the admin interface's exception. */
+    public static AdminException of(RejectedException rejection) {
+        ErrorCode code = rejection.errorCode();
+        return new AdminException(AdminException.Kind.valueOf(code.kind().name()), code.name().toLowerCase(Locale.ROOT).replace('_', '-'), rejection.detail());
+    }
 
     /** @param detail in the form {@code name: value (expected: ...)} */
     static RejectedException illegal(String detail) {

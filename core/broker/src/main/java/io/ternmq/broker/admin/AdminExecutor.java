@@ -1,7 +1,10 @@
 package io.ternmq.broker.admin;
 
+import io.ternmq.admin.AdminException;
 import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.core.Broker;
+import io.ternmq.broker.core.ConsumerRules;
+import io.ternmq.broker.core.CreationRules;
 import io.ternmq.broker.request.Callback;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.Completion;
@@ -11,6 +14,7 @@ import io.ternmq.shard.command.RejectedException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -37,20 +41,27 @@ public final class AdminExecutor implements AutoCloseable {
     private final AtomicInteger threadCount = new AtomicInteger();
     private final ScheduledThreadPoolExecutor threads = new ScheduledThreadPoolExecutor(THREADS, this::thread);
 
+    /** Creates an executor whose requests create no groups implicitly. */
+    public AdminExecutor(Broker broker, ProduceOptions options, String brokerName) {
+        this(broker, options, brokerName, new CreationRules(false, false));
+    }
+
     /**
      * @param options the options for messages that operators resend
      * @param brokerName the name that clients see
      */
-    public AdminExecutor(Broker broker, ProduceOptions options, String brokerName) {
+    public AdminExecutor(Broker broker, ProduceOptions options, String brokerName, CreationRules creation) {
         this.clockMs = broker.shard()::timeMs;
-        ShardAccess shard = new ShardAccess(broker);
-        this.shared = new AdminService.Shared(
-                shard,
-                new InternalProducer(broker, options),
-                brokerName,
-                new Jobs(threads, clockMs),
-                new Backlog(shard),
-                new ReentrantLock());
+        InternalProducer producer = new InternalProducer(broker, options);
+        ShardAccess shard = new ShardAccess(broker, brokerName, producer);
+        AtomicLong lastJobId = new AtomicLong();
+        Jobs jobs = new Jobs(threads, clockMs, () -> shard.label() == null ? lastJobId.incrementAndGet() : Jobs.clusterWideId(timeMs()), shard::label);
+        this.shared = new AdminService.Shared(shard, producer, new ConsumerRules(broker, creation), jobs, new Backlog(shard), new ReentrantLock());
+    }
+
+    /** Returns the operations of a principal, for a thread that may block. */
+    public AdminService as(Principal principal) {
+        return new AdminService(shared.producer(), principal, shared);
     }
 
     /**
@@ -120,7 +131,7 @@ public final class AdminExecutor implements AutoCloseable {
             return guarded(() -> callback.onSuccess(result), callback);
         } catch (RejectedException rejection) {
             return guarded(() -> callback.onRejected(rejection), callback);
-        } catch (IllegalArgumentException invalid) {
+        } catch (IllegalArgumentException | AdminException invalid) {
             return guarded(
                     () -> callback.onRejected(AdminErrors.illegal(String.valueOf(invalid.getMessage()))), callback);
         } catch (

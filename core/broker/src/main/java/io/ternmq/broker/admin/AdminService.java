@@ -3,6 +3,7 @@ package io.ternmq.broker.admin;
 import io.ternmq.broker.account.Authentication;
 import io.ternmq.broker.account.LoginThrottle;
 import io.ternmq.broker.account.Principal;
+import io.ternmq.broker.core.ConsumerRules;
 import io.ternmq.broker.request.Client;
 import io.ternmq.shard.command.StateCommand;
 import java.util.List;
@@ -22,14 +23,13 @@ public final class AdminService {
      * State shared by all callers.
      *
      * @param producer resends messages
-     * @param brokerName the name that clients see
+     
      * @param redriveLock held while dead letters are redriven
      */
     record Shared(
             ShardAccess shard,
             InternalProducer producer,
-            String brokerName,
-            Jobs jobs,
+            ConsumerRules rules, Jobs jobs,
             Backlog backlog,
             Lock redriveLock) {}
 
@@ -51,9 +51,6 @@ public final class AdminService {
         return shard;
     }
 
-    private InternalProducer producer() {
-        return shared.producer.of(shard.principal());
-    }
 
     /** Returns the caller's principal, for admin operations that are implemented elsewhere. */
     public Principal principal() {
@@ -102,11 +99,11 @@ public final class AdminService {
     }
 
     public Topics topics() {
-        return new Topics(shard, shared.backlog);
+        return new Topics(shard, shared.backlog, members());
     }
 
     public Groups groups() {
-        return new Groups(shard, shared.backlog);
+        return new Groups(shard, shared.backlog, members());
     }
 
     public Consumption consumption() {
@@ -117,15 +114,12 @@ public final class AdminService {
         return new Messages(readAccess());
     }
 
-    public Clients clients() {
-        return new Clients(readAccess());
-    }
 
     public Members members() {
-        return new Members(readAccess());
+        return new Members(shard, shared.rules);
     }
 
-    public OffsetResets resets() {
+    public OffsetResets offsets() {
         return new OffsetResets(shard);
     }
 
@@ -139,22 +133,17 @@ public final class AdminService {
     }
 
     public DeadLetters deadLetters() {
-        return new DeadLetters(readAccess(), producer(), shared.brokerName, shared.redriveLock);
+        return new DeadLetters(readAccess(), shared.jobs, shared.redriveLock);
     }
 
-    public TimedMessages timedMessages() {
-        return new TimedMessages(readAccess(), producer(), shared.brokerName);
+    public TimedMessages timers() {
+        return new TimedMessages(readAccess());
     }
 
-    public PendingTransactionAdmin pendingTransactions() {
+    public PendingTransactionAdmin transactions() {
         return new PendingTransactionAdmin(readAccess());
     }
 
-    /** Stops a job and returns its status. */
-    public Jobs.Job stopJob(long id) {
-        shard.principal().requireOperator();
-        return shared.jobs.stop(id);
-    }
 
     public Jobs jobs() {
         shard.principal().requireRead();
@@ -169,17 +158,8 @@ public final class AdminService {
         return new KeyValues(readAccess());
     }
 
-    public InFlight inFlight() {
-        return new InFlight(readAccess(), resets());
-    }
 
-    public Traces traces() {
-        return new Traces(readAccess(), inFlight());
-    }
 
-    public MessageResender resender() {
-        return new MessageResender(readAccess(), producer());
-    }
 
     public Audit audit() {
         return new Audit(shared.shard, shared.producer, shard);

@@ -1,5 +1,9 @@
 package io.ternmq.broker.admin;
 
+import io.ternmq.admin.MessageQuery;
+import io.ternmq.admin.MessageView;
+import io.ternmq.admin.Page;
+import io.ternmq.admin.SentMessage;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;

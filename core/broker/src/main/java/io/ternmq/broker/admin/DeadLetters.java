@@ -1,5 +1,12 @@
 package io.ternmq.broker.admin;
 
+import io.ternmq.admin.DeadLetterAdmin;
+import io.ternmq.admin.JobAdmin;
+import io.ternmq.admin.MessageAdmin.Edit;
+import io.ternmq.admin.MessageQuery;
+import io.ternmq.admin.MessageView;
+import io.ternmq.admin.Page;
+import io.ternmq.admin.SentMessage;
 import io.ternmq.log.ReadLimits;
 import io.ternmq.log.ReadResult;
 import io.ternmq.log.TagFilter;
@@ -23,10 +30,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists, redrives and purges dead letters. Redriven messages are marked in a setting of the log, which the CLI uses
- * too. Admin threads only.
+ * Lists, redrives and purges dead letters. Redriven messages are marked in a setting of the log. Admin threads only.
  */
-public final class DeadLetters {
+public final class DeadLetters implements DeadLetterAdmin {
     private static final String NAMESPACE = "TERN_DLQ_REDRIVEN";
     /** Marks are saved after this many messages, which bounds the duplicates after an interrupted run. */
     private static final int SAVE_EVERY = 100;
@@ -38,45 +44,26 @@ public final class DeadLetters {
 
     private final ShardAccess shard;
     private final Messages messages;
-    private final InternalProducer internalProducer;
-    private final String brokerName;
+    private final Jobs jobs;
     private final Lock redriveLock;
 
-    /**
-     * @param brokerName part of the key under which a queue's marks are stored
-     * @param redriveLock shared by all instances; held during a redrive, from reading the marks until they are saved
-     */
-    DeadLetters(ShardAccess shard, InternalProducer internalProducer, String brokerName, Lock redriveLock) {
+    /** @param redriveLock shared by all instances; held during a redrive, from reading the marks until they are saved */
+    DeadLetters(ShardAccess shard, Jobs jobs, Lock redriveLock) {
         this.shard = shard;
         this.messages = new Messages(shard);
-        this.internalProducer = internalProducer;
-        this.brokerName = brokerName;
+        this.jobs = jobs;
         this.redriveLock = redriveLock;
     }
 
-    /**
-     * A group's dead-letter counts.
-     *
-     * @param count the retained dead letters
-     * @param left those not yet redriven
-     */
-    public record Summary(String group, long count, long left) {}
 
-    /**
-     * A dead letter.
-     *
-     * @param originTopic its original topic; null if unknown
-     */
-    public record DeadLetter(
-            String group, MessageView message, @Nullable String originTopic, boolean isRedriven) {}
 
-    /** Returns the groups that have dead letters, sorted by name. */
+    @Override
     public List<Summary> summaries() {
         return shard.catalog().topics().stream()
                 .map(Topic::name)
                 .filter(name -> name.startsWith(Names.DEAD_LETTER_PREFIX))
                 .map(name -> summary(name.substring(Names.DEAD_LETTER_PREFIX.length())))
-                .filter(summary -> summary.count > 0)
+                .filter(summary -> summary.count() > 0)
                 .sorted(Comparator.comparing(Summary::group))
                 .toList();
     }
@@ -94,11 +81,8 @@ public final class DeadLetters {
         return new Summary(group, end - begin, Math.max(0, end - Math.max(begin, marks.floor()) - marks.aheadCount()));
     }
 
-    public Page<DeadLetter> list(String group, boolean newestFirst, MessageQuery.Filter filter, Page.Request page) {
-        return list(group, newestFirst, filter, page, Integer.MAX_VALUE);
-    }
 
-    /** Returns a page of the group's dead letters, with bodies truncated to {@code bodyBytesMax}. */
+    @Override
     public Page<DeadLetter> list(
             String group, boolean newestFirst, MessageQuery.Filter filter, Page.Request page, int bodyBytesMax) {
         Topic topic = topic(group);
@@ -107,11 +91,7 @@ public final class DeadLetters {
         return messages.browse(query, page).map(message -> view(message, marks));
     }
 
-    /**
-     * Searches dead letters, newest first. With a filter, a page may be empty and still have a next page.
-     *
-     * @param group null for all groups
-     */
+    @Override
     public Page<DeadLetter> search(@Nullable String group, MessageQuery.Filter filter, Page.Request page) {
         List<Topic> topics = group != null
                 ? List.of(topic(group))
@@ -136,35 +116,21 @@ public final class DeadLetters {
                 > shard.shard().queues().minOffset(topic.queueNo(0));
     }
 
-    /** Returns the dead letter with this id, or throws if the group has none. */
+    @Override
     public DeadLetter get(String group, String id) {
         Topic topic = topic(group);
         return view(messages.get(topic.name(), id), marks(topic));
     }
 
-    /**
-     * Changes to apply when a message is resent. A null component is left unchanged.
-     *
-     * @param topic a different target topic
-     * @param body a replacement body
-     * @param properties additional properties, under their wire names; an empty value removes a property
-     */
-    @SuppressWarnings("ArrayRecordComponent")
-    public record Edit(
-            @Nullable String topic,
-            byte @Nullable [] body,
-            @Nullable Map<String, String> properties) {
-        public static final Edit NONE = new Edit(null, null, null);
-    }
 
-    /** Redrives one dead letter, marks it, and returns it as it was before. */
+    @Override
     public DeadLetter redrive(String group, String id, Edit edit) {
         DeadLetter dead = get(group, id);
         Topic topic = topic(group);
         redriveLock.lock();
         try {
             RedriveMarks marks = marks(topic);
-            if (!redrive(topic, dead.message.offset(), marks, edit)) {
+            if (!redrive(topic, dead.message().offset(), marks, edit)) {
                 throw new RejectedException(
                         ErrorCode.BUSY,
                         "individually redriven dead letters: " + marks.aheadCount() + " after offset " + marks.floor()
@@ -187,7 +153,7 @@ public final class DeadLetters {
         }
         Found found = read(dead.queueNo(0), offset, edit);
         if (found != null) {
-            SentMessage unused = internalProducer.send(found.resent);
+            SentMessage unused = shard.producer().send(found.resent);
             marks.markRedriven(offset, found.position);
         }
         return true;
@@ -215,13 +181,13 @@ public final class DeadLetters {
     }
 
     private static ResendRequest resent(MessageRecord record, Edit edit) {
-        String topic = edit.topic == null ? originTopic(record::property) : edit.topic;
+        String topic = edit.topic() == null ? originTopic(record::property) : edit.topic();
         if (topic == null) {
             throw AdminErrors.illegal("topic: none (expected: one, since the dead letter has no origin topic)");
         }
         String id = new OffsetMessageId(record.storeHost(), record.position()).encode();
         return ResendRequest.of(record, topic)
-                .with(edit.body, edit.properties == null ? Map.of() : edit.properties)
+                .with(edit.body(), edit.properties() == null ? Map.of() : edit.properties())
                 .with(null, Map.of(ResendRequest.REDRIVEN_FROM, id));
     }
 
@@ -230,16 +196,16 @@ public final class DeadLetters {
         return origin == null ? property.apply(PropertyNames.RETRY_TOPIC) : origin;
     }
 
-    /**
-     * Starts a job that redrives all of a group's remaining dead letters, oldest first. Track it through {@link Jobs}.
-     *
-     * @param perSecond the rate limit
-     */
-    public Jobs.Job redriveAll(String group, int perSecond, Jobs jobs) {
+    @Override
+    public JobAdmin.Job startRedrive(String group, Redrive redrive) {
         shard.principal().requireOperator();
         Topic topic = topic(group);
+        return redrive.ids() == null ? redriveAll(group, topic, redrive) : redriveSome(group, redrive.ids(), redrive);
+    }
+
+    private JobAdmin.Job redriveAll(String group, Topic topic, Redrive options) {
         return jobs.start(
-                "send dead letters of " + group + " again", summary(group).left(), perSecond, new Jobs.Work() {
+                "send dead letters of " + group + " again", summary(group).left(), options.perSecond(), options.jobId(), new Jobs.Work() {
                     private final RedriveMarks marks = marks(topic);
                     private long offset =
                             Math.max(marks.floor(), shard.shard().queues().minOffset(topic.queueNo(0)));
@@ -305,15 +271,8 @@ public final class DeadLetters {
                 });
     }
 
-    /**
-     * Starts a job that redrives the given dead letters in order. Track it through {@link Jobs}.
-     *
-     * @param perSecond the rate limit
-     */
-    public Jobs.Job redriveSome(String group, List<String> ids, int perSecond, Jobs jobs) {
-        shard.principal().requireOperator();
-        Topic unusedTopic = topic(group);
-        return jobs.start("send dead letters of " + group + " again", ids.size(), perSecond, new Jobs.Work() {
+    private JobAdmin.Job redriveSome(String group, List<String> ids, Redrive options) {
+        return jobs.start("send dead letters of " + group + " again", ids.size(), options.perSecond(), options.jobId(), new Jobs.Work() {
             private int next;
 
             @Override
@@ -337,7 +296,7 @@ public final class DeadLetters {
         });
     }
 
-    /** Deletes all of a group's dead letters and returns the previous counts. Throws if the group never had any. */
+    @Override
     public Summary purge(String group) {
         Topic topic = topic(group);
         Summary before = summary(group);
@@ -387,6 +346,6 @@ public final class DeadLetters {
     }
 
     private SettingKey key(Topic topic) {
-        return new SettingKey(NAMESPACE, topic.name() + '/' + brokerName + "/0");
+        return new SettingKey(NAMESPACE, topic.name() + '/' + shard.brokerName() + "/0");
     }
 }

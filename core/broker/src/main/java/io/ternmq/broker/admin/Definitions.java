@@ -1,5 +1,10 @@
 package io.ternmq.broker.admin;
 
+import io.ternmq.admin.DefinitionAdmin.GroupDefinition;
+import io.ternmq.admin.DefinitionAdmin.TopicDefinition;
+import io.ternmq.admin.GroupAdmin;
+import io.ternmq.admin.Page;
+import io.ternmq.admin.TopicAdmin;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.RetryPolicy;
 import io.ternmq.shard.catalog.TopicConfig;
@@ -25,8 +30,8 @@ public final class Definitions {
     /** Returns whether no application topic or group exists. */
     public boolean isEmpty() {
         Page.Request one = Page.Request.first(1);
-        return allGroups.list("", one).items().isEmpty()
-                && allTopics.list(new Topics.Selection("", false), one).items().isEmpty();
+        return allGroups.list("", GroupAdmin.Sort.NAME, one).items().isEmpty()
+                && allTopics.list(new TopicAdmin.Selection("", false), TopicAdmin.Sort.NAME, one).items().isEmpty();
     }
 
     /**
@@ -39,37 +44,7 @@ public final class Definitions {
             @Nullable List<TopicDefinition> topics,
             @Nullable List<GroupDefinition> groups) {}
 
-    /**
-     * A topic definition.
-     *
-     * @param partitions defaults to 8
-     * @param permission a bit mask of 4 (read) and 2 (write); defaults to both
-     * @param attributes its settings by name
-     */
-    public record TopicDefinition(
-            String name,
-            @Nullable Integer partitions,
-            @Nullable Integer permission,
-            @Nullable Map<String, String> attributes) {}
 
-    /**
-     * A group definition. Missing values take their defaults.
-     *
-     * @param consumeEnabled whether its members may consume
-     * @param broadcastEnabled whether broadcast consumption is allowed
-     * @param ordered whether it consumes in order
-     * @param retriesMax the maximum number of redeliveries
-     * @param retryDelaysMs the delay before each retry; null for the classic delay levels
-     * @param attributes its settings by name
-     */
-    public record GroupDefinition(
-            String name,
-            @Nullable Boolean consumeEnabled,
-            @Nullable Boolean broadcastEnabled,
-            @Nullable Boolean ordered,
-            @Nullable Integer retriesMax,
-            @Nullable List<Long> retryDelaysMs,
-            @Nullable Map<String, String> attributes) {}
 
     /** The numbers of imported topics and groups. */
     public record Imported(int topics, int groups) {}
@@ -124,35 +99,35 @@ public final class Definitions {
     }
 
     private static TopicConfig config(TopicDefinition topic) {
-        requireName("topics", topic.name);
-        if (Topics.Purpose.of(topic.name) != Topics.Purpose.NORMAL) {
-            throw AdminErrors.illegal("topic: " + topic.name + " (expected: an application topic)");
+        requireName("topics", topic.name());
+        if (Topics.purpose(topic.name()) != TopicAdmin.Purpose.NORMAL) {
+            throw AdminErrors.illegal("topic: " + topic.name() + " (expected: an application topic)");
         }
-        int partitions = Objects.requireNonNullElse(topic.partitions, Topics.PARTITIONS_DEFAULT);
-        TopicConfig defaults = TopicConfig.of(topic.name, partitions);
+        int partitions = Objects.requireNonNullElse(topic.partitions(), Topics.PARTITIONS_DEFAULT);
+        TopicConfig defaults = TopicConfig.of(topic.name(), partitions);
         return new TopicConfig(
-                topic.name,
+                topic.name(),
                 partitions,
                 partitions,
-                Objects.requireNonNullElse(topic.permission, defaults.permission()),
+                Objects.requireNonNullElse(topic.permission(), defaults.permission()),
                 false,
-                Objects.requireNonNullElse(topic.attributes, Map.<String, String>of()));
+                Objects.requireNonNullElse(topic.attributes(), Map.<String, String>of()));
     }
 
     private static GroupConfig config(GroupDefinition group) {
-        requireName("groups", group.name);
-        GroupConfig defaults = GroupConfig.of(group.name);
+        requireName("groups", group.name());
+        GroupConfig defaults = GroupConfig.of(group.name());
         return new GroupConfig(
-                group.name,
-                Objects.requireNonNullElse(group.consumeEnabled, defaults.consumeEnabled()),
-                Objects.requireNonNullElse(group.broadcastEnabled, defaults.broadcastEnabled()),
-                Objects.requireNonNullElse(group.ordered, defaults.ordered()),
+                group.name(),
+                Objects.requireNonNullElse(group.consumeEnabled(), defaults.consumeEnabled()),
+                Objects.requireNonNullElse(group.broadcastEnabled(), defaults.broadcastEnabled()),
+                Objects.requireNonNullElse(group.ordered(), defaults.ordered()),
                 defaults.retryQueues(),
-                Objects.requireNonNullElse(group.retriesMax, defaults.retryMax()),
+                Objects.requireNonNullElse(group.retriesMax(), defaults.retryMax()),
                 defaults.notifyMembers(),
-                Objects.requireNonNullElse(group.attributes, Map.<String, String>of()),
-                group.retryDelaysMs == null
+                Objects.requireNonNullElse(group.attributes(), Map.<String, String>of()),
+                group.retryDelaysMs() == null
                         ? defaults.retryPolicy()
-                        : RetryPolicy.Custom.ofRetries(group.retryDelaysMs));
+                        : RetryPolicy.Custom.ofRetries(group.retryDelaysMs()));
     }
 }

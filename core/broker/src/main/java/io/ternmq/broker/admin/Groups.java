@@ -1,7 +1,10 @@
 package io.ternmq.broker.admin;
 
-import io.ternmq.broker.admin.GroupView.PartitionProgress;
-import io.ternmq.broker.admin.GroupView.TopicProgress;
+import io.ternmq.admin.GroupAdmin;
+import io.ternmq.admin.GroupView;
+import io.ternmq.admin.GroupView.PartitionProgress;
+import io.ternmq.admin.GroupView.TopicProgress;
+import io.ternmq.admin.Page;
 import io.ternmq.broker.member.ConsumerGroupView;
 import io.ternmq.broker.member.TopicSubscription;
 import io.ternmq.broker.traffic.Traffic;
@@ -29,41 +32,24 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Lists, describes, creates, updates and deletes consumer groups. Admin threads only. */
-public final class Groups {
+public final class Groups implements GroupAdmin {
     private static final String LANES = "TERN_LANES";
     private static final int DELAYS_SHOWN = 5;
     private final ShardAccess shard;
-    private final Clients clients;
+    private final Members clients;
     private final Backlog backlog;
     private final Consumption consumption;
 
-    Groups(ShardAccess shard, Backlog backlog) {
+    Groups(ShardAccess shard, Backlog backlog, Members clients) {
         this.shard = shard;
-        this.clients = new Clients(shard);
+        this.clients = clients;
         this.backlog = backlog;
         this.consumption = new Consumption(shard);
     }
 
-    public enum Sort {
-        NAME,
-        /** Highest lag first. */
-        LAG
-    }
 
-    /**
-     * Returns a page of groups, sorted by name.
-     *
-     * @param text a case-insensitive substring of the name; empty for all
-     */
-    public Page<GroupView> list(String text, Page.Request page) {
-        return list(text, Sort.NAME, page);
-    }
 
-    /**
-     * Returns a page of groups in the given order.
-     *
-     * @param text a case-insensitive substring of the name; empty for all
-     */
+    @Override
     public Page<GroupView> list(String text, Sort sort, Page.Request page) {
         String part = text.toLowerCase(Locale.ROOT);
         Collection<GroupConfig> groups = shard.catalog().groups().stream()
@@ -79,7 +65,7 @@ public final class Groups {
         return found.map(group -> view(group, false));
     }
 
-    /** Returns the group with its offsets per partition, or throws if it does not exist. */
+    @Override
     public GroupView get(String name) {
         return view(shard.group(name), true);
     }
@@ -100,15 +86,40 @@ public final class Groups {
                 .toList();
     }
 
-    /** Returns the group's connected members, or throws if the group does not exist. */
-    public List<MemberView> members(String name) {
-        return clients.consumers(shard.group(name).name());
+    @Override
+    public Settings settings(String name) {
+        return settings(config(name));
     }
 
-    /** An open lane of a group on a topic. */
-    public record LaneView(String topic, String lane) {}
+    @Override
+    public List<Settings> allSettings() {
+        return configs().stream().map(Groups::settings).toList();
+    }
 
-    /** Returns the group's open lanes, sorted by topic and name, or throws if the group does not exist. */
+    private static Settings settings(GroupConfig group) {
+        Backoff backoff = Backoff.CLASSIC;
+        if (group.retryPolicy() instanceof RetryPolicy.Custom custom) {
+            backoff = new Backoff(custom.delaysMs(), 0, 0, 0);
+        } else if (group.retryPolicy() instanceof RetryPolicy.Exponential growing) {
+            backoff = new Backoff(null, growing.initialMs(), growing.maxMs(), growing.multiplier());
+        }
+        return new Settings(group.name(), group.consumeEnabled(), group.broadcastEnabled(), group.ordered(), group.retryQueues(), group.retryMax(), group.notifyMembers(), group.attributes(), backoff);
+    }
+
+    @Override
+    public void replace(Settings group) {
+        GroupConfig unused = put(new GroupConfig(group.name(), group.consumeEnabled(), group.broadcastEnabled(), group.ordered(), group.retryQueues(), group.retriesMax(), group.notifyMembers(), group.attributes(), policy(group.retryDelays())));
+    }
+
+    private static RetryPolicy policy(Backoff backoff) {
+        if (backoff.delaysMs() != null) {
+            return new RetryPolicy.Custom(backoff.delaysMs());
+        }
+        return backoff.equals(Backoff.CLASSIC) ? RetryPolicy.CLASSIC : new RetryPolicy.Exponential(backoff.initialMs(), backoff.maxMs(), backoff.multiplier());
+    }
+
+
+    @Override
     public List<LaneView> lanes(String name) {
         String prefix = shard.group(name).name() + " ";
         return shard.broker().catalog().settings().keySet().stream()
@@ -121,39 +132,26 @@ public final class Groups {
                 .toList();
     }
 
-    /**
-     * A partial update of a group. A null component keeps the current or default value.
-     *
-     * @param retriesMax the number of redeliveries before a message is dead-lettered
-     * @param attributes settings to add; an empty value removes a setting
-     */
-    public record Change(
-            @Nullable Boolean consumeEnabled,
-            @Nullable Boolean broadcastEnabled,
-            @Nullable Boolean ordered,
-            @Nullable Integer retriesMax,
-            @Nullable RetryPolicy retryPolicy,
-            @Nullable Map<String, String> attributes) {}
 
-    /** Creates or updates a group and its retry topic, and returns the result. Durable on return. */
+    @Override
     public GroupView put(String name, Change change) {
         GroupConfig known = shard.findGroup(name);
         GroupConfig base = known == null ? GroupConfig.of(name) : known;
         Map<String, String> attributes = new TreeMap<>(base.attributes());
-        if (change.attributes != null) {
-            attributes.putAll(change.attributes);
+        if (change.attributes() != null) {
+            attributes.putAll(change.attributes());
             attributes.values().removeIf(String::isEmpty);
         }
         GroupConfig config = new GroupConfig(
                 name,
-                Objects.requireNonNullElse(change.consumeEnabled, base.consumeEnabled()),
-                Objects.requireNonNullElse(change.broadcastEnabled, base.broadcastEnabled()),
-                Objects.requireNonNullElse(change.ordered, base.ordered()),
+                Objects.requireNonNullElse(change.consumeEnabled(), base.consumeEnabled()),
+                Objects.requireNonNullElse(change.broadcastEnabled(), base.broadcastEnabled()),
+                Objects.requireNonNullElse(change.ordered(), base.ordered()),
                 base.retryQueues(),
-                Objects.requireNonNullElse(change.retriesMax, base.retryMax()),
+                Objects.requireNonNullElse(change.retriesMax(), base.retryMax()),
                 base.notifyMembers(),
                 attributes,
-                Objects.requireNonNullElse(change.retryPolicy, base.retryPolicy()));
+                change.retryDelays() == null ? base.retryPolicy() : policy(change.retryDelays()));
         return view(put(config), true);
     }
 
@@ -168,21 +166,14 @@ public final class Groups {
         return stored;
     }
 
-    /**
-     * Deletes a group and its offsets, but not its dead letters, and returns the deleted group. Throws if it does not
-     * exist.
-     */
+    @Override
     public GroupView delete(String name) {
         GroupView before = get(name);
         boolean unused = remove(name, true);
         return before;
     }
 
-    /**
-     * Deletes a group and returns whether it existed.
-     *
-     * @param withOffsets whether to delete its committed offsets too
-     */
+    @Override
     public boolean remove(String name, boolean withOffsets) {
         return shard.<Boolean>changeGroup(name, outcome -> StateCommands.deleteGroup(name, withOffsets, outcome));
     }
@@ -279,7 +270,7 @@ public final class Groups {
                 offsets.end(),
                 offsets.lag(),
                 Duration.ofMillis(consumption.waitingMs(offsets)).toSeconds(),
-                reader(group, offsets.topic(), offsets.partition()));
+                reader(group, offsets.topic(), offsets.partition()), shard.label());
     }
 
     private @Nullable String reader(String group, String topic, int queueId) {

@@ -1,5 +1,6 @@
 package io.ternmq.broker.admin;
 
+import io.ternmq.admin.SentMessage;
 import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.request.Client;

@@ -1,5 +1,6 @@
 package io.ternmq.broker.admin;
 
+import io.ternmq.admin.JobAdmin;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
 import java.time.Instant;
@@ -9,14 +10,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Runs long admin jobs step by step, rate-limited, on the admin threads. Jobs do not survive a restart. Thread-safe.
  */
-public final class Jobs {
+public final class Jobs implements JobAdmin {
     static final int RUNNING_MAX = 16;
     /** The number of finished jobs that are retained. */
     static final int ENDED_MAX = 100;
@@ -31,10 +34,13 @@ public final class Jobs {
     private final Map<Long, Run> runs = new LinkedHashMap<>();
     private final ScheduledExecutorService threads;
     private final LongSupplier clockMs;
-    private long lastId;
+    private final Supplier<@Nullable String> label;
+    private final LongSupplier newId;
 
     /** @param clockMs epoch milliseconds */
-    Jobs(ScheduledExecutorService threads, LongSupplier clockMs) {
+    Jobs(ScheduledExecutorService threads, LongSupplier clockMs, LongSupplier newId, Supplier<@Nullable String> label) {
+        this.newId = newId;
+        this.label = label;
         this.threads = threads;
         this.clockMs = clockMs;
     }
@@ -53,44 +59,10 @@ public final class Jobs {
         void end();
     }
 
-    public enum State {
-        RUNNING,
-        /** All steps were attempted. */
-        DONE,
-        /** Stopped by an operator. */
-        STOPPED,
-        /** Aborted by an error. */
-        FAILED
-    }
 
-    /**
-     * The status of a job.
-     *
-     * @param name its description
-     * @param total the number of steps at the start
-     * @param done the successful steps
-     * @param failed the failed steps
-     * @param failures the reasons of the first failures
-     */
-    public record Job(
-            long id,
-            String name,
-            State state,
-            long total,
-            long done,
-            long failed,
-            List<String> failures,
-            Instant started) {}
 
-    /**
-     * The outcome of a step.
-     *
-     * @param subject such as a message id
-     * @param problem why the step failed; null if it succeeded
-     */
-    public record StepOutcome(String subject, @Nullable String problem) {}
 
-    /** Returns the outcomes of the first {@value #OUTCOMES_MAX} steps, or throws if the job is unknown. */
+    @Override
     public List<StepOutcome> outcomes(long id) {
         return find(id).outcomes();
     }
@@ -99,8 +71,9 @@ public final class Jobs {
      * Starts a job.
      *
      * @param perSecond the maximum number of steps per second
+     * @param id null to choose one
      */
-    synchronized Job start(String name, long total, int perSecond, Work work) {
+    synchronized Job start(String name, long total, int perSecond, @Nullable Long id, Work work) {
         if (perSecond < 1) {
             throw AdminErrors.illegal("rate: " + perSecond + " (expected: 1 or more a second)");
         }
@@ -110,8 +83,10 @@ public final class Jobs {
             throw new RejectedException(
                     ErrorCode.BUSY, "jobs: " + running + " running (expected: fewer than " + RUNNING_MAX + ")");
         }
-        Run run = new Run(++lastId, name, total, perSecond, work, Instant.ofEpochMilli(clockMs.getAsLong()));
-        runs.put(run.id, run);
+        Run run = new Run(id == null ? newId.getAsLong() : id, name, total, perSecond, work, Instant.ofEpochMilli(clockMs.getAsLong()));
+        if (runs.putIfAbsent(run.id, run) != null) {
+            throw AdminErrors.illegal("job: " + run.id + " (expected: an id that is not in use)");
+        }
         runs.values().stream()
                 .filter(one -> one.state != State.RUNNING)
                 .map(one -> one.id)
@@ -122,7 +97,7 @@ public final class Jobs {
         return run.view();
     }
 
-    /** Returns all retained jobs, newest first. */
+    @Override
     public synchronized List<Job> list() {
         return runs.values().stream()
                 .map(Run::view)
@@ -130,12 +105,13 @@ public final class Jobs {
                 .toList();
     }
 
-    /** Returns the job, or throws if it is unknown. */
+    @Override
     public Job get(long id) {
         return find(id).view();
     }
 
-    Job stop(long id) {
+    @Override
+    public Job stop(long id) {
         Run run = find(id);
         run.stopRequested = true;
         return run.view();
@@ -231,10 +207,15 @@ public final class Jobs {
                     done++;
                 }
                 if (hasMore && outcomes.size() < OUTCOMES_MAX) {
-                    outcomes.add(new StepOutcome(work.subject(), problem));
+                    outcomes.add(new StepOutcome(work.subject(), problem, label.get()));
                 }
             }
             return hasMore;
         }
+    }
+
+    /** Returns an id that is unique among the shards of a cluster, and greater than those of earlier jobs. */
+    public static long clusterWideId(long nowMs) {
+        return nowMs * SECOND_MS + ThreadLocalRandom.current().nextLong(SECOND_MS);
     }
 }

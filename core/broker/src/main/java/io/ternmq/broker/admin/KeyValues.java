@@ -1,5 +1,6 @@
 package io.ternmq.broker.admin;
 
+import io.ternmq.admin.KeyValueAdmin;
 import io.ternmq.shard.catalog.SettingKey;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
@@ -12,19 +13,21 @@ import java.util.TreeMap;
  * The key-value settings that tools and clients store in the log, by namespace. The broker's internal namespaces are
  * rejected because they may hold secrets. Admin threads only.
  */
-public final class KeyValues {
+public final class KeyValues implements KeyValueAdmin {
     private final ShardAccess shard;
 
     KeyValues(ShardAccess shard) {
         this.shard = shard;
     }
 
-    public Optional<String> get(SettingKey key) {
-        rejectInternal(key.namespace());
-        return Optional.ofNullable(shard.catalog().setting(key));
+    @Override
+    public Optional<String> get(String namespace, String key) {
+        rejectInternal(namespace);
+        return Optional.ofNullable(shard.catalog().setting(new SettingKey(namespace, key)));
     }
 
-    public Map<String, String> in(String namespace) {
+    @Override
+    public Map<String, String> list(String namespace) {
         rejectInternal(namespace);
         Map<String, String> found = new TreeMap<>();
         shard.catalog().settings().forEach((key, value) -> {
@@ -35,16 +38,16 @@ public final class KeyValues {
         return found;
     }
 
-    /** Stores and returns the value. Durable on return. */
-    public String put(SettingKey key, String value) {
-        rejectInternal(key.namespace());
-        return shard.execute(outcome -> StateCommands.putSetting(key, value, outcome));
+    @Override
+    public void put(String namespace, String key, String value) {
+        rejectInternal(namespace);
+        String unused = shard.execute(outcome -> StateCommands.putSetting(new SettingKey(namespace, key), value, outcome));
     }
 
-    /** Removes the value and returns whether it existed. */
-    public boolean remove(SettingKey key) {
-        rejectInternal(key.namespace());
-        return shard.<Boolean>execute(outcome -> StateCommands.deleteSetting(key, outcome));
+    @Override
+    public boolean remove(String namespace, String key) {
+        rejectInternal(namespace);
+        return shard.<Boolean>execute(outcome -> StateCommands.deleteSetting(new SettingKey(namespace, key), outcome));
     }
 
     private static void rejectInternal(String namespace) {

@@ -1,34 +1,114 @@
 package io.ternmq.broker.admin;
 
-import io.ternmq.broker.core.ConsumerReport;
-import io.ternmq.broker.core.ConsumerTrial;
+import io.ternmq.admin.ConsumerReport;
+import io.ternmq.admin.ConsumerTrial;
+import io.ternmq.admin.MemberAdmin;
+import io.ternmq.admin.MemberView;
+import io.ternmq.admin.MessageView;
+import io.ternmq.admin.Page;
+import io.ternmq.broker.assignment.Assignments;
+import io.ternmq.broker.core.ConsumerRules;
+import io.ternmq.broker.member.ConsumerGroupView;
+import io.ternmq.broker.member.Member;
+import io.ternmq.broker.member.Membership;
+import io.ternmq.broker.member.Pollers;
+import io.ternmq.broker.request.Callback;
 import io.ternmq.protocol.message.OffsetMessageId;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
-/** Sends admin requests to connected consumers. Admin threads only; they do not block on the response. */
-public final class Members {
+/** Lists connected clients and sends admin requests to them. Admin threads only. */
+public final class Members implements MemberAdmin {
+    
+
     private final ShardAccess shard;
+    
+    private final ConsumerRules rules;
 
-    Members(ShardAccess shard) {
+    Members(ShardAccess shard, ConsumerRules rules) {
+        
+        this.rules = rules;
         this.shard = shard;
     }
 
-    /**
-     * Requests a member's runtime status. Throws if it is not connected; the future fails if it does not respond.
-     *
-     * @param withThreads whether to include a thread dump
-     */
-    public CompletableFuture<ConsumerReport> describe(String group, String clientId, boolean withThreads) {
-        return shard.broker().consumerInspector().describe(group, clientId, withThreads);
+    @Override
+    public Page<MemberView> list(String only, Page.Request page) {
+        Membership membership = shard.broker().membership();
+        List<MemberView> all = new ArrayList<>();
+        for (ConsumerGroupView group : membership.consumerGroups()) {
+            group.members().forEach(member -> all.add(view(group.name(), MemberView.Role.CONSUMER, member)));
+        }
+        membership.pollers().all().forEach(poller -> all.add(view(poller)));
+        membership
+                .producerGroups()
+                .forEach((group, members) ->
+                        members.forEach(member -> all.add(view(group, MemberView.Role.PRODUCER, member))));
+        all.removeIf(member -> !only.isEmpty() && !member.group().equals(only));
+        return Page.byName(all, member -> member.key() + ' ' + member.address(), page);
     }
 
-    /**
-     * Makes a member consume a message directly, without changing the group's offsets. Throws if the message or member
-     * does not exist; the future fails if the member does not respond.
-     *
-     * @param id the producer-assigned id or the offset id
-     */
-    public CompletableFuture<ConsumerTrial> consume(String group, String clientId, String topic, String id) {
+    /** Returns the number of connected consumers of the group. */
+    public int consumerCount(String group) {
+        ConsumerGroupView found = shard.broker().membership().consumers(group);
+        return (found == null ? 0 : found.members().size()) + pollers(group).size();
+    }
+
+    @Override
+    public List<MemberView> ofGroup(String group) {
+        ConsumerGroupView found = shard.broker().membership().consumers(shard.group(group).name());
+        List<MemberView> all = new ArrayList<>();
+        if (found != null) {
+            found.members().forEach(member -> all.add(view(group, MemberView.Role.CONSUMER, member)));
+        }
+        pollers(group).forEach(poller -> all.add(view(poller)));
+        return List.copyOf(all);
+    }
+
+    private List<Pollers.Active> pollers(String group) {
+        return shard.broker().membership().pollers().of(group);
+    }
+
+    private MemberView view(Pollers.Active active) {
+        Pollers.Poller poller = active.poller();
+        return new MemberView(
+                poller.group(),
+                MemberView.Role.CONSUMER,
+                poller.clientId(),
+                poller.address(),
+                poller.protocol().toUpperCase(Locale.ROOT),
+                0,
+                Instant.ofEpochMilli(shard.shard().timeMs() - active.presentMs()), addresses(poller.address()));
+    }
+
+    private @Nullable List<String> addresses(String address) {
+        return shard.label() == null ? null : List.of(address);
+    }
+
+    private MemberView view(String group, MemberView.Role role, Member member) {
+        long presentMs = shard.broker().membership().presentMs(member.connection());
+        return new MemberView(
+                group,
+                role,
+                member.clientId(),
+                member.connection().remoteAddress(),
+                member.language(),
+                member.version(),
+                presentMs < 0 ? null : Instant.ofEpochMilli(shard.shard().timeMs() - presentMs), addresses(member.connection().remoteAddress()));
+    }
+
+    @Override
+    public ConsumerReport describe(String group, String clientId, boolean withThreads) {
+        return ShardAccess.await(shard.broker().consumerInspector().describe(group, clientId, withThreads));
+    }
+
+    @Override
+    public ConsumerTrial consume(String group, String clientId, String topic, String id) {
         shard.principal().requireOperator();
         Messages messages = new Messages(shard);
         MessageView message = messages.get(topic, id);
@@ -42,6 +122,28 @@ public final class Members {
         if (!found) {
             throw Messages.unknown(topic, id);
         }
-        return shard.broker().consumerInspector().consume(group, clientId, record[0]);
+        return ShardAccess.await(shard.broker().consumerInspector().consume(group, clientId, record[0]));
+    }
+
+    @Override
+    public void setMode(String group, String topic, Mode mode, int shared) {
+        CompletableFuture<String> stored = new CompletableFuture<>();
+        new Assignments(shard.broker(), rules).set(shard.producer(), topic, group, mode == Mode.LEASE ? "POP" : "PULL", shared, new Callback<>() {
+            @Override
+            public void onSuccess(String value) {
+                stored.complete(value);
+            }
+
+            @Override
+            public void onRejected(RejectedException rejection) {
+                stored.completeExceptionally(rejection);
+            }
+
+            @Override
+            public void onUnknown(String detail) {
+                stored.completeExceptionally(new RejectedException(ErrorCode.OUTCOME_UNKNOWN, detail));
+            }
+        });
+        String unused = ShardAccess.await(stored);
     }
 }

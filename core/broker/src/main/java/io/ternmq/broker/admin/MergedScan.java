@@ -1,6 +1,8 @@
 package io.ternmq.broker.admin;
 
-import io.ternmq.shard.command.RejectedException;
+import io.ternmq.admin.AdminException;
+import io.ternmq.admin.MessageView;
+import io.ternmq.admin.Page;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -86,13 +88,10 @@ final class MergedScan {
                         Integer.parseInt(part.substring(0, Math.max(0, dash))),
                         Long.parseLong(part.substring(dash + 1)));
             } catch (NumberFormatException e) {
-                throw invalidCursor(cursor);
+                throw AdminException.invalidCursor(cursor);
             }
         }
         return positions;
     }
 
-    private static RejectedException invalidCursor(String cursor) {
-        return AdminErrors.illegal("cursor: " + cursor + " (expected: the 'next' value of the previous page)");
-    }
 }

@@ -1,5 +1,11 @@
 package io.ternmq.broker.admin;
 
+import io.ternmq.admin.MessageAdmin;
+import io.ternmq.admin.MessageQuery;
+import io.ternmq.admin.MessageTrace;
+import io.ternmq.admin.MessageView;
+import io.ternmq.admin.Page;
+import io.ternmq.admin.SentMessage;
 import io.ternmq.log.ReadLimits;
 import io.ternmq.log.ReadResult;
 import io.ternmq.log.RecordSink;
@@ -10,6 +16,7 @@ import io.ternmq.protocol.message.KeyHash;
 import io.ternmq.protocol.message.MalformedMessageException;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.OffsetMessageId;
+import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
@@ -31,7 +38,7 @@ import org.agrona.collections.LongArrayList;
 import org.jspecify.annotations.Nullable;
 
 /** Browses and looks up messages. Admin threads only. */
-public final class Messages {
+public final class Messages implements MessageAdmin {
     /** The maximum number of partitions in one scan. */
     static final int PARTITIONS_MAX = 256;
     /** The maximum number of messages examined for one filtered page. */
@@ -49,28 +56,13 @@ public final class Messages {
         this.shard = shard;
     }
 
-    /**
-     * Browses a topic in store-time order. The scan per page is limited, so a filtered page may be empty and still
-     * have a next page.
-     */
+    @Override
     public Page<MessageView> browse(MessageQuery query, Page.Request page) {
         return scan(List.of(shard.topic(query.topic())), query, page.after()).page(page.limit());
     }
 
-    /**
-     * Newly arrived messages.
-     *
-     * @param items oldest first
-     * @param cursor to pass to the next call
-     */
-    public record Tail(List<MessageView> items, String cursor) {}
 
-    /**
-     * Returns the messages stored since the cursor was issued. An empty cursor yields no messages, only a cursor at
-     * the end.
-     *
-     * @param query must be oldest first
-     */
+    @Override
     public Tail tail(MessageQuery query, String cursor, int limit) {
         Topic topic = shard.topic(query.topic());
         if (!cursor.isEmpty()) {
@@ -84,11 +76,6 @@ public final class Messages {
         return new Tail(List.of(), ends);
     }
 
-    public Page<MessageView> newest(String topic, Page.Request page) {
-        MessageQuery all =
-                new MessageQuery(topic, null, true, null, null, null, MessageQuery.Filter.ALL, Integer.MAX_VALUE);
-        return browse(all, page);
-    }
 
     /** @param topics scanned together; the query's topic is ignored */
     MergedScan scan(List<Topic> topics, MessageQuery query, String cursor) {
@@ -99,7 +86,7 @@ public final class Messages {
             for (int partition : partitions(topic, query.partition())) {
                 PartitionScan.Range range = range(topic.queueNo(partition), query);
                 long at = positions.getOrDefault(range.queueNo(), query.newestFirst() ? range.end() : range.begin());
-                scans.add(new PartitionScan(shard.shard().reader(), shard.scratch(), range, at, query, budget));
+                scans.add(new PartitionScan(shard, range, at, query, budget));
             }
         }
         return new MergedScan(scans, query.newestFirst());
@@ -142,11 +129,7 @@ public final class Messages {
         return shard.shard().reader().offsetOfTime(queueNo, time.toEpochMilli(), shard.scratch());
     }
 
-    /**
-     * Returns the whole message, or throws if the topic does not have it.
-     *
-     * @param id the producer-assigned id or the offset id
-     */
+    @Override
     public MessageView get(String topic, String id) {
         return find(topic, id).orElseThrow(() -> unknown(topic, id));
     }
@@ -175,7 +158,7 @@ public final class Messages {
         }
     }
 
-    /** Returns the topic's messages with this key, newest first. Throws if the topic does not exist. */
+    @Override
     public List<MessageView> byKey(String topic, String key, int countMax, int bodyBytesMax) {
         return withKey(
                 shard.topic(topic).name(),
@@ -185,12 +168,8 @@ public final class Messages {
                 message -> message.keys().contains(key));
     }
 
-    /**
-     * Searches all topics, newest first. Throws if there are too many topics.
-     *
-     * @param text an id or a key
-     */
-    public List<MessageView> findInAllTopics(String text, int countMax, int bodyBytesMax) {
+    @Override
+    public List<MessageView> search(String text, int countMax, int bodyBytesMax) {
         Collection<Topic> topics = shard.catalog().topics();
         if (topics.size() > TOPICS_MAX) {
             throw AdminErrors.illegal("topics: " + topics.size() + " (expected: at most " + TOPICS_MAX
@@ -227,7 +206,7 @@ public final class Messages {
         find(
                 new MessageKeyQuery(topic, false, key, 0, Long.MAX_VALUE, countMax * CANDIDATES_PER_MESSAGE),
                 (buffer, index, length, offset) -> {
-                    MessageView message = MessageView.of(record.wrap(buffer, index, length), bodyBytesMax);
+                    MessageView message = MessageViews.of(record.wrap(buffer, index, length), bodyBytesMax, shard.label());
                     if (matches.test(message)) {
                         found.add(message);
                         bytes[0] += message.body().length;
@@ -343,7 +322,7 @@ public final class Messages {
         MessageView[] found = {null};
         MessageRecord record = new MessageRecord();
         boolean unused = read(position, (buffer, index, length, offset) -> {
-            found[0] = MessageView.of(record.wrap(buffer, index, length), bodyBytesMax);
+            found[0] = MessageViews.of(record.wrap(buffer, index, length), bodyBytesMax, shard.label());
             return true;
         });
         return found[0];
@@ -360,5 +339,31 @@ public final class Messages {
         }
         long half = shard.execute(outcome -> StateCommands.locateHalfMessage(position, outcome));
         return half != position && shard.broker().readMessage(half, sink, shard.scratch());
+    }
+
+    @Override
+    public MessageTrace trace(String topic, String id) {
+        return new Traces(shard).trace(topic, id);
+    }
+
+    @Override
+    public SentMessage resend(String topic, String id, Edit edit) {
+        MessageView message = get(topic, id);
+        Map<String, String> properties = new LinkedHashMap<>(edit.properties() == null ? Map.of() : edit.properties());
+        properties.put(PropertyNames.UNIQUE_KEY, "");
+        String to = edit.topic() == null ? topic : edit.topic();
+        ResendRequest[] copy = {null};
+        boolean found = shard.broker()
+                .readMessage(
+                        OffsetMessageId.decode(message.offsetId()).position(),
+                        (buffer, index, length, offset) -> {
+                            copy[0] = ResendRequest.of(new MessageRecord().wrap(buffer, index, length), to);
+                            return true;
+                        },
+                        shard.scratch());
+        if (!found) {
+            throw unknown(topic, id);
+        }
+        return shard.producer().send(copy[0].with(edit.body(), properties));
     }
 }

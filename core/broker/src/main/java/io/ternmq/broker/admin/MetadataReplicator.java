@@ -1,5 +1,6 @@
 package io.ternmq.broker.admin;
 
+import io.ternmq.admin.TopicAdmin;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.Deletions;
 import io.ternmq.shard.catalog.GroupConfig;
@@ -58,7 +59,7 @@ public final class MetadataReplicator {
         delete(shard, TOPICS_DELETED, source.deletedTopics(), MetadataReplicator::deleteTopic);
         delete(shard, GROUPS_DELETED, source.deletedGroups(), MetadataReplicator::deleteGroup);
         source.topics().stream()
-                .filter(topic -> Topics.Purpose.of(topic.name()) == Topics.Purpose.NORMAL)
+                .filter(topic -> Topics.purpose(topic.name()) == TopicAdmin.Purpose.NORMAL)
                 .forEach(topic -> put(adminService, topic));
         source.groups().forEach(group -> put(adminService, group));
         seenSourceVersion = sourceVersion;
@@ -119,7 +120,7 @@ public final class MetadataReplicator {
     }
 
     private static void deleteTopic(Decision decision, String name) {
-        if (Topics.Purpose.of(name) == Topics.Purpose.NORMAL) {
+        if (Topics.purpose(name) == TopicAdmin.Purpose.NORMAL) {
             decision.state().topics().decideDelete(name).ifPresent(decision::append);
             decision.progress().discardTopic(name);
         }

@@ -1,96 +1,59 @@
 package io.ternmq.broker.admin;
 
+import io.ternmq.admin.OffsetAdmin;
 import io.ternmq.broker.member.ConsumerGroupView;
 import io.ternmq.broker.member.ConsumerKind;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.StateCommands;
+import io.ternmq.shard.lease.LeaseHandle;
+import io.ternmq.shard.lease.LeaseSnapshot;
+import io.ternmq.shard.lease.LeaseStatus;
+import io.ternmq.shard.lease.QueueRef;
 import io.ternmq.shard.record.CommittedOffset;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Resets the offsets of consumer groups. Admin threads only. */
-public final class OffsetResets {
+public final class OffsetResets implements OffsetAdmin {
     private final ShardAccess shard;
 
     OffsetResets(ShardAccess shard) {
         this.shard = shard;
     }
 
-    public enum Edge {
-        /** The oldest retained message. */
-        EARLIEST,
-        /** After the newest message. */
-        LATEST
+
+
+
+
+    @Override
+    public Reset reset(String group, Target target) {
+        Reset plan = preview(group, target);
+        rejectIfPullConsumers(plan.group());
+        return notifyMembers(store(plan));
     }
 
-    /**
-     * The target of a reset. Exactly one of edge, time and offset must be given.
-     *
-     * @param partition null for all
-     * @param time resets to the first message stored at or after this time
-     * @param offset requires a partition
-     */
-    public record Target(
-            String topic,
-            @Nullable Integer partition,
-            @Nullable Edge edge,
-            @Nullable Instant time,
-            @Nullable Long offset) {
-        public Target {
-            long targetCount = Stream.<@Nullable Object>of(edge, time, offset)
-                    .filter(Objects::nonNull)
-                    .count();
-            if (targetCount != 1) {
-                throw AdminErrors.illegal("to, time, offset: " + targetCount + " of them (expected: exactly one)");
-            }
-            if (offset != null && partition == null) {
-                throw AdminErrors.illegal("partition: none (expected: one, since there is an offset)");
-            }
-        }
+    @Override
+    public Reset forceReset(String group, Target target, boolean maySkip) {
+        return notifyMembers(resetReaders(group, target, maySkip));
     }
 
-    /**
-     * The effect of a reset.
-     *
-     * @param again the number of consumed messages that will be redelivered
-     * @param skipped the number of waiting messages that will be skipped
-     * @param isDone false for a preview
-     */
-    public record Reset(
-            String group, String topic, long again, long skipped, boolean isDone, List<PartitionReset> partitions) {}
-
-    /**
-     * The effect of a reset on one partition.
-     *
-     * @param from the previous committed offset; null if there was none
-     * @param to the new offset
-     */
-    public record PartitionReset(int partition, @Nullable Long from, long to) {}
-
-    /**
-     * Resets a group's offsets durably and notifies its members.
-     *
-     * @param isPreview whether to only compute the effect
-     */
-    public Reset reset(String group, Target target, boolean isPreview) {
-        Reset plan = plan(group, target);
-        if (isPreview) {
-            return plan;
-        }
-        rejectIfPullConsumers(plan.group);
-        Reset done = store(plan);
+    private Reset notifyMembers(Reset done) {
         Map<Integer, Long> offsets = new LinkedHashMap<>();
-        done.partitions.forEach(partition -> offsets.put(partition.partition, partition.to));
-        shard.broker().consumerInspector().resetOffsets(plan.group, plan.topic, offsets);
+        done.partitions().forEach(partition -> offsets.put(partition.partition(), partition.to()));
+        shard.broker().consumerInspector().resetOffsets(done.group(), done.topic(), offsets);
         return done;
+    }
+
+    @Override
+    public List<Given> inFlight(String group, int countMax) {
+        shard.principal().requireRead();
+        return new InFlight(shard).list(group, countMax);
     }
 
     /**
@@ -99,20 +62,17 @@ public final class OffsetResets {
      * @param maySkip whether offsets may move forward; if not, such partitions stay unchanged
      */
     public Reset resetReaders(String group, Target target, boolean maySkip) {
-        Reset plan = plan(group, target);
-        List<PartitionReset> partitions = plan.partitions.stream()
-                .map(reset -> maySkip || reset.from == null || reset.from >= reset.to
+        Reset plan = preview(group, target);
+        List<PartitionReset> partitions = plan.partitions().stream()
+                .map(reset -> maySkip || reset.from() == null || reset.from() >= reset.to()
                         ? reset
-                        : new PartitionReset(reset.partition, reset.from, reset.from))
+                        : new PartitionReset(reset.partition(), reset.from(), reset.from(), reset.broker()))
                 .toList();
-        return store(new Reset(plan.group, plan.topic, plan.again, plan.skipped, false, partitions));
+        return store(new Reset(plan.group(), plan.topic(), plan.again(), plan.skipped(), false, partitions));
     }
 
-    /**
-     * Copies one group's offsets to another, for one topic or, if null, for all. Partitions without a source offset
-     * stay unchanged.
-     */
-    public void copy(String from, String to, @Nullable String onlyTopic) {
+    @Override
+    public void copy(String to, String from, @Nullable String onlyTopic) {
         Consumption consumption = new Consumption(shard);
         Collection<String> topics = onlyTopic == null ? consumption.topics(from) : List.of(onlyTopic);
         store(
@@ -123,10 +83,11 @@ public final class OffsetResets {
                         .toList());
     }
 
-    private Reset plan(String group, Target target) {
+    @Override
+    public Reset preview(String group, Target target) {
         String name = shard.group(group).name();
-        Topic topic = shard.topic(target.topic);
-        int[] partitions = partitions(topic, target.partition);
+        Topic topic = shard.topic(target.topic());
+        int[] partitions = partitions(topic, target.partition());
         List<Long> committed = shard.execute(outcome -> StateCommands.readProgress(
                 progress -> IntStream.of(partitions)
                         .mapToObj(queueId -> progress.get(name, topic.name(), queueId))
@@ -142,18 +103,18 @@ public final class OffsetResets {
             long to = offset(queueNo, target);
             again += Math.max(0, from - Math.max(to, begin));
             skipped += Math.max(0, to - from);
-            resets.add(new PartitionReset(partitions[i], committed.get(i) < 0 ? null : committed.get(i), to));
+            resets.add(new PartitionReset(partitions[i], committed.get(i) < 0 ? null : committed.get(i), to, shard.label()));
         }
         return new Reset(name, topic.name(), again, skipped, false, resets);
     }
 
     private Reset store(Reset plan) {
         store(
-                plan.group,
-                plan.partitions.stream()
-                        .map(reset -> new CommittedOffset(plan.group, plan.topic, reset.partition, reset.to))
+                plan.group(),
+                plan.partitions().stream()
+                        .map(reset -> new CommittedOffset(plan.group(), plan.topic(), reset.partition(), reset.to()))
                         .toList());
-        return new Reset(plan.group, plan.topic, plan.again, plan.skipped, true, plan.partitions);
+        return new Reset(plan.group(), plan.topic(), plan.again(), plan.skipped(), true, plan.partitions());
     }
 
     private void store(String group, List<CommittedOffset> offsets) {
@@ -182,7 +143,7 @@ public final class OffsetResets {
     }
 
     /** Stores the offsets durably. Throws while members that would overwrite them are connected. */
-    void seek(String group, List<CommittedOffset> offsets) {
+    private void seek(String group, List<CommittedOffset> offsets) {
         rejectIfOffsetReaders(group);
         store(group, offsets);
     }
@@ -200,15 +161,42 @@ public final class OffsetResets {
     private long offset(int queueNo, Target target) {
         long begin = shard.shard().queues().minOffset(queueNo);
         long end = shard.shard().queues().maxOffset(queueNo);
-        if (target.offset != null) {
-            if (target.offset < begin || target.offset > end) {
-                throw AdminErrors.illegal("offset: " + target.offset + " (expected: " + begin + ".." + end + ")");
+        if (target.offset() != null) {
+            if (target.offset() < begin || target.offset() > end) {
+                throw AdminErrors.illegal("offset: " + target.offset() + " (expected: " + begin + ".." + end + ")");
             }
-            return target.offset;
+            return target.offset();
         }
-        if (target.time != null) {
-            return shard.shard().reader().offsetOfTime(queueNo, target.time.toEpochMilli(), shard.scratch());
+        if (target.time() != null) {
+            return shard.shard().reader().offsetOfTime(queueNo, target.time().toEpochMilli(), shard.scratch());
         }
-        return target.edge == Edge.EARLIEST ? begin : end;
+        return target.edge() == Edge.EARLIEST ? begin : end;
+    }
+
+    @Override
+    public void skip(String group, String topicName, int partition, long offset) {
+        shard.principal().requireRead();
+        Topic topic = shard.topic(topicName);
+        if (!topic.hasQueue(partition)) {
+            throw AdminErrors.illegal("partition: " + partition + " (expected: 0.." + (topic.queueCount() - 1) + ")");
+        }
+        QueueRef queue = new QueueRef(shard.group(group).name(), topic.name(), partition);
+        Optional<LeaseSnapshot> open =
+                shard.execute(outcome -> shard.shard().leases().find(queue, offset, outcome));
+        if (open.isPresent()) {
+            LeaseHandle handle =
+                    new LeaseHandle(queue, new long[] {offset}, open.get().sinceMs());
+            LeaseStatus unused = shard.execute(outcome -> shard.shard().leases().acknowledge(handle, outcome));
+            return;
+        }
+        long next = shard.execute(outcome ->
+                StateCommands.readProgress(progress -> progress.get(queue.group(), topic.name(), partition), outcome));
+        long first = Math.max(next, shard.shard().queues().minOffset(topic.queueNo(partition)));
+        if (offset != first) {
+            throw AdminErrors.illegal("offset: " + offset + " (expected: " + first
+                    + ", the group's next offset, or that of an unacknowledged message)");
+        }
+        seek(
+                queue.group(), List.of(new CommittedOffset(queue.group(), topic.name(), partition, offset + 1)));
     }
 }

@@ -1,5 +1,7 @@
 package io.ternmq.broker.admin;
 
+import io.ternmq.admin.MessageQuery;
+import io.ternmq.admin.MessageView;
 import io.ternmq.log.LogReader;
 import io.ternmq.log.ReadLimits;
 import io.ternmq.log.ReadResult;
@@ -7,6 +9,8 @@ import io.ternmq.log.ReadScratch;
 import io.ternmq.log.RecordSink;
 import io.ternmq.log.TagFilter;
 import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.message.TagHash;
+import java.util.function.Predicate;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -23,9 +27,10 @@ final class PartitionScan {
 
     private final LogReader reader;
     private final ReadScratch scratch;
+    private final @Nullable String label;
     private final int queueNo;
     private final MessageQuery query;
-    private final MessageQuery.RecordFilter filter;
+    private final Predicate<MessageRecord> filter;
     private final TagFilter tags;
     private final Budget budget;
     private final MessageRecord record = new MessageRecord();
@@ -64,16 +69,18 @@ final class PartitionScan {
     record Range(int queueNo, long begin, long end) {}
 
     /** @param at the start offset: inclusive when scanning forwards, exclusive when scanning backwards */
-    PartitionScan(LogReader reader, ReadScratch scratch, Range range, long at, MessageQuery query, Budget budget) {
-        this.reader = reader;
-        this.scratch = scratch;
+    PartitionScan(ShardAccess shard, Range range, long at, MessageQuery query, Budget budget) {
+        this.reader = shard.shard().reader();
+        this.scratch = shard.scratch();
+        this.label = shard.label();
         this.queueNo = range.queueNo;
         this.begin = range.begin;
         this.end = range.end;
         this.at = Math.max(begin, Math.min(at, end));
         this.query = query;
-        this.filter = query.filter().compile();
-        int tagHash = query.filter().tagHash();
+        this.filter = MessageViews.compile(query.filter());
+        String tag = query.filter().tag();
+        int tagHash = tag == null ? 0 : TagHash.of(tag);
         this.tags = tagHash == 0 ? TagFilter.ALL : hash -> hash == tagHash;
         this.budget = budget;
     }
@@ -111,7 +118,7 @@ final class PartitionScan {
         if (peeked.body().length < bodyBytes(peeked)) {
             RecordSink sink = (buffer, index, length, offset) -> {
                 if (offset == peeked.offset()) { // otherwise it was deleted in the meantime, and stays truncated
-                    whole[0] = MessageView.of(record.wrap(buffer, index, length), query.bodyBytesMax());
+                    whole[0] = MessageViews.of(record.wrap(buffer, index, length), query.bodyBytesMax(), label);
                 }
                 return true;
             };
@@ -142,8 +149,8 @@ final class PartitionScan {
         if (found != null || offset >= end) {
             return false;
         }
-        if (filter.passes(record.wrap(buffer, index, length))) {
-            found = MessageView.of(record, Math.min(query.bodyBytesMax(), PEEKED_BYTES_MAX));
+        if (filter.test(record.wrap(buffer, index, length))) {
+            found = MessageViews.of(record, Math.min(query.bodyBytesMax(), PEEKED_BYTES_MAX), label);
         }
         return true;
     }

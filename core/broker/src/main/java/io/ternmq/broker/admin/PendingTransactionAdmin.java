@@ -1,5 +1,7 @@
 package io.ternmq.broker.admin;
 
+import io.ternmq.admin.MessageView;
+import io.ternmq.admin.TransactionAdmin;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
@@ -8,10 +10,9 @@ import io.ternmq.shard.record.HalfMessage;
 import io.ternmq.shard.transaction.TransactionEnd;
 import java.time.Instant;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** Lists and resolves pending transactional (half) messages. Admin threads only. */
-public final class PendingTransactionAdmin {
+public final class PendingTransactionAdmin implements TransactionAdmin {
     private static final int BODY_BYTES_MAX = 4 * 1024;
 
     private final ShardAccess shard;
@@ -22,23 +23,8 @@ public final class PendingTransactionAdmin {
         this.messages = new Messages(shard);
     }
 
-    /**
-     * A pending transaction.
-     *
-     * @param producerGroup the group that receives its transaction checks
-     * @param checks the number of checks so far
-     * @param topic the target topic on commit; null if the message is unreadable
-     * @param message null if it is unreadable
-     */
-    public record Transaction(
-            long id,
-            String producerGroup,
-            int checks,
-            Instant nextCheck,
-            @Nullable String topic,
-            @Nullable MessageView message) {}
 
-    /** Returns pending transactions in the order of their next check. */
+    @Override
     public List<Transaction> list(int countMax) {
         List<HalfMessage> halves = shard.execute(outcome -> new StateCommand<>(
                 false, decision -> decision.state().halfMessages().due(Long.MAX_VALUE, countMax), outcome));
@@ -52,12 +38,20 @@ public final class PendingTransactionAdmin {
                 half.producerGroup(),
                 half.checks(),
                 Instant.ofEpochMilli(half.nextCheckMs()),
-                message == null ? null : message.properties().get(PropertyNames.REAL_TOPIC),
-                message);
+                message == null ? null : message.properties().get(PropertyNames.REAL_TOPIC), message, shard.label());
     }
 
-    /** Commits or rolls back a transaction on behalf of its producer. Throws if it has already ended. */
-    public void end(long id, boolean commit) {
+    @Override
+    public void commit(long id) {
+        end(id, true);
+    }
+
+    @Override
+    public void rollBack(long id) {
+        end(id, false);
+    }
+
+    private void end(long id, boolean commit) {
         // a list, because a command's result cannot be null
         List<HalfMessage> found = shard.execute(outcome -> new StateCommand<List<HalfMessage>>(
                 false,

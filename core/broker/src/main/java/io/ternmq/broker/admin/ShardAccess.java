@@ -11,6 +11,7 @@ import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.command.RejectedException;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -26,15 +27,23 @@ public final class ShardAccess {
     private static final long RETRY_NS = 1_000_000;
 
     private final Broker broker;
+    private final String brokerName;
+    private final @Nullable InternalProducer producer;
     private final Principal who;
     private final ThreadLocal<ReadScratch> scratch;
 
     /** Creates an access with owner permissions, for the server's own tasks. */
     public ShardAccess(Broker broker) {
-        this(broker, Principal.OWNER, ThreadLocal.withInitial(ReadScratch::new));
+        this(broker, "", null);
     }
 
-    private ShardAccess(Broker broker, Principal principal, ThreadLocal<ReadScratch> scratch) {
+    ShardAccess(Broker broker, String brokerName, @Nullable InternalProducer producer) {
+        this(broker, brokerName, producer, Principal.OWNER, ThreadLocal.withInitial(ReadScratch::new));
+    }
+
+    private ShardAccess(Broker broker, String brokerName, @Nullable InternalProducer producer, Principal principal, ThreadLocal<ReadScratch> scratch) {
+        this.producer = producer;
+        this.brokerName = brokerName;
         this.broker = broker;
         this.who = principal;
         this.scratch = scratch;
@@ -42,7 +51,22 @@ public final class ShardAccess {
 
     /** Returns an access restricted to the principal's permissions. */
     ShardAccess of(Principal principal) {
-        return principal == who ? this : new ShardAccess(broker, principal, scratch);
+        return principal == who ? this : new ShardAccess(broker, brokerName, producer, principal, scratch);
+    }
+
+    /** Returns a producer with the caller's permissions. */
+    InternalProducer producer() {
+        return Objects.requireNonNull(producer, "this access cannot send").of(who);
+    }
+
+    String brokerName() {
+        return brokerName;
+    }
+
+    /** Returns the broker name with which results are labelled; null if there is only one shard. */
+    @Nullable
+    String label() {
+        return broker.localReplicas().isEmpty() && broker.peerShards().isEmpty() ? null : brokerName;
     }
 
     Principal principal() {

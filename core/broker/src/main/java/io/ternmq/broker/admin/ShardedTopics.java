@@ -1,5 +1,6 @@
 package io.ternmq.broker.admin;
 
+import io.ternmq.admin.TopicAdmin;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.PeerShard;
 import io.ternmq.broker.request.Completion;
@@ -68,7 +69,7 @@ public final class ShardedTopics {
 
     /** Returns the metadata shard's configuration of a topic that {@link MetadataReplicator} replicates to all shards. */
     private @Nullable TopicConfig shared(String name) {
-        return Topics.Purpose.of(name) == Topics.Purpose.NORMAL
+        return Topics.purpose(name) == TopicAdmin.Purpose.NORMAL
                 ? config(broker.metadataShard().map(PeerShard::catalog).orElse(broker.catalog()), name)
                 : null;
     }

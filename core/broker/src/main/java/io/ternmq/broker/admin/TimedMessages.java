@@ -1,5 +1,7 @@
 package io.ternmq.broker.admin;
 
+import io.ternmq.admin.SentMessage;
+import io.ternmq.admin.TimerAdmin;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.OffsetMessageId;
 import io.ternmq.protocol.message.PropertyNames;
@@ -11,51 +13,33 @@ import io.ternmq.shard.timer.RecallHandle;
 import io.ternmq.shard.timer.RecallTimer;
 import io.ternmq.shard.timer.TimerKey;
 import java.time.Instant;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Counts, lists, cancels and reschedules timed messages. Admin threads only. */
-public final class TimedMessages {
+public final class TimedMessages implements TimerAdmin {
     private static final int BODY_BYTES_MAX = 4 * 1024;
 
     private final ShardAccess shard;
     private final Messages messages;
-    private final InternalProducer internalProducer;
-    private final String brokerName;
+    
 
-    /** @param brokerName encoded in recall handles */
-    TimedMessages(ShardAccess shard, InternalProducer internalProducer, String brokerName) {
+    TimedMessages(ShardAccess shard) {
         this.shard = shard;
         this.messages = new Messages(shard);
-        this.internalProducer = internalProducer;
-        this.brokerName = brokerName;
     }
 
-    /**
-     * A message waiting for its delivery time.
-     *
-     * @param handle its recall handle; empty for a message with a delay level, which cannot be changed
-     * @param topic the target topic
-     */
-    public record TimedMessage(String handle, String topic, Instant deliverAt, MessageView message) {}
 
-    /** Returns the number of waiting messages by topic. */
+    @Override
     public Map<String, Long> counts() {
         return shard.execute(StateCommands::countTimers);
     }
 
-    /**
-     * Lists the next messages in order of delivery time.
-     *
-     * @param topic null for all
-     */
-    public List<TimedMessage> next(@Nullable String topic, int countMax) {
-        return find(topic == null ? "" : topic, "", countMax).timers().stream()
-                .map(this::view)
-                .flatMap(Optional::stream)
-                .toList();
+    @Override
+    public Listing next(String topic, String id, int countMax) {
+        NextTimers.Found found = find(topic, id, countMax);
+        return new Listing(found.timers().stream().map(this::view).flatMap(Optional::stream).toList(), found.complete());
     }
 
     /**
@@ -80,7 +64,7 @@ public final class TimedMessages {
     private Optional<TimedMessage> view(NextTimers.PendingTimer timer) {
         return Optional.ofNullable(messages.at(position(timer), BODY_BYTES_MAX))
                 .map(message -> new TimedMessage(
-                        timer.isTimer() ? new RecallHandle(brokerName, timer.key()).encode() : "",
+                        timer.isTimer() ? new RecallHandle(shard.brokerName(), timer.key()).encode() : "",
                         timer.key().topic(),
                         Instant.ofEpochMilli(timer.key().dueMs()),
                         message));
@@ -90,7 +74,7 @@ public final class TimedMessages {
         return OffsetMessageId.decode(timer.offsetId()).position();
     }
 
-    /** Cancels the delivery. Throws if the message is no longer waiting. */
+    @Override
     public void cancel(String handle) {
         TimerKey key = key(handle);
         if (recall(key) == 0) {
@@ -103,25 +87,20 @@ public final class TimedMessages {
                 outcome -> new RecallTimer(shard.shard().reader(), shard.shard().queues(), key, outcome));
     }
 
-    /**
-     * Reschedules a message and returns the new time. The new timer is stored before the old one is cancelled, so a
-     * crash in between duplicates the message but never loses it.
-     *
-     * @param deliverAt null to deliver now
-     */
-    public @Nullable Instant move(String handle, @Nullable Instant deliverAt) {
+    @Override
+    public void move(String handle, @Nullable Instant deliverAt) {
         TimerKey key = key(handle);
         ResendRequest copy = find(key);
         if (copy == null) {
             throw unknown(handle);
         }
-        SentMessage unused = internalProducer.send(
+        SentMessage unused = shard.producer().send(
                 deliverAt == null
                         ? copy
                         : copy.with(
                                 null, Map.of(PropertyNames.TIMER_DELIVER_MS, Long.toString(deliverAt.toEpochMilli()))));
         int unusedCount = recall(key);
-        return deliverAt;
+        
     }
 
     private @Nullable ResendRequest find(TimerKey key) {

@@ -1,5 +1,10 @@
 package io.ternmq.broker.admin;
 
+import io.ternmq.admin.AuditAdmin;
+import io.ternmq.admin.Page;
+import io.ternmq.admin.PartitionView;
+import io.ternmq.admin.TopicAdmin;
+import io.ternmq.admin.TopicView;
 import io.ternmq.broker.core.StoreTimes;
 import io.ternmq.broker.traffic.Meter;
 import io.ternmq.broker.traffic.Traffic;
@@ -12,8 +17,6 @@ import io.ternmq.shard.catalog.Permission;
 import io.ternmq.shard.catalog.SettingKey;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.command.StateCommands;
 import java.util.Collection;
 import java.util.Comparator;
@@ -25,66 +28,39 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Lists, describes, creates, updates and deletes topics. Admin threads only. */
-public final class Topics {
+public final class Topics implements TopicAdmin {
     static final int PARTITIONS_DEFAULT = 8;
 
     private static final int SAMPLES = 8;
 
     private final ShardAccess shard;
     private final Backlog backlog;
+    private final Members members;
 
-    Topics(ShardAccess shard, Backlog backlog) {
+    Topics(ShardAccess shard, Backlog backlog, Members members) {
+        this.members = members;
         this.shard = shard;
         this.backlog = backlog;
     }
 
-    public enum Purpose {
-        NORMAL,
-        /** A group's retry topic. */
-        RETRY,
-        /** A group's dead-letter topic. */
-        DEAD_LETTERS,
-        /** An internal topic. */
-        SYSTEM;
-
-        public static Purpose of(String topic) {
-            if (Names.isSystemTopic(topic) || topic.equals(Audit.TOPIC) || topic.startsWith(SettingKey.MQTT)) {
-                return SYSTEM;
-            }
-            if (topic.startsWith(Names.DEAD_LETTER_PREFIX)) {
-                return DEAD_LETTERS;
-            }
-            return Names.isRetryTopic(topic) ? RETRY : NORMAL;
+    static Purpose purpose(String topic) {
+        if (Names.isSystemTopic(topic) || topic.equals(AuditAdmin.TOPIC) || topic.startsWith(SettingKey.MQTT)) {
+            return Purpose.SYSTEM;
         }
+        if (topic.startsWith(Names.DEAD_LETTER_PREFIX)) {
+            return Purpose.DEAD_LETTERS;
+        }
+        return Names.isRetryTopic(topic) ? Purpose.RETRY : Purpose.NORMAL;
     }
 
-    /**
-     * A filter for listing topics.
-     *
-     * @param text a case-insensitive substring of the name; empty for all
-     * @param all whether to include retry, dead-letter and internal topics
-     */
-    public record Selection(String text, boolean all) {}
 
-    public enum Sort {
-        NAME,
-        /** Highest current send rate first. */
-        RATE,
-        /** Most retained messages first. */
-        MESSAGES,
-        /** Highest lag first. */
-        WAITING
-    }
 
-    /** Returns a page of topics, sorted by name. */
-    public Page<TopicView> list(Selection selection, Page.Request page) {
-        return list(selection, Sort.NAME, page);
-    }
 
+    @Override
     public Page<TopicView> list(Selection selection, Sort sort, Page.Request page) {
-        String text = selection.text.toLowerCase(Locale.ROOT);
+        String text = selection.text().toLowerCase(Locale.ROOT);
         Collection<Topic> topics = shard.catalog().topics().stream()
-                .filter(topic -> selection.all || Purpose.of(topic.name()) == Purpose.NORMAL)
+                .filter(topic -> selection.all()  || purpose(topic.name()) == Purpose.NORMAL)
                 .filter(topic -> topic.name().toLowerCase(Locale.ROOT).contains(text))
                 .toList();
         Backlog.Snapshot waiting = backlog.recent();
@@ -97,7 +73,7 @@ public final class Topics {
         return found.map(topic -> view(topic, waiting));
     }
 
-    /** Returns the topic, or throws if it does not exist. */
+    @Override
     public TopicView get(String name) {
         return view(shard.topic(name), backlog.recent());
     }
@@ -118,7 +94,7 @@ public final class Topics {
     /** Returns the configuration of the application topics, sorted by name. */
     public List<TopicConfig> ofApplications() {
         return configs().stream()
-                .filter(topic -> Purpose.of(topic.name()) == Purpose.NORMAL)
+                .filter(topic -> purpose(topic.name()) == Purpose.NORMAL)
                 .toList();
     }
 
@@ -132,6 +108,7 @@ public final class Topics {
                 .toList();
     }
 
+    @Override
     public Page<PartitionView> partitions(String name, Page.Request page) {
         Topic topic = shard.topic(name);
         int from = page.after().isEmpty() ? 0 : Numbers.parse("cursor", page.after(), 0, topic.queueCount()) + 1;
@@ -157,45 +134,56 @@ public final class Topics {
                 queueId < topic.config().readQueues(),
                 queueId < topic.config().writeQueues(),
                 Timestamps.of(times.first(queueNo)),
-                Timestamps.of(times.last(queueNo)));
+                Timestamps.of(times.last(queueNo)), shard.label());
     }
 
-    /**
-     * A partial update of a topic. A null component keeps the current or default value.
-     *
-     * @param type the only message type to accept: normal, fifo, delay, transaction or priority; "any" for all
-     * @param compacted whether the newest message of each key is retained
-     * @param attributes settings to add; an empty value removes a setting
-     */
-    public record Change(
-            @Nullable Integer partitions,
-            @Nullable String type,
-            @Nullable Boolean compacted,
-            @Nullable Boolean readable,
-            @Nullable Boolean writable,
-            @Nullable Map<String, String> attributes) {}
 
-    /** Whether the resource may or must already exist. */
-    public enum Mode {
-        /** Create; rejected if it exists. */
-        CREATE,
-        /** Create or update. */
-        PUT,
-        /** Update; rejected if it does not exist. */
-        CHANGE
+
+    @Override
+    public List<TopicGroup> groups(String name) {
+        
+        return backlog.recent().byTopic().getOrDefault(shard.topic(name).name(), List.of()).stream()
+                .sorted(Comparator.comparing(Backlog.Lag::group))
+                .map(lag -> new TopicGroup(lag.group(), members.consumerCount(lag.group()), lag.messages(), lag.waitingMs() / 1_000))
+                .toList();
     }
 
-    /** Creates or updates a topic and returns the result. Durable on return. */
-    public TopicView put(String name, Change change, Mode mode) {
+    @Override
+    public TopicView create(String name, Change change) {
+        if (shard.find(name) != null) {
+            throw AdminErrors.illegal("name: " + name + " (expected: one that does not exist yet)");
+        }
+        return put(name, change);
+    }
+
+    @Override
+    public TopicView put(String name, Change change) {
         Topic existing = shard.find(name);
-        if (existing != null && mode == Mode.CREATE) {
-            throw new RejectedException(
-                    ErrorCode.ILLEGAL, "name: " + name + " (expected: one that does not exist yet)");
-        }
-        if (existing == null && mode == Mode.CHANGE) {
-            throw AdminErrors.unknownTopic(name);
-        }
         return view(set(config(name, existing == null ? null : existing.config(), change)), backlog.recent());
+    }
+
+    @Override
+    public TopicView update(String name, Change change) {
+        return put(shard.topic(name).name(), change);
+    }
+
+    @Override
+    public Settings settings(String name) {
+        return settings(config(name));
+    }
+
+    @Override
+    public List<Settings> allSettings() {
+        return configs().stream().map(Topics::settings).toList();
+    }
+
+    private static Settings settings(TopicConfig topic) {
+        return new Settings(topic.name(), topic.readQueues(), topic.writeQueues(), topic.permission(), topic.ordered(), topic.attributes());
+    }
+
+    @Override
+    public void replace(Settings topic) {
+        Topic unused = set(new TopicConfig(topic.name(), topic.readQueues(), topic.writeQueues(), topic.permission(), topic.ordered(), topic.attributes()));
     }
 
     /** Creates or replaces a topic's whole configuration and returns the result. Durable on return. */
@@ -213,25 +201,25 @@ public final class Topics {
     private static TopicConfig config(String name, @Nullable TopicConfig existing, Change change) {
         TopicConfig base = existing == null ? TopicConfig.of(name, PARTITIONS_DEFAULT) : existing;
         Map<String, String> attributes = new TreeMap<>(base.attributes());
-        if (change.attributes != null) {
-            change.attributes.forEach((key, value) -> put(attributes, key, value));
+        if (change.attributes() != null) {
+            change.attributes().forEach((key, value) -> put(attributes, key, value));
         }
-        if (change.type != null) {
-            put(attributes, MessageType.ATTRIBUTE, type(change.type));
+        if (change.type() != null) {
+            put(attributes, MessageType.ATTRIBUTE, type(change.type()));
         }
-        if (change.compacted != null) {
-            put(attributes, CleanupPolicy.ATTRIBUTE, change.compacted ? CleanupPolicy.COMPACTION.name() : "");
+        if (change.compacted() != null) {
+            put(attributes, CleanupPolicy.ATTRIBUTE, change.compacted() ? CleanupPolicy.COMPACTION.name() : "");
         }
-        if (change.partitions != null && (change.partitions < 1 || change.partitions > TopicConfig.QUEUES_MAX)) {
+        if (change.partitions() != null && (change.partitions() < 1 || change.partitions() > TopicConfig.QUEUES_MAX)) {
             throw AdminErrors.illegal(
-                    "partitions: " + change.partitions + " (expected: 1.." + TopicConfig.QUEUES_MAX + ")");
+                    "partitions: " + change.partitions() + " (expected: 1.." + TopicConfig.QUEUES_MAX + ")");
         }
-        int permission = with(base.permission(), Permission.READ, change.readable);
+        int permission = with(base.permission(), Permission.READ, change.readable());
         return new TopicConfig(
                 name,
-                change.partitions == null ? base.readQueues() : change.partitions,
-                change.partitions == null ? base.writeQueues() : change.partitions,
-                with(permission, Permission.WRITE, change.writable),
+                change.partitions() == null ? base.readQueues() : change.partitions(),
+                change.partitions() == null ? base.writeQueues() : change.partitions(),
+                with(permission, Permission.WRITE, change.writable()),
                 base.ordered(),
                 attributes);
     }
@@ -262,17 +250,14 @@ public final class Topics {
         throw AdminErrors.illegal("type: " + type + " (expected: any, normal, fifo, delay, transaction or priority)");
     }
 
-    /**
-     * Deletes a topic with its messages and committed offsets, and returns the deleted topic. Throws if it does not
-     * exist.
-     */
+    @Override
     public TopicView delete(String name) {
         TopicView before = get(name);
         boolean unused = remove(name);
         return before;
     }
 
-    /** Like {@link #delete}, but returns whether the topic existed. */
+    @Override
     public boolean remove(String name) {
         return shard.<Boolean>changeTopic(name, outcome -> StateCommands.deleteTopic(name, outcome));
     }
@@ -284,7 +269,7 @@ public final class Topics {
         String type = config.attributes().getOrDefault(MessageType.ATTRIBUTE, "any");
         return new TopicView(
                 topic.name(),
-                Purpose.of(topic.name()),
+                purpose(topic.name()),
                 config.readQueues(),
                 messages(topic),
                 bytes(topic),

@@ -1,7 +1,7 @@
 package io.ternmq.broker.admin;
 
-import io.ternmq.broker.admin.MessageTrace.Deed;
-import io.ternmq.broker.admin.MessageTrace.Report;
+import io.ternmq.admin.MessageTrace.Deed;
+import io.ternmq.admin.MessageTrace.Report;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,14 +1,16 @@
 package io.ternmq.broker.admin;
 
-import io.ternmq.broker.admin.MessageTrace.Failure;
-import io.ternmq.broker.admin.MessageTrace.GroupTrace;
-import io.ternmq.broker.admin.MessageTrace.Report;
-import io.ternmq.broker.admin.MessageTrace.Standing;
+import io.ternmq.admin.MessageTrace;
+import io.ternmq.admin.MessageTrace.Failure;
+import io.ternmq.admin.MessageTrace.GroupTrace;
+import io.ternmq.admin.MessageTrace.Report;
+import io.ternmq.admin.MessageTrace.Standing;
+import io.ternmq.admin.MessageView;
+import io.ternmq.admin.OffsetAdmin;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.StateCommands;
-import io.ternmq.shard.lease.LeaseSnapshot;
 import io.ternmq.shard.lease.QueueRef;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -22,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Builds the trace of a message from group offsets, leases, retry and dead-letter copies, and client trace events.
  * Admin threads only.
  */
-public final class Traces {
+final class Traces {
     static final int GROUPS_MAX = 100;
 
     private static final int COPIES_MAX = 64;
@@ -32,10 +34,10 @@ public final class Traces {
     private final Messages messages;
     private final InFlight inFlight;
 
-    Traces(ShardAccess shard, InFlight inFlight) {
+    Traces(ShardAccess shard) {
         this.shard = shard;
         this.messages = new Messages(shard);
-        this.inFlight = inFlight;
+        this.inFlight = new InFlight(shard);
     }
 
     /**
@@ -43,7 +45,7 @@ public final class Traces {
      *
      * @param id the producer-assigned id or the offset id
      */
-    public MessageTrace trace(String topic, String id) {
+    MessageTrace trace(String topic, String id) {
         MessageView message = messages.get(topic, id);
         Map<String, Long> progress = new LinkedHashMap<>();
         shard.<Map<String, Long>>execute(outcome -> StateCommands.readProgress(
@@ -71,11 +73,11 @@ public final class Traces {
         List<MessageView> dead = copies(Names.deadLetterTopic(group), message);
         dead.forEach(copy -> failures.add(failure(copy, true)));
         failures.sort(Comparator.comparing(Failure::time));
-        InFlight.Given delivered = findInFlight(group, message, retries);
+        OffsetAdmin.Given delivered = findInFlight(group, message, retries);
         int attempts = Math.max(
                 delivered == null ? 0 : delivered.attempts(),
                 failures.stream().mapToInt(Failure::attempt).max().orElse(0));
-        if (delivered != null && delivered.standing() == LeaseSnapshot.Status.HELD) {
+        if (delivered != null && delivered.standing() == OffsetAdmin.LeaseState.HELD) {
             return new GroupTrace(group, Standing.HELD, attempts, failures, delivered.holder(), delivered.until());
         }
         if (delivered != null) {
@@ -105,8 +107,8 @@ public final class Traces {
         return copy.offset() >= next;
     }
 
-    private InFlight.@Nullable Given findInFlight(String group, MessageView message, List<MessageView> retries) {
-        InFlight.Given delivered = null;
+    private OffsetAdmin.@Nullable Given findInFlight(String group, MessageView message, List<MessageView> retries) {
+        OffsetAdmin.Given delivered = null;
         List<MessageView> all = new ArrayList<>(retries);
         all.add(message);
         for (MessageView copy : all) {

@@ -1,5 +1,7 @@
 package io.ternmq.broker.core;
 
+import io.ternmq.admin.ConsumerReport;
+import io.ternmq.admin.ConsumerTrial;
 import io.ternmq.broker.account.Authorizer;
 import io.ternmq.broker.core.ConsumerRequestSender.Target;
 import io.ternmq.broker.member.ConsumerGroupView;

@@ -1,5 +1,7 @@
 package io.ternmq.broker.core;
 
+import io.ternmq.admin.ConsumerReport;
+import io.ternmq.admin.ConsumerTrial;
 import io.ternmq.broker.member.Member;
 import io.ternmq.shard.claim.Connection;
 import java.util.Map;

@@ -1,5 +1,6 @@
 package io.ternmq.broker.core;
 
+import io.ternmq.admin.ConsumerTrial.Verdict;
 import io.ternmq.shard.claim.Connection;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -9,13 +10,6 @@ import org.jspecify.annotations.Nullable;
  * thread. Each callback runs once, on any thread, and receives null if the consumer timed out or disconnected.
  */
 public interface InspectableConsumer extends Connection {
-    /** The result of consuming a message directly. */
-    enum Verdict {
-        CONSUMED,
-        FAILED,
-        /** The consumer does not support consuming directly. */
-        UNSUPPORTED
-    }
 
     /** Requests a thread dump. */
     void threadStack(Consumer<@Nullable String> callback);

@@ -1,5 +1,6 @@
 package io.ternmq.broker.schedule;
 
+import io.ternmq.admin.CronForm;
 import java.time.DayOfWeek;
 import java.time.LocalDate;
 import java.util.BitSet;

@@ -1,5 +1,6 @@
 package io.ternmq.broker.schedule;
 
+import io.ternmq.admin.CronForm;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;

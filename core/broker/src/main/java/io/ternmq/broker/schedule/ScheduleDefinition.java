@@ -1,5 +1,6 @@
 package io.ternmq.broker.schedule;
 
+import io.ternmq.admin.MissedTicks;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.shard.catalog.Names;

@@ -1,5 +1,6 @@
 package io.ternmq.broker.schedule;
 
+import io.ternmq.admin.LastRun;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -1,5 +1,6 @@
 package io.ternmq.broker.schedule;
 
+import io.ternmq.admin.LastRun;
 import io.ternmq.broker.core.GenericRequests;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;

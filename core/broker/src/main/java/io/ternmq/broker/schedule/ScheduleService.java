@@ -1,7 +1,7 @@
 package io.ternmq.broker.schedule;
 
+import io.ternmq.admin.SentMessage;
 import io.ternmq.broker.admin.InternalProducer;
-import io.ternmq.broker.admin.SentMessage;
 import io.ternmq.broker.admin.ShardAccess;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.schedule.Timing.Cron;

@@ -1,5 +1,7 @@
 package io.ternmq.broker.schedule;
 
+import io.ternmq.admin.CronForm;
+import io.ternmq.admin.MissedTicks;
 import io.ternmq.broker.schedule.Timing.Cron;
 import io.ternmq.broker.schedule.Timing.Interval;
 import io.ternmq.protocol.message.PropertyNames;

@@ -3,6 +3,7 @@ package io.ternmq.broker.schedule;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ternmq.admin.CronForm;
 import java.text.ParseException;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;

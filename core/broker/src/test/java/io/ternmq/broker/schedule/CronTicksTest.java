@@ -3,6 +3,7 @@ package io.ternmq.broker.schedule;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ternmq.admin.CronForm;
 import io.ternmq.broker.schedule.Timing.Cron;
 import io.ternmq.shard.command.RejectedException;
 import java.time.Instant;

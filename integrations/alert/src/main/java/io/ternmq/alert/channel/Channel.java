@@ -1,6 +1,7 @@
 package io.ternmq.alert.channel;
 
-import io.ternmq.alert.rule.AlertRule;
+import io.ternmq.admin.AlertRule;
+import io.ternmq.admin.ChannelKind;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
 import java.net.URI;

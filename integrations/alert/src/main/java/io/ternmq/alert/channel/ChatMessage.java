@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ternmq.admin.ChannelKind;
 import io.ternmq.alert.rule.Alert;
 import io.ternmq.alert.rule.RuleViolation;
 import java.io.IOException;

@@ -1,5 +1,6 @@
 package io.ternmq.alert.channel;
 
+import io.ternmq.admin.MailSecurity;
 import jakarta.mail.Message.RecipientType;
 import jakarta.mail.MessagingException;
 import jakarta.mail.SendFailedException;

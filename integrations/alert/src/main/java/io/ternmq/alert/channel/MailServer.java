@@ -1,5 +1,6 @@
 package io.ternmq.alert.channel;
 
+import io.ternmq.admin.MailSecurity;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.ternmq.alert.channel;
 
+import io.ternmq.admin.ChannelKind;
 import java.io.IOException;
 import org.agrona.concurrent.EpochClock;
 

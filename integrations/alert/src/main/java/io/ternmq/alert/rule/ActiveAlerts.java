@@ -1,5 +1,6 @@
 package io.ternmq.alert.rule;
 
+import io.ternmq.admin.AlertRule;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,8 +1,10 @@
 package io.ternmq.alert.rule;
 
-import io.ternmq.alert.rule.Reading.GroupLag;
-import io.ternmq.alert.rule.Reading.Sent;
-import io.ternmq.alert.rule.Reading.State;
+import io.ternmq.admin.AlertMetric;
+import io.ternmq.admin.Reading;
+import io.ternmq.admin.Reading.GroupLag;
+import io.ternmq.admin.Reading.Sent;
+import io.ternmq.admin.Reading.State;
 import io.ternmq.broker.admin.AdminService;
 import io.ternmq.broker.admin.Backlog;
 import io.ternmq.broker.core.Broker;
@@ -72,7 +74,7 @@ public final class AlertSampler {
         }
         for (Backlog.Lag lag : all) {
             if (!lag.isRetry() && lag.messages() > 0) {
-                int members = adminService.clients().consumerCount(lag.group());
+                int members = adminService.members().consumerCount(lag.group());
                 lags.merge(
                         lag.group(),
                         new GroupLag(lag.messages(), lag.waitingMs(), lag.topic(), members),

@@ -1,8 +1,11 @@
 package io.ternmq.alert.rule;
 
-import io.ternmq.alert.rule.Reading.GroupLag;
-import io.ternmq.alert.rule.Reading.Sent;
-import io.ternmq.alert.rule.Reading.State;
+import io.ternmq.admin.AlertMetric;
+import io.ternmq.admin.AlertRule;
+import io.ternmq.admin.Reading;
+import io.ternmq.admin.Reading.GroupLag;
+import io.ternmq.admin.Reading.Sent;
+import io.ternmq.admin.Reading.State;
 import io.ternmq.broker.schedule.ScheduleView;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;

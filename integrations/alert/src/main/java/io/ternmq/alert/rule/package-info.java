@@ -1,4 +1,4 @@
-/** Alert rules, their evaluation, and the state of active alerts. Start at {@link io.ternmq.alert.rule.AlertRule}. */
+/** Alert rules, their evaluation, and the state of active alerts. Start at {@link io.ternmq.admin.AlertRule}. */
 @NullMarked
 package io.ternmq.alert.rule;
 

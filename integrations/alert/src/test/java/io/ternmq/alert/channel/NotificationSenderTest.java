@@ -9,6 +9,8 @@ import com.icegreen.greenmail.util.GreenMail;
 import com.icegreen.greenmail.util.ServerSetup;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.ternmq.admin.ChannelKind;
+import io.ternmq.admin.MailSecurity;
 import io.ternmq.alert.rule.Alert;
 import io.ternmq.shard.command.RejectedException;
 import jakarta.mail.MessagingException;

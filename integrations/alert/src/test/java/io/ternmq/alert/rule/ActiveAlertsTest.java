@@ -2,6 +2,8 @@ package io.ternmq.alert.rule;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.admin.AlertMetric;
+import io.ternmq.admin.AlertRule;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

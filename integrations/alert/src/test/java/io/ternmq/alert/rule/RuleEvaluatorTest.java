@@ -2,9 +2,12 @@ package io.ternmq.alert.rule;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ternmq.alert.rule.Reading.GroupLag;
-import io.ternmq.alert.rule.Reading.Sent;
-import io.ternmq.alert.rule.Reading.State;
+import io.ternmq.admin.AlertMetric;
+import io.ternmq.admin.AlertRule;
+import io.ternmq.admin.Reading;
+import io.ternmq.admin.Reading.GroupLag;
+import io.ternmq.admin.Reading.Sent;
+import io.ternmq.admin.Reading.State;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

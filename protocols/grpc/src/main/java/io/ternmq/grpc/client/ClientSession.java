@@ -5,6 +5,7 @@ import apache.rocketmq.v2.PrintThreadStackTraceCommand;
 import apache.rocketmq.v2.TelemetryCommand;
 import apache.rocketmq.v2.VerifyMessageCommand;
 import io.grpc.Status;
+import io.ternmq.admin.ConsumerTrial.Verdict;
 import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.core.InspectableConsumer;
 import io.ternmq.broker.member.Member;

@@ -1,12 +1,12 @@
 package io.ternmq.http.api;
 
+import io.ternmq.admin.AlertMetric;
+import io.ternmq.admin.AlertRule;
+import io.ternmq.admin.Reading;
 import io.ternmq.alert.AlertSilence;
 import io.ternmq.alert.AlertView;
 import io.ternmq.alert.Alerts;
 import io.ternmq.alert.channel.Channel;
-import io.ternmq.alert.rule.AlertMetric;
-import io.ternmq.alert.rule.AlertRule;
-import io.ternmq.alert.rule.Reading;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Problem;

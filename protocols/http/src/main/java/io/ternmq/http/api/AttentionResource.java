@@ -1,10 +1,13 @@
 package io.ternmq.http.api;
 
+import io.ternmq.admin.DeadLetterAdmin;
+import io.ternmq.admin.MessageQuery;
+import io.ternmq.admin.MonitorAdmin.Attention;
+import io.ternmq.admin.MonitorAdmin.Kind;
+import io.ternmq.admin.MonitorAdmin.Severity;
+import io.ternmq.admin.Page;
 import io.ternmq.broker.admin.AdminService;
 import io.ternmq.broker.admin.Backlog;
-import io.ternmq.broker.admin.DeadLetters;
-import io.ternmq.broker.admin.MessageQuery;
-import io.ternmq.broker.admin.Page;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.ResponseSchema;
@@ -35,43 +38,8 @@ public final class AttentionResource {
         this.health = health;
     }
 
-    public enum Kind {
-        /** The group has lag and no connected members. */
-        NOBODY_CONSUMES,
-        /** The group has lag although members are connected. */
-        BEHIND,
-        /** The group has dead letters that were not redriven. */
-        DEAD_LETTERS,
-        /** Transactions that their producers have neither committed nor rolled back. */
-        UNDECIDED,
-        /** The server is unhealthy. */
-        SERVER
-    }
 
-    public enum Severity {
-        /** Processing has stopped. */
-        BAD,
-        /** Processing continues, but something is failing. */
-        WARN
-    }
 
-    /**
-     * An issue.
-     *
-     * @param group null for server issues
-     * @param topic the topic on which the group has waited longest; null for other kinds
-     * @param messages the number of affected messages
-     * @param seconds the age of the oldest affected message; 0 if not applicable
-     * @param detail the reason, if known
-     */
-    public record Attention(
-            Kind kind,
-            Severity severity,
-            @Nullable String group,
-            @Nullable String topic,
-            long messages,
-            long seconds,
-            @Nullable String detail) {}
 
     public List<Operation> operations() {
         return List.of(Operation.get(
@@ -90,7 +58,7 @@ public final class AttentionResource {
         }
         all.addAll(lagIssues(adminService));
         all.addAll(deadLetterIssues(adminService));
-        long pending = adminService.pendingTransactions().list(PENDING_MAX).stream()
+        long pending = adminService.transactions().list(PENDING_MAX).stream()
                 .filter(transaction -> transaction.checks() >= CHECKS_MIN)
                 .count();
         if (pending > 0) {
@@ -119,12 +87,12 @@ public final class AttentionResource {
                 .sorted(Comparator.comparingLong(Backlog.Lag::waitingMs).reversed())
                 .limit(ITEMS_MAX)
                 .map(lag -> lagIssues(adminService, lag, messages.getOrDefault(lag.group(), 0L)))
-                .filter(issue -> issue.kind == Kind.NOBODY_CONSUMES || issue.seconds * 1_000 >= LAG_MS_MIN)
+                .filter(issue -> issue.kind() == Kind.NOBODY_CONSUMES || issue.seconds() * 1_000 >= LAG_MS_MIN)
                 .toList();
     }
 
     private static Attention lagIssues(AdminService adminService, Backlog.Lag lag, long messages) {
-        boolean hasNoConsumers = adminService.clients().consumerCount(lag.group()) == 0;
+        boolean hasNoConsumers = adminService.members().consumerCount(lag.group()) == 0;
         return new Attention(
                 hasNoConsumers ? Kind.NOBODY_CONSUMES : Kind.BEHIND,
                 hasNoConsumers ? Severity.BAD : Severity.WARN,
@@ -138,7 +106,7 @@ public final class AttentionResource {
     private static List<Attention> deadLetterIssues(AdminService adminService) {
         return adminService.deadLetters().summaries().stream()
                 .filter(group -> group.left() > 0)
-                .sorted(Comparator.comparingLong(DeadLetters.Summary::left).reversed())
+                .sorted(Comparator.comparingLong(DeadLetterAdmin.Summary::left).reversed())
                 .limit(ITEMS_MAX)
                 .map(group -> new Attention(
                         Kind.DEAD_LETTERS,
@@ -152,10 +120,10 @@ public final class AttentionResource {
     }
 
     /** Returns the failure reason of the newest dead letter; null if the consumer gave none. */
-    private static @Nullable String reason(AdminService adminService, DeadLetters.Summary group) {
+    private static @Nullable String reason(AdminService adminService, DeadLetterAdmin.Summary group) {
         return adminService
                 .deadLetters()
-                .list(group.group(), true, MessageQuery.Filter.ALL, Page.Request.first(1))
+                .list(group.group(), true, MessageQuery.Filter.ALL, Page.Request.first(1), 0)
                 .items()
                 .stream()
                 .findFirst()

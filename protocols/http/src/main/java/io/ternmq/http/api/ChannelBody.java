@@ -1,9 +1,9 @@
 package io.ternmq.http.api;
 
+import io.ternmq.admin.ChannelKind;
+import io.ternmq.admin.MailSecurity;
 import io.ternmq.alert.ChannelView;
 import io.ternmq.alert.channel.Channel;
-import io.ternmq.alert.channel.ChannelKind;
-import io.ternmq.alert.channel.MailSecurity;
 import io.ternmq.alert.channel.MailServer;
 import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;

@@ -1,8 +1,10 @@
 package io.ternmq.http.api;
 
-import io.ternmq.broker.admin.Page;
-import io.ternmq.broker.admin.TopicView;
-import io.ternmq.broker.admin.Topics;
+import io.ternmq.admin.MessageQuery;
+import io.ternmq.admin.MonitorAdmin;
+import io.ternmq.admin.Page;
+import io.ternmq.admin.TopicAdmin;
+import io.ternmq.admin.TopicView;
 import io.ternmq.http.call.BodyText;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.MessageJson;
@@ -60,7 +62,7 @@ public final class CompatibilityRoutes {
                                 ResponseSchema.of(ServerResource.Identity.class), httpCall -> httpCall.json(identity)),
                 Operation.get(BROKER + "/stats", "LiteMQ alias of /api/v1/stats.")
                         .responds(
-                                ResponseSchema.of(ServerResource.Stats.class),
+                                ResponseSchema.of(MonitorAdmin.Stats.class),
                                 httpCall -> httpCall.respond(server::stats)),
                 Operation.get(BROKER + "/topics", "LiteMQ alias of /api/v1/topics.")
                         .with(HttpCall.CURSOR, HttpCall.LIMIT)
@@ -79,7 +81,7 @@ public final class CompatibilityRoutes {
                                 NAME_SERVER + "/stats",
                                 "LiteMQ alias of /api/v1/stats; the name server is built into the server.")
                         .responds(
-                                ResponseSchema.of(ServerResource.Stats.class),
+                                ResponseSchema.of(MonitorAdmin.Stats.class),
                                 httpCall -> httpCall.respond(server::stats)),
                 Operation.get(NAME_SERVER + "/brokers", "Lists the brokers advertised to clients, as LiteMQ does.")
                         .responds(
@@ -100,20 +102,20 @@ public final class CompatibilityRoutes {
 
     private static void topics(HttpCall httpCall) {
         var page = httpCall.page();
-        httpCall.respondPage(adminService -> adminService.topics().list(new Topics.Selection("", false), page));
+        httpCall.respondPage(adminService -> adminService.topics().list(new TopicAdmin.Selection("", false), TopicAdmin.Sort.NAME, page));
     }
 
     private static void create(HttpCall httpCall) {
         Integer partitions =
                 httpCall.body(PartitionsBody.class, PartitionsBody.DEFAULT).partitions();
-        Topics.Change change = new Topics.Change(partitions, null, null, null, null, null);
-        httpCall.respond(adminService -> adminService.topics().put(httpCall.path("topic"), change, Topics.Mode.PUT));
+        TopicAdmin.Change change = new TopicAdmin.Change(partitions, null, null, null, null, null);
+        httpCall.respond(adminService -> adminService.topics().put(httpCall.path("topic"), change));
     }
 
     private static void messages(HttpCall httpCall) {
         String topic = httpCall.require(TOPIC);
         httpCall.execute(
-                adminService -> adminService.messages().newest(topic, Page.Request.first(SHOWN_MAX)),
+                adminService -> adminService.messages().browse(new MessageQuery(topic, null, true, null, null, null, MessageQuery.Filter.ALL, Integer.MAX_VALUE), Page.Request.first(SHOWN_MAX)),
                 found -> httpCall.json(Map.of(
                         "items",
                         found.items().stream()

@@ -1,16 +1,15 @@
 package io.ternmq.http.api;
 
-import io.ternmq.broker.admin.DeadLetters;
-import io.ternmq.broker.admin.Jobs;
-import io.ternmq.broker.admin.MessageQuery;
-import io.ternmq.broker.admin.Page;
+import io.ternmq.admin.DeadLetterAdmin;
+import io.ternmq.admin.JobAdmin;
+import io.ternmq.admin.MessageAdmin;
+import io.ternmq.admin.MessageQuery;
+import io.ternmq.admin.Page;
 import io.ternmq.http.call.BodyText;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.MessageJson;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
-import io.ternmq.http.call.Problem;
-import io.ternmq.http.call.ProblemException;
 import io.ternmq.http.call.RawJson;
 import io.ternmq.http.call.ResponseSchema;
 import io.ternmq.protocol.message.PropertyNames;
@@ -24,8 +23,7 @@ public final class DeadLetterResource {
     private static final String OF_GROUP = HttpCall.BASE + "/groups/{group}/dead-letters";
     private static final int RATE_DEFAULT = 100;
 
-    /** Maximum number of ids in one redrive request. */
-    public static final int IDS_MAX = 1_000;
+    
 
     private static final Parameter<MessageResource.Order> ORDER =
             Parameter.oneOf("order", MessageResource.Order.class, "The sort order; newest first by default.");
@@ -50,14 +48,14 @@ public final class DeadLetterResource {
             String group,
             @Nullable String originTopic,
             @Nullable String reason,
-            boolean redriven) {
-        static DeadLetterJson of(DeadLetters.DeadLetter dead, BodyText.@Nullable Encoding encoding) {
+            boolean redriven, @Nullable String broker) {
+        static DeadLetterJson of(DeadLetterAdmin.DeadLetter dead, BodyText.@Nullable Encoding encoding) {
             return new DeadLetterJson(
                     MessageJson.of(dead.message(), encoding),
                     dead.group(),
                     dead.originTopic(),
                     dead.message().properties().get(PropertyNames.FAILURE),
-                    dead.isRedriven());
+                    dead.isRedriven(), dead.message().broker());
         }
     }
 
@@ -73,8 +71,8 @@ public final class DeadLetterResource {
             @Nullable Map<String, String> properties) {
         static final EditBody NOTHING = new EditBody(null, null, null, null);
 
-        DeadLetters.Edit edit() {
-            return new DeadLetters.Edit(topic, body == null ? null : BodyText.bytes(body, encoding), properties);
+        MessageAdmin.Edit edit() {
+            return new MessageAdmin.Edit(topic, body == null ? null : BodyText.bytes(body, encoding), properties);
         }
     }
 
@@ -93,7 +91,7 @@ public final class DeadLetterResource {
         return List.of(
                 Operation.get(HttpCall.BASE + "/dead-letters", "Lists the groups that have dead letters, with counts.")
                         .responds(
-                                ResponseSchema.list(DeadLetters.Summary.class),
+                                ResponseSchema.list(DeadLetterAdmin.Summary.class),
                                 httpCall -> httpCall.respondList(adminService ->
                                         adminService.deadLetters().summaries())),
                 Operation.get(
@@ -118,7 +116,7 @@ public final class DeadLetterResource {
                                             (adminService, page) -> adminService
                                                     .deadLetters()
                                                     .search(group, filter, page)
-                                                    .map(DeadLetters.DeadLetter::message))
+                                                    .map(DeadLetterAdmin.DeadLetter::message))
                                     .start("dead-letters");
                         }),
                 Operation.get(OF_GROUP, "Browses the dead letters of a group.")
@@ -147,36 +145,36 @@ public final class DeadLetterResource {
                                         + "yet. Returns a job that reports progress.")
                         .accepts(RedriveBody.class)
                         .audited("dlq redrive", "group")
-                        .responds(ResponseSchema.of(Jobs.Job.class), DeadLetterResource::redriveAll),
+                        .responds(ResponseSchema.of(JobAdmin.Job.class), DeadLetterResource::redriveAll),
                 Operation.delete(OF_GROUP, "Deletes all dead letters of a group.")
                         .audited("dlq purge", "group")
                         .responds(
-                                ResponseSchema.of(DeadLetters.Summary.class),
+                                ResponseSchema.of(DeadLetterAdmin.Summary.class),
                                 httpCall -> httpCall.respond(adminService ->
                                         adminService.deadLetters().purge(httpCall.path("group")))),
                 Operation.get(HttpCall.BASE + "/jobs", "Lists running and recently finished jobs.")
                         .responds(
-                                ResponseSchema.list(Jobs.Job.class),
+                                ResponseSchema.list(JobAdmin.Job.class),
                                 httpCall -> httpCall.respondList(
                                         adminService -> adminService.jobs().list())),
                 Operation.get(HttpCall.BASE + "/jobs/{job}", "Shows a job's progress.")
-                        .responds(ResponseSchema.of(Jobs.Job.class), httpCall -> {
+                        .responds(ResponseSchema.of(JobAdmin.Job.class), httpCall -> {
                             long id = JOB.parse(httpCall.path("job"));
                             httpCall.respond(adminService -> adminService.jobs().get(id));
                         }),
                 Operation.get(
                                 HttpCall.BASE + "/jobs/{job}/outcomes",
                                 "Lists the outcomes of a job's first 1,000 steps.")
-                        .responds(ResponseSchema.list(Jobs.StepOutcome.class), httpCall -> {
+                        .responds(ResponseSchema.list(JobAdmin.StepOutcome.class), httpCall -> {
                             long id = JOB.parse(httpCall.path("job"));
                             httpCall.respondList(
                                     adminService -> adminService.jobs().outcomes(id));
                         }),
                 Operation.delete(HttpCall.BASE + "/jobs/{job}", "Stops a job. Completed steps are not undone.")
                         .audited("job stop", "job")
-                        .responds(ResponseSchema.of(Jobs.Job.class), httpCall -> {
+                        .responds(ResponseSchema.of(JobAdmin.Job.class), httpCall -> {
                             long id = JOB.parse(httpCall.path("job"));
-                            httpCall.respond(adminService -> adminService.stopJob(id));
+                            httpCall.respond(adminService -> adminService.jobs().stop(id));
                         }));
     }
 
@@ -217,7 +215,7 @@ public final class DeadLetterResource {
     }
 
     private static void redrive(HttpCall httpCall) {
-        DeadLetters.Edit edit = httpCall.body(EditBody.class, EditBody.NOTHING).edit();
+        MessageAdmin.Edit edit = httpCall.body(EditBody.class, EditBody.NOTHING).edit();
         httpCall.execute(
                 adminService -> adminService.deadLetters().redrive(httpCall.path("group"), httpCall.path("id"), edit),
                 dead -> httpCall.json(DeadLetterJson.of(dead, null)));
@@ -226,16 +224,7 @@ public final class DeadLetterResource {
     private static void redriveAll(HttpCall httpCall) {
         RedriveBody options = httpCall.body(RedriveBody.class, RedriveBody.DEFAULT);
         int perSecond = Objects.requireNonNullElse(options.perSecond, RATE_DEFAULT);
-        List<String> ids = options.ids;
-        if (ids != null && (ids.isEmpty() || ids.size() > IDS_MAX)) {
-            throw new ProblemException(Problem.invalidValue("ids", ids.size() + " ids", "1.." + IDS_MAX));
-        }
-        httpCall.execute(
-                adminService -> ids == null
-                        ? adminService.deadLetters().redriveAll(httpCall.path("group"), perSecond, adminService.jobs())
-                        : adminService
-                                .deadLetters()
-                                .redriveSome(httpCall.path("group"), ids, perSecond, adminService.jobs()),
-                job -> httpCall.json(202, job));
+        DeadLetterAdmin.Redrive redrive = new DeadLetterAdmin.Redrive(options.ids, perSecond, null);
+        httpCall.execute(adminService -> adminService.deadLetters().startRedrive(httpCall.path("group"), redrive), job -> httpCall.json(202, job));
     }
 }

@@ -1,13 +1,14 @@
 package io.ternmq.http.api;
 
+import io.ternmq.admin.AlertRule;
+import io.ternmq.admin.ChannelKind;
+import io.ternmq.admin.DefinitionAdmin.GroupDefinition;
+import io.ternmq.admin.DefinitionAdmin.Imported;
+import io.ternmq.admin.DefinitionAdmin.TopicDefinition;
 import io.ternmq.alert.Alerts;
 import io.ternmq.alert.channel.Channel;
-import io.ternmq.alert.channel.ChannelKind;
-import io.ternmq.alert.rule.AlertRule;
 import io.ternmq.broker.admin.AdminService;
 import io.ternmq.broker.admin.Definitions;
-import io.ternmq.broker.admin.Definitions.GroupDefinition;
-import io.ternmq.broker.admin.Definitions.TopicDefinition;
 import io.ternmq.broker.admin.ShardAccess;
 import io.ternmq.broker.schedule.ScheduleDefinition;
 import io.ternmq.broker.schedule.ScheduleService;
@@ -48,13 +49,6 @@ public final class DefinitionResource {
             @Nullable List<ChannelBody> alertChannels,
             @Nullable List<RuleJson> alertRules) {}
 
-    /**
-     * The result of an import, as counts per kind.
-     *
-     * @param skipped the entries that were not imported, with reasons; documents contain no secrets
-     */
-    public record Imported(
-            int topics, int groups, int schedules, int alertChannels, int alertRules, List<String> skipped) {}
 
     public List<Operation> operations() {
         return List.of(

@@ -1,9 +1,9 @@
 package io.ternmq.http.api;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ternmq.admin.MessageAdmin;
+import io.ternmq.admin.MessageQuery;
 import io.ternmq.broker.admin.AdminService;
-import io.ternmq.broker.admin.MessageQuery;
-import io.ternmq.broker.admin.Messages;
 import io.ternmq.http.call.BodyText;
 import io.ternmq.http.call.ClusterReader;
 import io.ternmq.http.call.HttpCall;
@@ -170,7 +170,7 @@ public final class EventResource {
             }
         }
 
-        private void onLocalMessages(Messages.Tail tail) {
+        private void onLocalMessages(MessageAdmin.Tail tail) {
             isPolling = false;
             cursor = tail.cursor();
             writeMessages(tail.items().stream()

@@ -1,10 +1,9 @@
 package io.ternmq.http.api;
 
-import io.ternmq.broker.admin.GroupView;
-import io.ternmq.broker.admin.Groups;
-import io.ternmq.broker.admin.InFlight;
-import io.ternmq.broker.admin.MemberView;
-import io.ternmq.broker.admin.OffsetResets;
+import io.ternmq.admin.GroupAdmin;
+import io.ternmq.admin.GroupView;
+import io.ternmq.admin.MemberView;
+import io.ternmq.admin.OffsetAdmin;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
@@ -13,7 +12,6 @@ import io.ternmq.http.call.ProblemException;
 import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.call.ResponseSchema;
 import io.ternmq.http.call.TimeText;
-import io.ternmq.shard.catalog.RetryPolicy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -26,8 +24,8 @@ public final class GroupResource {
     private static final String GROUP = GROUPS + "/{group}";
     private static final Parameter<String> TEXT = Parameter.text("text", "Only groups whose names contain this text.");
 
-    private static final Parameter<Groups.Sort> SORT =
-            Parameter.oneOf("sort", Groups.Sort.class, "The sort order; by name by default.");
+    private static final Parameter<GroupAdmin.Sort> SORT =
+            Parameter.oneOf("sort", GroupAdmin.Sort.class, "The sort order; by name by default.");
 
     private static final Parameter<String> ONLY_GROUP =
             Parameter.text("group", "Only consumers and producers of that group.");
@@ -52,13 +50,13 @@ public final class GroupResource {
             @Nullable Map<String, String> attributes) {
         static final GroupBody NOTHING = new GroupBody(null, null, null, null, null, null);
 
-        Groups.Change change() {
-            return new Groups.Change(
+        GroupAdmin.Change change() {
+            return new GroupAdmin.Change(
                     consumeEnabled,
                     broadcastEnabled,
                     ordered,
                     retriesMax,
-                    retryDelays == null ? null : RetryPolicy.Custom.ofRetries(delaysMs(retryDelays)),
+                    retryDelays == null ? null : GroupAdmin.Backoff.of(delaysMs(retryDelays)),
                     attributes);
         }
 
@@ -85,7 +83,7 @@ public final class GroupResource {
     public record ResetBody(
             @Nullable String topic,
             @Nullable Integer partition,
-            OffsetResets.@Nullable Edge to,
+            OffsetAdmin.@Nullable Edge to,
             @Nullable Instant time,
             @Nullable Long offset,
             boolean preview) {}
@@ -133,11 +131,11 @@ public final class GroupResource {
                         .responds(
                                 ResponseSchema.list(MemberView.class),
                                 httpCall -> httpCall.respondList(
-                                        adminService -> adminService.groups().members(httpCall.path("group")))),
+                                        adminService -> adminService.members().ofGroup(httpCall.path("group")))),
                 Operation.get(GROUP + "/lanes", "Lists the open lanes of a group.")
                         .requires(RequiredRole.LOGIN)
                         .responds(
-                                ResponseSchema.list(Groups.LaneView.class),
+                                ResponseSchema.list(GroupAdmin.LaneView.class),
                                 httpCall -> httpCall.respondList(
                                         adminService -> adminService.groups().lanes(httpCall.path("group")))),
                 Operation.post(
@@ -147,7 +145,7 @@ public final class GroupResource {
                         .accepts(ResetBody.class)
                         .audited("group reset", "group")
                         .requires(RequiredRole.LOGIN)
-                        .responds(ResponseSchema.of(OffsetResets.Reset.class), GroupResource::reset),
+                        .responds(ResponseSchema.of(OffsetAdmin.Reset.class), GroupResource::reset),
                 Operation.post(GROUP + "/copy", "Copies another group's offsets to this group.")
                         .accepts(CopyBody.class)
                         .audited("group copy", "group")
@@ -158,10 +156,10 @@ public final class GroupResource {
                                         + "holds each and since when.")
                         .with(HttpCall.LIMIT)
                         .requires(RequiredRole.LOGIN)
-                        .responds(ResponseSchema.list(InFlight.Given.class), httpCall -> {
+                        .responds(ResponseSchema.list(OffsetAdmin.Given.class), httpCall -> {
                             int limit = httpCall.get(HttpCall.LIMIT, IN_FLIGHT_DEFAULT);
                             httpCall.respondList(
-                                    adminService -> adminService.inFlight().list(httpCall.path("group"), limit));
+                                    adminService -> adminService.offsets().inFlight(httpCall.path("group"), limit));
                         }),
                 Operation.post(
                                 GROUP + "/skip",
@@ -179,13 +177,13 @@ public final class GroupResource {
 
     private static void list(HttpCall httpCall) {
         String text = httpCall.get(TEXT, "");
-        Groups.Sort sort = httpCall.get(SORT, Groups.Sort.NAME);
+        GroupAdmin.Sort sort = httpCall.get(SORT, GroupAdmin.Sort.NAME);
         var page = httpCall.page();
         httpCall.respondPage(adminService -> adminService.groups().list(text, sort, page));
     }
 
     private static void put(HttpCall httpCall) {
-        Groups.Change change = httpCall.body(GroupBody.class, GroupBody.NOTHING).change();
+        GroupAdmin.Change change = httpCall.body(GroupBody.class, GroupBody.NOTHING).change();
         httpCall.respond(adminService -> adminService.groups().put(httpCall.path("group"), change));
     }
 
@@ -194,7 +192,7 @@ public final class GroupResource {
         String from = Problem.require("from", body.from, "the group to copy offsets from");
         httpCall.respond(adminService -> {
             GroupView unused = adminService.groups().get(from); // rejects an unknown group
-            adminService.resets().copy(from, httpCall.path("group"), body.topic);
+            adminService.offsets().copy(httpCall.path("group"), from, body.topic);
             return adminService.groups().get(httpCall.path("group"));
         });
     }
@@ -202,11 +200,11 @@ public final class GroupResource {
     private static void reset(HttpCall httpCall) {
         ResetBody body = httpCall.body(ResetBody.class);
         String topic = Problem.require("topic", body.topic, "the topic whose offsets to reset");
-        OffsetResets.Target target = new OffsetResets.Target(topic, body.partition, body.to, body.time, body.offset);
+        OffsetAdmin.Target target = new OffsetAdmin.Target(topic, body.partition, body.to, body.time, body.offset);
         if (body.preview) {
             httpCall.skipAudit();
         }
-        httpCall.respond(adminService -> adminService.resets().reset(httpCall.path("group"), target, body.preview));
+        httpCall.respond(adminService -> body.preview ? adminService.offsets().preview(httpCall.path("group"), target) : adminService.offsets().reset(httpCall.path("group"), target));
     }
 
     private static void skip(HttpCall httpCall) {
@@ -214,17 +212,12 @@ public final class GroupResource {
         String topic = Problem.require("topic", body.topic, "the message's topic");
         int partition = Problem.require("partition", body.partition, "its partition");
         long offset = Problem.require("offset", body.offset, "its offset");
-        httpCall.execute(
-                adminService -> {
-                    adminService.inFlight().skip(httpCall.path("group"), topic, partition, offset);
-                    return true;
-                },
-                done -> httpCall.noContent());
+        httpCall.respondNoContent(adminService -> adminService.offsets().skip(httpCall.path("group"), topic, partition, offset));
     }
 
     private static void connections(HttpCall httpCall) {
         var page = httpCall.page();
         String group = httpCall.get(ONLY_GROUP, "");
-        httpCall.respondPage(adminService -> adminService.clients().list(group, page));
+        httpCall.respondPage(adminService -> adminService.members().list(group, page));
     }
 }

@@ -1,5 +1,7 @@
 package io.ternmq.http.api;
 
+import io.ternmq.admin.MonitorAdmin.Health;
+import io.ternmq.admin.MonitorAdmin.Status;
 import io.ternmq.broker.admin.AdminService;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.Follower;
@@ -44,20 +46,7 @@ public final class HealthResource {
         this.isRemotelyReachable = isRemotelyReachable;
     }
 
-    public enum Status {
-        UP,
-        /** Serving requests, but something needs attention. */
-        DEGRADED,
-        /** Unable to serve requests. */
-        DOWN
-    }
 
-    /**
-     * The server's health.
-     *
-     * @param reasons why the status is not UP, each with a remedy
-     */
-    public record Health(Status status, List<String> reasons) {}
 
     public List<Operation> operations() {
         return List.of(
@@ -89,13 +78,13 @@ public final class HealthResource {
     private void details(HttpCall httpCall) {
         httpCall.execute(this::health, health -> {
             String open = openAccessWarning();
-            Health all = open == null || health.status == Status.DOWN
+            Health all = open == null || health.status() == Status.DOWN
                     ? health
                     : new Health(
                             Status.DEGRADED,
-                            Stream.concat(health.reasons.stream(), Stream.of(open))
+                            Stream.concat(health.reasons().stream(), Stream.of(open))
                                     .toList());
-            httpCall.json(all.status == Status.DOWN ? 503 : 200, all);
+            httpCall.json(all.status() == Status.DOWN ? 503 : 200, all);
         });
     }
 

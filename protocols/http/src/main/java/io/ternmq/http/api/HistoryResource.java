@@ -1,5 +1,6 @@
 package io.ternmq.http.api;
 
+import io.ternmq.admin.HistoryMetric;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
@@ -7,7 +8,6 @@ import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
 import io.ternmq.http.call.ResponseSchema;
 import io.ternmq.http.history.History;
-import io.ternmq.http.history.HistoryMetric;
 import java.time.Duration;
 import java.util.List;
 

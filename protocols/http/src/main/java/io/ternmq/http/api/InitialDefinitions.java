@@ -1,5 +1,7 @@
 package io.ternmq.http.api;
 
+import io.ternmq.admin.AdminException;
+import io.ternmq.admin.DefinitionAdmin;
 import io.ternmq.alert.Alerts;
 import io.ternmq.broker.admin.AdminExecutor;
 import io.ternmq.broker.schedule.ScheduleService;
@@ -33,12 +35,12 @@ public final class InitialDefinitions {
         try {
             DefinitionResource.Document document =
                     Json.read(Files.readAllBytes(file), DefinitionResource.Document.class);
-            DefinitionResource.Imported unused =
+            DefinitionAdmin.Imported unused =
                     adminExecutor.callBlocking(adminService -> definitions.importDocument(adminService, document));
             return true;
         } catch (IOException e) {
             throw new IllegalArgumentException(file + ": " + e + " (expected: a readable file)", e);
-        } catch (ProblemException | RejectedException | IllegalArgumentException wrong) {
+        } catch (ProblemException | RejectedException | AdminException | IllegalArgumentException wrong) {
             throw new IllegalArgumentException(file + ": " + wrong.getMessage(), wrong);
         }
     }

@@ -5,7 +5,6 @@ import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
 import io.ternmq.http.call.ResponseSchema;
-import io.ternmq.shard.catalog.SettingKey;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +25,7 @@ public final class KeyValueResource {
                         .responds(
                                 ResponseSchema.list(KeyValue.class),
                                 httpCall -> httpCall.respondList(adminService ->
-                                        adminService.keyValues().in(httpCall.path("namespace")).entrySet().stream()
+                                        adminService.keyValues().list(httpCall.path("namespace")).entrySet().stream()
                                                 .map(entry -> new KeyValue(entry.getKey(), entry.getValue()))
                                                 .toList())),
                 Operation.put(KEY, "Sets the value of a key.")
@@ -38,7 +37,7 @@ public final class KeyValueResource {
                         .responds(
                                 ResponseSchema.NOTHING,
                                 httpCall -> httpCall.execute(
-                                        adminService -> adminService.keyValues().remove(key(httpCall)),
+                                        adminService -> adminService.keyValues().remove(httpCall.path("namespace"), httpCall.path("key")),
                                         existed -> respondRemoved(httpCall, existed))));
     }
 
@@ -47,9 +46,10 @@ public final class KeyValueResource {
         if (value == null) {
             throw new ProblemException(Problem.invalidValue("value", "missing", "a string"));
         }
-        SettingKey key = key(httpCall);
-        httpCall.respond(
-                adminService -> new KeyValue(key.key(), adminService.keyValues().put(key, value)));
+        httpCall.respond(adminService -> {
+ adminService.keyValues().put(httpCall.path("namespace"), httpCall.path("key"), value);
+ return new KeyValue(httpCall.path("key"), value);
+ });
     }
 
     private static void respondRemoved(HttpCall httpCall, boolean existed) {
@@ -64,7 +64,4 @@ public final class KeyValueResource {
         }
     }
 
-    private static SettingKey key(HttpCall httpCall) {
-        return new SettingKey(httpCall.path("namespace"), httpCall.path("key"));
-    }
 }

@@ -1,8 +1,8 @@
 package io.ternmq.http.api;
 
+import io.ternmq.admin.Role;
 import io.ternmq.broker.account.Authentication;
 import io.ternmq.broker.account.Principal;
-import io.ternmq.broker.account.Role;
 import io.ternmq.http.auth.HttpAuthenticator;
 import io.ternmq.http.auth.ServerToken;
 import io.ternmq.http.auth.SessionCookies;

@@ -1,10 +1,8 @@
 package io.ternmq.http.api;
 
-import io.ternmq.broker.assignment.Assignments;
-import io.ternmq.broker.core.Broker;
-import io.ternmq.broker.core.ConsumerReport;
-import io.ternmq.broker.core.ConsumerRules;
-import io.ternmq.broker.core.ConsumerTrial;
+import io.ternmq.admin.ConsumerReport;
+import io.ternmq.admin.ConsumerTrial;
+import io.ternmq.admin.MemberAdmin;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
@@ -22,11 +20,8 @@ public final class MemberResource {
     private static final Parameter<Boolean> THREADS =
             Parameter.flag("threads", "Also returns a thread dump, which takes longer.");
 
-    private final Assignments assignments;
 
-    public MemberResource(Broker broker, ConsumerRules rules) {
-        this.assignments = new Assignments(broker, rules);
-    }
+    private MemberResource() {}
 
     /**
      * A message for a member to consume directly.
@@ -36,22 +31,15 @@ public final class MemberResource {
     public record TrialBody(
             @Nullable String topic, @Nullable String id) {}
 
-    /** The consumption mode. */
-    public enum Mode {
-        /** Each member reads its assigned partitions and commits offsets (pull). */
-        OFFSET,
-        /** Each member receives from all partitions and acknowledges individual messages (POP). */
-        LEASE
-    }
 
     /**
      * The consumption mode of a group for a topic.
      *
      * @param shared in lease mode, the number of other members that a member shares its partitions with; 0 for all
      */
-    public record ModeBody(@Nullable String topic, @Nullable Mode mode, int shared) {}
+    public record ModeBody(@Nullable String topic, MemberAdmin.@Nullable Mode mode, int shared) {}
 
-    public List<Operation> operations() {
+    public static List<Operation> operations() {
         return List.of(
                 Operation.get(
                                 MEMBER,
@@ -73,15 +61,14 @@ public final class MemberResource {
                         .accepts(ModeBody.class)
                         .audited("group mode", "group")
                         .requires(RequiredRole.LOGIN)
-                        .responds(ResponseSchema.NOTHING, this::mode));
+                        .responds(ResponseSchema.NOTHING, MemberResource::mode));
     }
 
     private static void describe(HttpCall httpCall) {
         boolean withThreads = httpCall.get(THREADS, false);
-        httpCall.execute(
+        httpCall.respond(
                 adminService ->
-                        adminService.members().describe(httpCall.path("group"), httpCall.path("client"), withThreads),
-                report -> httpCall.then(report, httpCall::json));
+                        adminService.members().describe(httpCall.path("group"), httpCall.path("client"), withThreads));
     }
 
     private static void consume(HttpCall httpCall) {
@@ -89,24 +76,17 @@ public final class MemberResource {
         if (body.topic == null || body.id == null) {
             throw new ProblemException(Problem.invalidValue("topic, id", "missing", "both, of a message"));
         }
-        httpCall.execute(
+        httpCall.respond(
                 adminService -> adminService
                         .members()
-                        .consume(httpCall.path("group"), httpCall.path("client"), body.topic, body.id),
-                trial -> httpCall.then(trial, httpCall::json));
+                        .consume(httpCall.path("group"), httpCall.path("client"), body.topic, body.id));
     }
 
-    private void mode(HttpCall httpCall) {
+    private static void mode(HttpCall httpCall) {
         ModeBody body = httpCall.body(ModeBody.class);
         if (body.topic == null || body.mode == null) {
             throw new ProblemException(Problem.invalidValue("topic, mode", "missing", "both; offset or lease as mode"));
         }
-        assignments.set(
-                httpCall.client(),
-                body.topic,
-                httpCall.path("group"),
-                body.mode == Mode.LEASE ? "POP" : "PULL",
-                body.shared,
-                httpCall.then(done -> httpCall.noContent()));
+        httpCall.respondNoContent(adminService -> adminService.members().setMode(httpCall.path("group"), body.topic, body.mode, body.shared));
     }
 }

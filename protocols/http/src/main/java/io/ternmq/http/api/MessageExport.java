@@ -2,9 +2,9 @@ package io.ternmq.http.api;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ternmq.admin.MessageView;
+import io.ternmq.admin.Page;
 import io.ternmq.broker.admin.AdminService;
-import io.ternmq.broker.admin.MessageView;
-import io.ternmq.broker.admin.Page;
 import io.ternmq.http.call.ClusterReader;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Json;

@@ -1,10 +1,10 @@
 package io.ternmq.http.api;
 
-import io.ternmq.broker.admin.DeadLetters;
-import io.ternmq.broker.admin.MessageQuery;
-import io.ternmq.broker.admin.MessageView;
-import io.ternmq.broker.admin.Page;
-import io.ternmq.broker.admin.SentMessage;
+import io.ternmq.admin.MessageAdmin;
+import io.ternmq.admin.MessageQuery;
+import io.ternmq.admin.MessageView;
+import io.ternmq.admin.Page;
+import io.ternmq.admin.SentMessage;
 import io.ternmq.http.call.BodyText;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.MessageJson;
@@ -116,13 +116,12 @@ public final class MessageResource {
                         .accepts(DeadLetterResource.EditBody.class)
                         .audited("message resend", "topic")
                         .responds(ResponseSchema.of(SentMessage.class), httpCall -> {
-                            DeadLetters.Edit edit = httpCall.body(
+                            MessageAdmin.Edit edit = httpCall.body(
                                             DeadLetterResource.EditBody.class, DeadLetterResource.EditBody.NOTHING)
                                     .edit();
                             httpCall.execute(
                                     adminService -> adminService
-                                            .resender()
-                                            .send(httpCall.path("topic"), httpCall.path("id"), edit),
+                                            .messages().resend(httpCall.path("topic"), httpCall.path("id"), edit),
                                     sent -> httpCall.json(201, sent));
                         }),
                 Operation.get(MESSAGES + "/{id}", "Shows a message by its message id or offset id.")

@@ -1,7 +1,7 @@
 package io.ternmq.http.api;
 
-import io.ternmq.broker.admin.PendingTransactionAdmin;
-import io.ternmq.broker.admin.TimedMessages;
+import io.ternmq.admin.TimerAdmin;
+import io.ternmq.admin.TransactionAdmin;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.MessageJson;
 import io.ternmq.http.call.Operation;
@@ -26,10 +26,10 @@ public final class PendingMessageResource {
      *
      * @param handle identifies the message; empty for a delay-level message, which cannot be changed
      */
-    public record TimedJson(String handle, String topic, Instant deliverAt, MessageJson message) {
-        static TimedJson of(TimedMessages.TimedMessage timed) {
+    public record TimedJson(String handle, String topic, Instant deliverAt, MessageJson message, @Nullable String broker) {
+ static TimedJson of(TimerAdmin.TimedMessage timed) {
             return new TimedJson(
-                    timed.handle(), timed.topic(), timed.deliverAt(), MessageJson.of(timed.message(), null));
+                    timed.handle(), timed.topic(), timed.deliverAt(), MessageJson.of(timed.message(), null), timed.message().broker());
         }
     }
 
@@ -58,15 +58,15 @@ public final class PendingMessageResource {
             int checks,
             Instant nextCheck,
             @Nullable String topic,
-            @Nullable MessageJson message) {
-        static TransactionJson of(PendingTransactionAdmin.Transaction half) {
+            @Nullable MessageJson message, @Nullable String broker) {
+ static TransactionJson of(TransactionAdmin.Transaction half) {
             return new TransactionJson(
                     half.id(),
                     half.producerGroup(),
                     half.checks(),
                     half.nextCheck(),
                     half.topic(),
-                    half.message() == null ? null : MessageJson.of(half.message(), null));
+                    half.message() == null ? null : MessageJson.of(half.message(), null), half.broker());
         }
     }
 
@@ -79,19 +79,14 @@ public final class PendingMessageResource {
                         .responds(
                                 ResponseSchema.list(TimedCount.class),
                                 httpCall -> httpCall.respondList(
-                                        adminService -> adminService.timedMessages().counts().entrySet().stream()
+                                        adminService -> adminService.timers().counts().entrySet().stream()
                                                 .map(topic -> new TimedCount(topic.getKey(), topic.getValue()))
                                                 .toList())),
                 Operation.delete(TIMED + "/{handle}", "Cancels a scheduled message.")
                         .audited("timer cancel", "handle")
                         .responds(
                                 ResponseSchema.NOTHING,
-                                httpCall -> httpCall.execute(
-                                        adminService -> {
-                                            adminService.timedMessages().cancel(httpCall.path("handle"));
-                                            return true;
-                                        },
-                                        done -> httpCall.noContent())),
+                                httpCall -> httpCall.respondNoContent(adminService -> adminService.timers().cancel(httpCall.path("handle")))),
                 Operation.post(TIMED + "/{handle}/move", "Reschedules a message, or delivers it now.")
                         .accepts(MoveBody.class)
                         .audited("timer move", "handle")
@@ -112,37 +107,33 @@ public final class PendingMessageResource {
     }
 
     private static void timed(HttpCall httpCall) {
-        String topic = httpCall.get(TOPIC);
+        String topic = httpCall.get(TOPIC, "");
         int limit = httpCall.get(HttpCall.LIMIT, LIMIT_DEFAULT);
-        httpCall.respondList(adminService -> adminService.timedMessages().next(topic, limit).stream()
+        httpCall.respondList(adminService -> adminService.timers().next(topic, "", limit).messages().stream()
                 .map(TimedJson::of)
                 .toList());
     }
 
     private static void move(HttpCall httpCall) {
         Instant deliverAt = httpCall.body(MoveBody.class, MoveBody.NOW).deliverAt();
-        httpCall.execute(
-                adminService -> {
-                    adminService.timedMessages().move(httpCall.path("handle"), deliverAt);
-                    return true;
-                },
-                done -> httpCall.noContent());
+        httpCall.respondNoContent(adminService -> adminService.timers().move(httpCall.path("handle"), deliverAt));
     }
 
     private static void transactions(HttpCall httpCall) {
         int limit = httpCall.get(HttpCall.LIMIT, LIMIT_DEFAULT);
-        httpCall.respondList(adminService -> adminService.pendingTransactions().list(limit).stream()
+        httpCall.respondList(adminService -> adminService.transactions().list(limit).stream()
                 .map(TransactionJson::of)
                 .toList());
     }
 
     private static void endTransaction(HttpCall httpCall, boolean commit) {
         long id = TRANSACTION.parse(httpCall.path("transaction"));
-        httpCall.execute(
-                adminService -> {
-                    adminService.pendingTransactions().end(id, commit);
-                    return true;
-                },
-                done -> httpCall.noContent());
+        httpCall.respondNoContent(adminService -> {
+ if (commit) {
+ adminService.transactions().commit(id);
+ } else {
+ adminService.transactions().rollBack(id);
+ }
+ });
     }
 }

@@ -1,7 +1,7 @@
 package io.ternmq.http.api;
 
-import io.ternmq.broker.schedule.CronForm;
-import io.ternmq.broker.schedule.MissedTicks;
+import io.ternmq.admin.CronForm;
+import io.ternmq.admin.MissedTicks;
 import io.ternmq.broker.schedule.ScheduleDefinition;
 import io.ternmq.broker.schedule.ScheduleView;
 import io.ternmq.broker.schedule.Timing;

@@ -1,7 +1,7 @@
 package io.ternmq.http.api;
 
-import io.ternmq.broker.admin.Page;
-import io.ternmq.broker.schedule.CronForm;
+import io.ternmq.admin.CronForm;
+import io.ternmq.admin.Page;
 import io.ternmq.broker.schedule.ScheduleDefinition;
 import io.ternmq.broker.schedule.ScheduleService;
 import io.ternmq.broker.schedule.ScheduleView;

@@ -1,5 +1,6 @@
 package io.ternmq.http.api;
 
+import io.ternmq.admin.MonitorAdmin.Stats;
 import io.ternmq.broker.admin.AdminService;
 import io.ternmq.broker.admin.Backlog;
 import io.ternmq.broker.admin.ServerStats;
@@ -36,28 +37,6 @@ public final class ServerResource {
     /** A setting with its effective value and the source of that value. */
     public record SettingView(String key, String value, String source, String doc) {}
 
-    /**
-     * Server stats. Totals count since the start; rates cover the last minute.
-     *
-     * @param givenMessages messages delivered to consumers
-     * @param topics the number of application topics
-     * @param lagMessages undelivered or unacknowledged messages of all groups
-     * @param timedMessages scheduled messages that are not due yet
-     * @param undecidedTransactions pending transactions
-     */
-    public record Stats(
-            long sentMessages,
-            long givenMessages,
-            double sentPerSecond,
-            double givenPerSecond,
-            long topics,
-            int groups,
-            long lagMessages,
-            long oldestWaitingSeconds,
-            long deadLetters,
-            long timedMessages,
-            long undecidedTransactions,
-            long logBytes) {}
 
     public ServerResource(Broker broker, Metrics metrics, Identity identity, List<SettingView> settings) {
         this.broker = broker;

@@ -1,8 +1,8 @@
 package io.ternmq.http.api;
 
-import io.ternmq.broker.admin.PartitionView;
-import io.ternmq.broker.admin.TopicView;
-import io.ternmq.broker.admin.Topics;
+import io.ternmq.admin.PartitionView;
+import io.ternmq.admin.TopicAdmin;
+import io.ternmq.admin.TopicView;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
@@ -22,8 +22,8 @@ public final class TopicResource {
     private static final Parameter<Boolean> ALL =
             Parameter.flag("all", "Also lists retry, dead-letter and system topics.");
 
-    private static final Parameter<Topics.Sort> SORT =
-            Parameter.oneOf("sort", Topics.Sort.class, "The sort order; by name by default.");
+    private static final Parameter<TopicAdmin.Sort> SORT =
+            Parameter.oneOf("sort", TopicAdmin.Sort.class, "The sort order; by name by default.");
 
     private TopicResource() {}
 
@@ -44,13 +44,15 @@ public final class TopicResource {
             @Nullable Map<String, String> attributes) {
         static final TopicBody NOTHING = new TopicBody(null, null, null, null, null, null, null);
 
-        Topics.Change change() {
-            return new Topics.Change(partitions, type, compacted, readable, writable, attributes);
+        TopicAdmin.Change change() {
+            return new TopicAdmin.Change(partitions, type, compacted, readable, writable, attributes);
         }
     }
 
     public static List<Operation> operations() {
         return List.of(
+                Operation.get(TOPIC + "/groups", "Lists the groups that have consumed the topic.")
+                        .responds(ResponseSchema.list(TopicAdmin.TopicGroup.class), httpCall -> httpCall.respondList(adminService -> adminService.topics().groups(httpCall.path("topic")))),
                 Operation.get(TOPICS, "Lists topics.")
                         .with(TEXT, ALL, SORT, HttpCall.CURSOR, HttpCall.LIMIT)
                         .requires(RequiredRole.LOGIN)
@@ -90,8 +92,8 @@ public final class TopicResource {
     }
 
     private static void list(HttpCall httpCall) {
-        Topics.Selection selection = new Topics.Selection(httpCall.get(TEXT, ""), httpCall.get(ALL, false));
-        Topics.Sort sort = httpCall.get(SORT, Topics.Sort.NAME);
+        TopicAdmin.Selection selection = new TopicAdmin.Selection(httpCall.get(TEXT, ""), httpCall.get(ALL, false));
+        TopicAdmin.Sort sort = httpCall.get(SORT, TopicAdmin.Sort.NAME);
         var page = httpCall.page();
         httpCall.respondPage(adminService -> adminService.topics().list(selection, sort, page));
     }
@@ -102,14 +104,14 @@ public final class TopicResource {
             throw new ProblemException(Problem.invalidValue("name", "missing", "the topic's name"));
         }
         httpCall.execute(
-                adminService -> adminService.topics().put(body.name, body.change(), Topics.Mode.CREATE),
+                adminService -> adminService.topics().create(body.name, body.change()),
                 topic -> httpCall.json(201, topic));
     }
 
     private static void put(HttpCall httpCall) {
         TopicBody body = httpCall.body(TopicBody.class, TopicBody.NOTHING);
         httpCall.respond(
-                adminService -> adminService.topics().put(httpCall.path("topic"), body.change(), Topics.Mode.PUT));
+                adminService -> adminService.topics().put(httpCall.path("topic"), body.change()));
     }
 
     private static void partitions(HttpCall httpCall) {

@@ -1,6 +1,6 @@
 package io.ternmq.http.api;
 
-import io.ternmq.broker.admin.MessageTrace;
+import io.ternmq.admin.MessageTrace;
 import io.ternmq.http.call.MessageJson;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.ResponseSchema;
@@ -31,7 +31,7 @@ public final class TraceResource {
                 .responds(ResponseSchema.of(TraceJson.class), httpCall -> {
                     var encoding = httpCall.get(MessageResource.ENCODING);
                     httpCall.execute(
-                            adminService -> adminService.traces().trace(httpCall.path("topic"), httpCall.path("id")),
+                            adminService -> adminService.messages().trace(httpCall.path("topic"), httpCall.path("id")),
                             trace -> httpCall.json(new TraceJson(
                                     MessageJson.of(trace.message(), encoding),
                                     trace.groups(),

@@ -1,13 +1,12 @@
 package io.ternmq.http.api;
 
-import io.ternmq.broker.account.AccountChange;
-import io.ternmq.broker.account.Grant;
-import io.ternmq.broker.account.Right;
-import io.ternmq.broker.account.Role;
-import io.ternmq.broker.admin.AccountView;
-import io.ternmq.broker.admin.Accounts;
-import io.ternmq.broker.admin.TokenView;
-import io.ternmq.broker.admin.Topics;
+import io.ternmq.admin.AccountAdmin;
+import io.ternmq.admin.AccountChange;
+import io.ternmq.admin.AccountView;
+import io.ternmq.admin.Grant;
+import io.ternmq.admin.Right;
+import io.ternmq.admin.Role;
+import io.ternmq.admin.TokenView;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
@@ -163,7 +162,7 @@ public final class UserResource {
                             Grant.Kind kind = httpCall.require(KIND);
                             String pattern = httpCall.require(PATTERN);
                             httpCall.respond(adminService ->
-                                    adminService.accounts().revoke(httpCall.path("user"), kind, pattern));
+                                    adminService.accounts().revoke(httpCall.path("user"), new Grant.Resource(kind, pattern)));
                         }),
                 Operation.get(TOKENS, "Lists API tokens, oldest first, without their secret values.")
                         .with(OF_USER)
@@ -186,17 +185,12 @@ public final class UserResource {
                         .requires(RequiredRole.ADMIN)
                         .responds(
                                 ResponseSchema.NOTHING,
-                                httpCall -> httpCall.execute(
-                                        adminService -> {
-                                            adminService.accounts().deleteToken(httpCall.path("token"));
-                                            return true;
-                                        },
-                                        deleted -> httpCall.noContent())));
+                                httpCall -> httpCall.respondNoContent(adminService -> adminService.accounts().deleteToken(httpCall.path("token")))));
     }
 
     private static void put(HttpCall httpCall) {
         AccountChange change = httpCall.body(UserBody.class).change();
-        httpCall.respond(adminService -> adminService.accounts().put(httpCall.path("user"), change, Topics.Mode.PUT));
+        httpCall.respond(adminService -> adminService.accounts().put(httpCall.path("user"), change, AccountAdmin.Mode.PUT));
     }
 
     private static void createToken(HttpCall httpCall) {
@@ -212,7 +206,7 @@ public final class UserResource {
                 : Instant.ofEpochMilli(httpCall.timeMs()).plus(lifetime);
         httpCall.execute(
                 adminService -> {
-                    Accounts.NewToken created = adminService.accounts().createToken(user, label, end);
+                    AccountAdmin.NewToken created = adminService.accounts().createToken(user, label, end);
                     return new NewToken(
                             created.token(),
                             created.view().id(),

@@ -1,9 +1,10 @@
 package io.ternmq.http.call;
 
 import io.netty.buffer.Unpooled;
+import io.ternmq.admin.AdminException;
+import io.ternmq.admin.AuditAdmin;
+import io.ternmq.admin.Page;
 import io.ternmq.broker.admin.AdminService;
-import io.ternmq.broker.admin.Audit;
-import io.ternmq.broker.admin.Page;
 import io.ternmq.broker.request.Callback;
 import io.ternmq.broker.request.Client;
 import io.ternmq.shard.command.RejectedException;
@@ -264,6 +265,14 @@ public final class HttpCall {
         execute(request, this::json);
     }
 
+    /** Runs an admin request that has no result and responds with 204 No Content. */
+    public void respondNoContent(Consumer<AdminService> request) {
+        execute(adminService -> {
+            request.accept(adminService);
+            return true;
+        }, done -> noContent());
+    }
+
     /** Runs an admin request and responds with the resulting list. */
     public void respondList(Function<AdminService, List<?>> request) {
         execute(request, items -> json(Map.of("items", items)));
@@ -413,7 +422,7 @@ public final class HttpCall {
                 .whenComplete((written, failure) -> loop.runOnContext(nothing -> {
                     if (failure != null) {
                         LOG.warn(
-                                "Failed to write the audit entry to {}: {}: {}", Audit.TOPIC, line, failure.toString());
+                                "Failed to write the audit entry to {}: {}: {}", AuditAdmin.TOPIC, line, failure.toString());
                     }
                     write(status, type, responseBody);
                 }));
@@ -434,6 +443,9 @@ public final class HttpCall {
     private Problem problemOf(Throwable failure) {
         if (failure instanceof ProblemException invalid) {
             return invalid.problem();
+        }
+        if (failure instanceof AdminException rejected) {
+            return Problem.of(rejected);
         }
         if (failure instanceof RejectedException rejected) {
             return Problem.of(rejected);

@@ -1,6 +1,6 @@
 package io.ternmq.http.call;
 
-import io.ternmq.broker.admin.MessageView;
+import io.ternmq.admin.MessageView;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Map;
@@ -46,8 +46,7 @@ public record MessageJson(
         return new MessageJson(
                 message.id(),
                 message.offsetId(),
-                message.topic(),
-                null,
+                message.topic(), message.broker(),
                 message.partition(),
                 message.offset(),
                 message.key(),

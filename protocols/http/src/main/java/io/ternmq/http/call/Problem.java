@@ -1,9 +1,9 @@
 package io.ternmq.http.call;
 
-import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.admin.AdminException;
+import io.ternmq.broker.admin.AdminErrors;
 import io.ternmq.shard.command.RejectedException;
 import io.vertx.core.http.HttpServerResponse;
-import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -49,22 +49,15 @@ public record Problem(
         return value;
     }
 
-    /** Maps a broker rejection to an HTTP problem. */
     public static Problem of(RejectedException rejection) {
-        ErrorCode errorCode = rejection.errorCode();
-        String kind = errorCode.name().toLowerCase(Locale.ROOT).replace('_', '-');
-        String detail =
-                rejection.detail().replaceFirst("^queueId: ", "partition: "); // this API calls queues partitions
+        return of(AdminErrors.of(rejection));
+    }
+
+    public static Problem of(AdminException rejection) {
+        String detail = rejection.detail().replaceFirst("^queueId: ", "partition: "); // this API calls queues partitions
         Matcher validationError = VALIDATION_ERROR.matcher(detail);
         boolean isValidationError = validationError.matches();
-        return new Problem(
-                TYPE_PREFIX + kind,
-                title(errorCode.kind()),
-                status(errorCode),
-                detail,
-                isValidationError ? validationError.group(1) : null,
-                isValidationError ? validationError.group(2) : null,
-                isValidationError ? validationError.group(3) : null);
+        return new Problem(TYPE_PREFIX + rejection.code(), title(rejection), status(rejection), detail, isValidationError ? validationError.group(1) : null, isValidationError ? validationError.group(2) : null, isValidationError ? validationError.group(3) : null);
     }
 
     /** Returns whether the request may succeed if retried shortly. */
@@ -82,14 +75,14 @@ public record Problem(
         }
     }
 
-    private static int status(ErrorCode errorCode) {
-        if (errorCode == ErrorCode.TOO_LARGE) {
+    private static int status(AdminException rejection) {
+        if (rejection.code().equals("too-large")) {
             return 413;
         }
-        if (errorCode == ErrorCode.UNAUTHENTICATED) {
+        if (rejection.code().equals("unauthenticated")) {
             return 401;
         }
-        return switch (errorCode.kind()) {
+        return switch (rejection.kind()) {
             case INVALID -> 400;
             case FORBIDDEN -> 403;
             case NOT_FOUND -> 404;
@@ -98,8 +91,14 @@ public record Problem(
         };
     }
 
-    private static String title(ErrorCode.Kind kind) {
-        return switch (kind) {
+    private static String title(AdminException rejection) {
+        if (rejection.code().equals(AdminException.SHARD_UNREACHABLE)) {
+            return "Part of the cluster is unreachable";
+        }
+        if (rejection.code().equals(AdminException.PARTLY_DONE)) {
+            return "Only part of the cluster applied the change; retry the request";
+        }
+        return switch (rejection.kind()) {
             case INVALID -> "Invalid request";
             case FORBIDDEN -> "Permission denied";
             case NOT_FOUND -> "Not found";

@@ -1,5 +1,6 @@
 package io.ternmq.http.history;
 
+import io.ternmq.admin.HistoryMetric;
 import io.ternmq.broker.admin.AdminService;
 import io.ternmq.broker.admin.Backlog;
 import io.ternmq.broker.core.Broker;

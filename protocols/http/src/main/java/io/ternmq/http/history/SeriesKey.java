@@ -1,5 +1,7 @@
 package io.ternmq.http.history;
 
+import io.ternmq.admin.HistoryMetric;
+
 /**
  * Identifies a time series.
  *

@@ -1,6 +1,6 @@
 package io.ternmq.http.messaging;
 
-import io.ternmq.broker.admin.MessageView;
+import io.ternmq.broker.admin.MessageViews;
 import io.ternmq.broker.receive.ReceiveCollector;
 import io.ternmq.broker.receive.ReceiveOutcome;
 import io.ternmq.broker.request.MemoryLimit;
@@ -72,7 +72,7 @@ final class ReceiveResponseBuilder implements ReceiveCollector {
                 LeaseText.of(queue, entry.offset(), popTimeMs),
                 Instant.ofEpochMilli(popTimeMs + leaseMs),
                 entry.reconsumeTimes() + 1,
-                MessageJson.of(MessageView.of(record, Integer.MAX_VALUE), encoding)));
+                MessageJson.of(MessageViews.of(record, Integer.MAX_VALUE, null), encoding)));
         bytes += entry.length();
         return LeasedMessageSink.Result.TAKEN;
     }

@@ -1,7 +1,7 @@
 package io.ternmq.http.shards;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.ternmq.alert.rule.Reading;
+import io.ternmq.admin.Reading;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.request.MemoryLimit;
 import io.ternmq.http.call.HttpCall;

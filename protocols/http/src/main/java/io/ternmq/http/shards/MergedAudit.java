@@ -3,7 +3,7 @@ package io.ternmq.http.shards;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.ternmq.broker.admin.Audit;
+import io.ternmq.admin.AuditAdmin;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Json;
 import io.ternmq.http.call.ProblemException;
@@ -21,7 +21,7 @@ final class MergedAudit implements ClusterOperation {
 
     @Override
     public CompletableFuture<ClusterResponse> execute(Shards cluster, ShardRequest request) {
-        ShardRequest lines = request.withPath(HttpCall.BASE + "/topics/" + Audit.TOPIC + "/messages")
+        ShardRequest lines = request.withPath(HttpCall.BASE + "/topics/" + AuditAdmin.TOPIC + "/messages")
                 .with("encoding", "json");
         return messages.execute(cluster, lines)
                 .thenApply(MergedAudit::toEntries)

@@ -3,7 +3,7 @@ package io.ternmq.http.shards;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.ternmq.http.api.DeadLetterResource;
+import io.ternmq.admin.DeadLetterAdmin;
 import io.ternmq.http.call.Json;
 import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
@@ -73,9 +73,9 @@ final class MergedJobs {
         JsonNode ids = request.body().length() == 0
                 ? Json.mapper().createObjectNode()
                 : Json.read(request.body().getBytes(), JsonNode.class).path("ids");
-        if (ids.isArray() && (ids.isEmpty() || ids.size() > DeadLetterResource.IDS_MAX)) {
+        if (ids.isArray() && (ids.isEmpty() || ids.size() > DeadLetterAdmin.IDS_MAX)) {
             throw new ProblemException(
-                    Problem.invalidValue("ids", ids.size() + " ids", "1.." + DeadLetterResource.IDS_MAX));
+                    Problem.invalidValue("ids", ids.size() + " ids", "1.." + DeadLetterAdmin.IDS_MAX));
         }
         return ids.isArray()
                 ? startSome(cluster, request, (ArrayNode) ids)

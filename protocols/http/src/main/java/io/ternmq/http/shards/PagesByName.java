@@ -2,7 +2,7 @@ package io.ternmq.http.shards;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.ternmq.broker.admin.Page;
+import io.ternmq.admin.Page;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Json;
 import java.util.ArrayList;

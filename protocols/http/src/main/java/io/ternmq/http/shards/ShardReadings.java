@@ -1,6 +1,6 @@
 package io.ternmq.http.shards;
 
-import io.ternmq.alert.rule.Reading;
+import io.ternmq.admin.Reading;
 import io.ternmq.broker.request.MemoryLimit;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Json;

@@ -2,13 +2,13 @@ package io.ternmq.remoting.admin;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
-import io.ternmq.broker.account.AccountChange;
-import io.ternmq.broker.account.Grant;
-import io.ternmq.broker.account.Role;
-import io.ternmq.broker.admin.AccountView;
+import io.ternmq.admin.AccountAdmin;
+import io.ternmq.admin.AccountChange;
+import io.ternmq.admin.AccountView;
+import io.ternmq.admin.Grant;
+import io.ternmq.admin.Role;
+import io.ternmq.admin.TokenView;
 import io.ternmq.broker.admin.Accounts;
-import io.ternmq.broker.admin.TokenView;
-import io.ternmq.broker.admin.Topics;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.remoting.body.JsonObjectBody;
@@ -49,18 +49,18 @@ public final class AccountHandler implements RemotingHandler {
         return switch (action) {
             case "list" -> users(accounts.list());
             case "get" -> users(List.of(accounts.get(name)));
-            case "create" -> users(List.of(accounts.put(name, change(fields), Topics.Mode.CREATE)));
-            case "change" -> users(List.of(accounts.put(name, change(fields), Topics.Mode.CHANGE)));
-            case "put" -> users(List.of(accounts.put(name, change(fields), Topics.Mode.PUT)));
+            case "create" -> users(List.of(accounts.put(name, change(fields), AccountAdmin.Mode.CREATE)));
+            case "change" -> users(List.of(accounts.put(name, change(fields), AccountAdmin.Mode.CHANGE)));
+            case "put" -> users(List.of(accounts.put(name, change(fields), AccountAdmin.Mode.PUT)));
             case "delete" -> users(List.of(accounts.delete(name)));
             case "grant" -> users(List.of(accounts.grant(name, Grant.parse(field(fields, "grant")))));
             case "revoke" -> {
                 Grant.Resource resource = Grant.Resource.parse(field(fields, "on"));
-                yield users(List.of(accounts.revoke(name, resource.kind(), resource.pattern())));
+                yield users(List.of(accounts.revoke(name, resource)));
             }
             case "list-tokens" -> tokens(accounts.tokens(name.isEmpty() ? null : name));
             case "create-token" -> {
-                Accounts.NewToken created =
+                AccountAdmin.NewToken created =
                         accounts.createToken(name, fields.getOrDefault("label", ""), time(fields.get("expires")));
                 yield tokens(List.of(created.view())).with("token", created.token());
             }

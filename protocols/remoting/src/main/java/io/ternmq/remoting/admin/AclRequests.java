@@ -1,10 +1,10 @@
 package io.ternmq.remoting.admin;
 
-import io.ternmq.broker.account.AccountChange;
-import io.ternmq.broker.account.Grant;
-import io.ternmq.broker.admin.AccountView;
+import io.ternmq.admin.AccountAdmin;
+import io.ternmq.admin.AccountChange;
+import io.ternmq.admin.AccountView;
+import io.ternmq.admin.Grant;
 import io.ternmq.broker.admin.Accounts;
-import io.ternmq.broker.admin.Topics;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.remoting.body.AclBody;
 import io.ternmq.remoting.body.JsonArray;
@@ -25,14 +25,14 @@ public final class AclRequests {
     }
 
     public void createUser(Exchange exchange, RemotingFrame request) {
-        putUser(exchange, request, Topics.Mode.CREATE);
+        putUser(exchange, request, AccountAdmin.Mode.CREATE);
     }
 
     public void updateUser(Exchange exchange, RemotingFrame request) {
-        putUser(exchange, request, Topics.Mode.CHANGE);
+        putUser(exchange, request, AccountAdmin.Mode.CHANGE);
     }
 
-    private void putUser(Exchange exchange, RemotingFrame request, Topics.Mode mode) {
+    private void putUser(Exchange exchange, RemotingFrame request, AccountAdmin.Mode mode) {
         String name = request.getRequired("username");
         AccountChange change = UserRow.parse(request.body()).change();
         context.update(exchange, adminService -> {
@@ -87,10 +87,10 @@ public final class AclRequests {
             AccountView unused;
             if (resource.isEmpty()) {
                 AccountChange nothingGranted = new AccountChange(null, null, null, null, List.of());
-                unused = adminService.accounts().put(name, nothingGranted, Topics.Mode.CHANGE);
+                unused = adminService.accounts().put(name, nothingGranted, AccountAdmin.Mode.CHANGE);
             } else {
                 Grant.Resource subject = AclBody.subject(resource);
-                unused = adminService.accounts().revoke(name, subject.kind(), subject.pattern());
+                unused = adminService.accounts().revoke(name, subject);
             }
         });
     }

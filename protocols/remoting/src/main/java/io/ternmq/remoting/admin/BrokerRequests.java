@@ -92,20 +92,20 @@ public final class BrokerRequests {
         SettingKey key = key(request);
         String value = request.getRequired("value");
         context.update(exchange, adminService -> {
-            String unused = adminService.keyValues().put(key, value);
+            adminService.keyValues().put(key.namespace(), key.key(), value);
         });
     }
 
     public void deleteValue(Exchange exchange, RemotingFrame request) {
         SettingKey key = key(request);
         context.update(exchange, adminService -> {
-            boolean unused = adminService.keyValues().remove(key);
+            boolean unused = adminService.keyValues().remove(key.namespace(), key.key());
         });
     }
 
     public void getValue(Exchange exchange, RemotingFrame request) {
         SettingKey key = key(request);
-        context.runAdmin(exchange, adminService -> adminService.keyValues().get(key), value -> {
+        context.runAdmin(exchange, adminService -> adminService.keyValues().get(key.namespace(), key.key()), value -> {
             if (value.isEmpty()) {
                 exchange.respond(
                         ResponseCode.QUERY_NOT_FOUND, "no value for '" + key.key() + "' in " + key.namespace());
@@ -122,7 +122,7 @@ public final class BrokerRequests {
 
     public void listValues(Exchange exchange, RemotingFrame request) {
         String namespace = request.getRequired("namespace");
-        context.runAdmin(exchange, adminService -> adminService.keyValues().in(namespace), found -> {
+        context.runAdmin(exchange, adminService -> adminService.keyValues().list(namespace), found -> {
             if (found.isEmpty()) {
                 exchange.respond(ResponseCode.QUERY_NOT_FOUND, "no values in the namespace '" + namespace + "'");
             } else {

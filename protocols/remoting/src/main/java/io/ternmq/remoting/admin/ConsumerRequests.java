@@ -3,6 +3,7 @@ package io.ternmq.remoting.admin;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.ternmq.admin.ConsumerTrial;
 import io.ternmq.broker.core.InspectableConsumer;
 import io.ternmq.broker.member.ConsumerGroupView;
 import io.ternmq.broker.member.Member;
@@ -107,13 +108,13 @@ public final class ConsumerRequests {
         }
     }
 
-    private static JsonBody consumeResult(InspectableConsumer.Verdict verdict) {
+    private static JsonBody consumeResult(ConsumerTrial.Verdict verdict) {
         return JsonObjectBody.of("order", false)
                 .with("autoCommit", true)
-                .with("consumeResult", verdict == InspectableConsumer.Verdict.CONSUMED ? "CR_SUCCESS" : "CR_LATER")
+                .with("consumeResult", verdict == ConsumerTrial.Verdict.CONSUMED ? "CR_SUCCESS" : "CR_LATER")
                 .with(
                         "remark",
-                        verdict == InspectableConsumer.Verdict.UNSUPPORTED ? "not supported" : "from gRPC client")
+                        verdict == ConsumerTrial.Verdict.UNSUPPORTED ? "not supported" : "from gRPC client")
                 .with("spentTimeMills", 0);
     }
 

@@ -1,9 +1,9 @@
 package io.ternmq.remoting.admin;
 
+import io.ternmq.admin.OffsetAdmin;
 import io.ternmq.broker.admin.AdminService;
 import io.ternmq.broker.admin.Consumption;
 import io.ternmq.broker.admin.Consumption.PartitionOffsets;
-import io.ternmq.broker.admin.OffsetResets;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.remoting.body.JsonBody;
 import io.ternmq.remoting.body.JsonObjectBody;
@@ -175,7 +175,7 @@ public final class GroupOffsetRequests {
         String topic = request.get("topic");
         context.update(
                 exchange,
-                adminService -> adminService.resets().copy(from, to, topic == null || topic.isBlank() ? null : topic));
+                adminService -> adminService.offsets().copy(to, from, topic == null || topic.isBlank() ? null : topic));
     }
 
     /**
@@ -190,15 +190,15 @@ public final class GroupOffsetRequests {
         long timeMs = request.getLong("timestamp");
         boolean isForced = request.getBoolean("isForce", false);
         boolean isExact = queueId >= 0 && offset >= 0;
-        OffsetResets.Target target = new OffsetResets.Target(
+        OffsetAdmin.Target target = new OffsetAdmin.Target(
                 topic,
                 queueId < 0 ? null : queueId,
-                !isExact && timeMs == TO_THE_END ? OffsetResets.Edge.LATEST : null,
+                !isExact && timeMs == TO_THE_END ? OffsetAdmin.Edge.LATEST : null,
                 isExact || timeMs == TO_THE_END ? null : Instant.ofEpochMilli(timeMs),
                 isExact ? offset : null);
         context.runAdmin(
                 exchange,
-                adminService -> adminService.resets().resetReaders(group, target, isForced || isExact),
+                adminService -> adminService.offsets().resetReaders(group, target, isForced || isExact),
                 result -> {
                     Map<QueueName, Long> offsets = new LinkedHashMap<>();
                     Map<Integer, Long> partitionOffsets = new LinkedHashMap<>();

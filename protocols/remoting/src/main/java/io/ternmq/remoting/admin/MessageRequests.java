@@ -154,7 +154,7 @@ public final class MessageRequests {
         String topic = Objects.requireNonNullElse(request.get("topic"), "");
         String id = Objects.requireNonNullElse(request.get("id"), "");
         context.query(exchange, adminService -> {
-            NextTimers.Found found = adminService.timedMessages().find(topic, id, count);
+            NextTimers.Found found = adminService.timers().find(topic, id, count);
             return JsonObjectBody.of("complete", found.complete())
                     .with("timers", found.timers().stream().map(this::timer).toList());
         });
@@ -178,7 +178,7 @@ public final class MessageRequests {
         context.query(exchange, adminService -> {
             Map<String, JsonBody> counts = new LinkedHashMap<>();
             adminService
-                    .timedMessages()
+                    .timers()
                     .counts()
                     .forEach((topic, count) ->
                             counts.put(topic, JsonObjectBody.of("count", count).with("timeStamp", nowMs)));

@@ -1,9 +1,9 @@
 package io.ternmq.remoting.admin;
 
 import io.netty.buffer.ByteBuf;
-import io.ternmq.broker.core.ConsumerReport;
+import io.ternmq.admin.ConsumerReport;
+import io.ternmq.admin.ConsumerTrial;
 import io.ternmq.broker.core.ConsumerRequestSender;
-import io.ternmq.broker.core.ConsumerTrial;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.OffsetMessageId;
 import io.ternmq.protocol.remoting.LanguageCode;

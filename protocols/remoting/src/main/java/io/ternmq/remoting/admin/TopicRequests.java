@@ -1,7 +1,7 @@
 package io.ternmq.remoting.admin;
 
+import io.ternmq.admin.PartitionView;
 import io.ternmq.broker.admin.Messages;
-import io.ternmq.broker.admin.PartitionView;
 import io.ternmq.broker.member.TopicSubscription;
 import io.ternmq.broker.traffic.Traffic;
 import io.ternmq.protocol.remoting.RemotingFrame;

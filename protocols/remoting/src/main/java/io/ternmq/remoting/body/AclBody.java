@@ -2,9 +2,9 @@ package io.ternmq.remoting.body;
 
 import com.fasterxml.jackson.core.JsonParser;
 import io.netty.buffer.ByteBuf;
-import io.ternmq.broker.account.Grant;
-import io.ternmq.broker.account.Right;
-import io.ternmq.broker.admin.AccountView;
+import io.ternmq.admin.AccountView;
+import io.ternmq.admin.Grant;
+import io.ternmq.admin.Right;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumSet;

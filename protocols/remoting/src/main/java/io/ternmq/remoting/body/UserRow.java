@@ -1,9 +1,9 @@
 package io.ternmq.remoting.body;
 
 import io.netty.buffer.ByteBuf;
-import io.ternmq.broker.account.AccountChange;
-import io.ternmq.broker.account.Role;
-import io.ternmq.broker.admin.AccountView;
+import io.ternmq.admin.AccountChange;
+import io.ternmq.admin.AccountView;
+import io.ternmq.admin.Role;
 import org.jspecify.annotations.Nullable;
 
 /**

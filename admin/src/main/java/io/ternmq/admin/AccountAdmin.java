@@ -1,0 +1,73 @@
+package io.ternmq.admin;
+
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Users, grants and tokens. A change is in effect when it returns. */
+public interface AccountAdmin {
+    /** Returns all users, sorted by name. */
+    @Requires(Role.ADMIN)
+    List<AccountView> list();
+
+    /** Needs the admin role, except for the caller's own account. */
+    @Requires(Role.APPLICATION)
+    AccountView get(String name);
+
+    /** Creates or updates a user. The first user must be an administrator, and one administrator must remain. */
+    @Audited(value = "user put", parameters = {"subject", "what"})
+    @Requires(Role.ADMIN)
+    AccountView put(String name, AccountChange change, Mode mode);
+
+    /** Adds a grant, replacing any grant of the same kind and pattern. */
+    @Audited(value = "user grant", parameters = {"subject", "what"})
+    @Requires(Role.ADMIN)
+    AccountView grant(String name, Grant grant);
+
+    /** Removes the grant with exactly this kind and pattern, or throws if there is none. */
+    @Audited(value = "user revoke", parameters = {"subject", "what"})
+    @Requires(Role.ADMIN)
+    AccountView revoke(String name, Grant.Resource resource);
+
+    /** Deletes a user and the user's tokens, and returns the deleted user. */
+    @Audited("user delete")
+    @Requires(Role.ADMIN)
+    AccountView delete(String name);
+
+    /** Returns the tokens of a user, or of all users if null, oldest first. */
+    @Requires(Role.ADMIN)
+    List<TokenView> tokens(@Nullable String user);
+
+    /** @param expiresAt null for never */
+    @Audited(value = "token create", parameters = {"subject", "label", "expiresAt"})
+    @Requires(Role.ADMIN)
+    NewToken createToken(String user, String label, @Nullable Instant expiresAt);
+
+    /** Returns the deleted token. */
+    @Audited("token delete")
+    @Requires(Role.ADMIN)
+    TokenView deleteToken(String id);
+
+    /** Whether the user may or must already exist. */
+    enum Mode {
+        /** Create; rejected if it exists. */
+        CREATE,
+        /** Create or update. */
+        PUT,
+        /** Update; rejected if it does not exist. */
+        CHANGE
+    }
+    /**
+     * A newly created token.
+     *
+     * @param token the secret value, which is revealed only this once
+     * @param view its metadata
+     */
+    record NewToken(String token, TokenView view) {
+        /** Omits the secret. */
+        @Override
+        public String toString() {
+            return view.toString();
+        }
+    }
+}

@@ -1,0 +1,22 @@
+package io.ternmq.admin;
+
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * A user without credentials.
+ *
+ * @param name unique; RocketMQ clients call it the access key
+ * @param role the global role
+ * @param hasPassword whether the user can log in with a password
+ * @param hasSecret whether applications can sign as this user
+ * @param grants permissions in addition to the role
+ */
+public record AccountView(
+        String name,
+        Role role,
+        boolean enabled,
+        boolean hasPassword,
+        boolean hasSecret,
+        List<Grant> grants,
+        Instant createdAt) {}

@@ -1,0 +1,42 @@
+package io.ternmq.admin;
+
+/**
+ * The admin operations, grouped by subject. Every operation blocks until its result is known and a change is durable,
+ * and throws {@link AdminException} if it is rejected. Arguments and results are plain values, and no operation is
+ * overloaded, so that each can be sent to another process as an {@link AdminCall}.
+ */
+public interface AdminAreas {
+    TopicAdmin topics();
+
+    GroupAdmin groups();
+
+    MemberAdmin members();
+
+    OffsetAdmin offsets();
+
+    MessageAdmin messages();
+
+    DeadLetterAdmin deadLetters();
+
+    JobAdmin jobs();
+
+    TimerAdmin timers();
+
+    TransactionAdmin transactions();
+
+    AccountAdmin accounts();
+
+    KeyValueAdmin keyValues();
+
+    ScheduleAdmin schedules();
+
+    AlertAdmin alerts();
+
+    AuditAdmin audit();
+
+    DefinitionAdmin definitions();
+
+    MonitorAdmin monitor();
+
+    ClusterAdmin cluster();
+}

@@ -1,0 +1,48 @@
+package io.ternmq.admin;
+
+import java.lang.reflect.Array;
+import java.lang.reflect.InvocationTargetException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** An operation with its arguments: what is authorized, audited and sent to another process. */
+public record AdminCall(AdminOperation operation, List<@Nullable Object> arguments) {
+    /** Captures the one operation that the function calls, without executing it. Its result must not be used. */
+    public static AdminCall of(Function<AdminAreas, ?> operation) {
+        List<AdminCall> calls = new ArrayList<>();
+        Object unused = operation.apply(new ForwardingAdmin() {
+            @Override
+            protected @Nullable Object invoke(AdminCall call) {
+                calls.add(call);
+                Class<?> type = call.operation.method().getReturnType();
+                return type.isPrimitive() && type != void.class ? Array.get(Array.newInstance(type, 1), 0) : null;
+            }
+        });
+        if (calls.size() != 1) {
+            throw new IllegalArgumentException("operations called: " + calls.size() + " (expected: 1)");
+        }
+        return calls.get(0);
+    }
+
+    /** Executes the call. Returns null for an operation without a result. */
+    public @Nullable Object applyTo(AdminAreas target) {
+        try {
+            return operation.method().invoke(operation.area().invoke(target), arguments.toArray());
+        } catch (InvocationTargetException e) {
+            if (e.getCause() instanceof RuntimeException failure) {
+                throw failure;
+            }
+            throw new IllegalStateException(operation.name() + " failed", e.getCause());
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException(operation.name() + " is not public", e);
+        }
+    }
+
+    /** Omits the arguments, which may be secret. */
+    @Override
+    public String toString() {
+        return operation.name();
+    }
+}

@@ -1,0 +1,63 @@
+package io.ternmq.admin;
+
+/** A rejected admin operation. This is an expected result, so it has no stack trace. */
+public final class AdminException extends RuntimeException {
+    /** The code of an operation that needs a shard which has no reachable leader. */
+    public static final String SHARD_UNREACHABLE = "shard-silent";
+
+    /** The code of a change that only some shards have applied. */
+    public static final String PARTLY_DONE = "partly-done";
+
+    private static final long serialVersionUID = 1L;
+
+    private final Kind kind;
+    private final String code;
+
+    /** Tells the caller what to do. */
+    public enum Kind {
+        INVALID,
+        FORBIDDEN,
+        NOT_FOUND,
+        /** Retry shortly. */
+        BUSY,
+        /** Reads work; changes need an operator's intervention. */
+        READ_ONLY,
+        /** Retry later. A change may have taken effect. */
+        UNAVAILABLE
+    }
+
+    /**
+     * @param code a stable name in lower case with hyphens, such as {@code unknown-topic}
+     * @param detail in the form {@code name: value (expected: ...)}
+     */
+    public AdminException(Kind kind, String code, String detail) {
+        super(detail, null, false, false);
+        this.kind = kind;
+        this.code = code;
+    }
+
+    public static AdminException invalid(String detail) {
+        return new AdminException(Kind.INVALID, "illegal", detail);
+    }
+
+    public static AdminException invalidCursor(String cursor) {
+        return invalid("cursor: " + cursor + " (expected: the 'next' value of the previous page)");
+    }
+
+    /** Rejects an operation that needs a {@link Capability} which the engine lacks. */
+    public static AdminException unsupported(String detail) {
+        return new AdminException(Kind.INVALID, "unsupported", detail);
+    }
+
+    public Kind kind() {
+        return kind;
+    }
+
+    public String code() {
+        return code;
+    }
+
+    public String detail() {
+        return String.valueOf(getMessage());
+    }
+}

@@ -1,0 +1,31 @@
+package io.ternmq.admin;
+
+/** The metric that a rule evaluates. */
+public enum AlertMetric {
+    /** A group's lag in messages. */
+    LAG_MESSAGES(100_000),
+    /** The age of a group's oldest waiting message, in seconds. */
+    LAG_SECONDS(1_800),
+    /** The lag in messages of a group with no connected consumers. */
+    NO_CONSUMER(0),
+    /** The number of a group's messages that were dead-lettered in the last 15 minutes. */
+    DEAD_LETTERS(0),
+    /** The usage of the data disk, in percent. */
+    DISK(90),
+    /** The number of corrupt ranges in the log; a read-only or stopped log exceeds any threshold. */
+    DAMAGE(0),
+    /** How far a topic's send rate in the last minute is below its hourly average, in percent. */
+    RATE_DROP(80),
+    /** 1 if a schedule failed to send its latest message. */
+    FAILED_SCHEDULE(0);
+
+    private final long defaultThreshold;
+
+    AlertMetric(long defaultThreshold) {
+        this.defaultThreshold = defaultThreshold;
+    }
+
+    public long defaultThreshold() {
+        return defaultThreshold;
+    }
+}

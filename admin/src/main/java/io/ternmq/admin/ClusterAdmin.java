@@ -1,0 +1,41 @@
+package io.ternmq.admin;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The nodes of a cluster, and draining. */
+public interface ClusterAdmin {
+    /** Queries every node for its status. The list is empty on a standalone server. */
+    List<NodeStatus> nodes();
+
+    /** Starts to transfer leadership to a reachable node, and returns that node without waiting. */
+    @Audited("cluster transfer")
+    NodeStatus transferLeadership(String address);
+
+    /** Removes a permanently lost node. */
+    @Audited("cluster remove")
+    void removeNode(String address);
+
+    /** Returns whether topics are advertised to RocketMQ producers. */
+    boolean offersWrites();
+
+    /** Drains the server, or advertises its topics again, as a restart also does. */
+    @Audited(value = "server writes", parameters = "offered")
+    void offerWrites(boolean offered);
+
+    /**
+     * The status of a node.
+     *
+     * @param address its client address
+     * @param role leader, follower, copies (a learner that is still syncing) or silent (unreachable)
+     * @param behind its lag in Raft log entries, as far as the other nodes know
+     * @param problem why it is unreachable; null if it is reachable
+     * @param has the shards that it replicates; null if there is only one
+     * @param leads the shards that it leads; null if there is only one
+     */
+    record NodeStatus(String address, String role, long behind, long logBytes, @Nullable String problem, @Nullable List<String> has, @Nullable List<String> leads) {
+        public NodeStatus merge(NodeStatus other) {
+            return new NodeStatus(address, role, behind + other.behind, logBytes + other.logBytes, problem, Merges.concatNullable(has, other.has), Merges.concatNullable(leads, other.leads));
+        }
+    }
+}

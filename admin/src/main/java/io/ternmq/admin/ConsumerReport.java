@@ -1,0 +1,65 @@
+package io.ternmq.admin;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A consumer's self-reported runtime status. gRPC clients report only a thread dump.
+ *
+ * @param settings its configuration, under the names its client library uses
+ * @param subscriptions its subscriptions
+ * @param partitions its state per partition
+ * @param topics its throughput per topic
+ * @param threads the thread dump; null if not requested or not provided
+ */
+public record ConsumerReport(
+        Map<String, String> settings,
+        List<Wanted> subscriptions,
+        List<Held> partitions,
+        List<Pace> topics,
+        @Nullable String threads) {
+    /**
+     * A subscription.
+     *
+     * @param filter tags or an SQL expression; * matches everything
+     */
+    public record Wanted(String topic, String filter) {}
+
+    /**
+     * The consumer's state for one partition.
+     *
+     * @param committedOffset the offset it reports; null if it consumes by lease
+     * @param heldMessages messages fetched but not yet processed
+     * @param locked whether it holds the lock for ordered consumption
+     * @param dropped whether it has released the partition
+     * @param lastAsked the time of its last fetch; null if none
+     * @param lastConsumed when it last processed a message; null if never
+     */
+    public record Held(
+            String topic,
+            int partition,
+            @Nullable Long committedOffset,
+            long heldMessages,
+            boolean locked,
+            boolean dropped,
+            @Nullable Instant lastAsked,
+            @Nullable Instant lastConsumed) {}
+
+    /**
+     * The consumer's throughput on a topic, as measured by its client library.
+     *
+     * @param gotPerSecond the fetch rate in messages
+     * @param handlingMs the processing time per message
+     * @param answerMs the server's response time, including long polling
+     */
+    public record Pace(
+            String topic,
+            double gotPerSecond,
+            double consumedPerSecond,
+            double failedPerSecond,
+            long failedLastHour,
+            double handlingMs,
+            double answerMs) {}
+}

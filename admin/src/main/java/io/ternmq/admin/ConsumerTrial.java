@@ -1,0 +1,22 @@
+package io.ternmq.admin;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The result of making a consumer consume a message directly.
+ *
+ * @param detail extra information from the consumer, such as its exception; may be null
+ * @param tookMs the processing time; null if not reported
+ */
+public record ConsumerTrial(
+        Verdict verdict,
+        @Nullable String detail,
+        @Nullable Long tookMs) {
+    /** The consumer's result. */
+    public enum Verdict {
+        CONSUMED,
+        FAILED,
+        /** The consumer does not support consuming directly. */
+        UNSUPPORTED
+    }
+}

@@ -1,0 +1,79 @@
+package io.ternmq.admin;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Messages that have used up their retries. An operation on a group that never had any throws. */
+public interface DeadLetterAdmin {
+    /** The maximum number of ids in one {@link Redrive}. */
+    int IDS_MAX = 1_000;
+
+    /** Returns the groups that have dead letters, sorted by name. */
+    List<Summary> summaries();
+
+    /** Returns a page of the group's dead letters, with bodies truncated to {@code bodyBytesMax}. */
+    Page<DeadLetter> list(String group, boolean newestFirst, MessageQuery.Filter filter, Page.Request page, int bodyBytesMax);
+
+    /**
+     * Searches dead letters, newest first. With a filter, a page may be empty and still have a next page.
+     *
+     * @param group null for all groups
+     */
+    Page<DeadLetter> search(@Nullable String group, MessageQuery.Filter filter, Page.Request page);
+
+    /** @param id the producer's message id or the offset id */
+    DeadLetter get(String group, String id);
+
+    /** Sends a dead letter to its original topic again, marks it as redriven, and returns it as it was before. */
+    @Audited(value = "dlq redrive", parameters = {"subject", "id", "*"})
+    DeadLetter redrive(String group, String id, MessageAdmin.Edit edit);
+
+    /** The same as {@link #redrive}, under the name that the command line's audit entries have. */
+    @Audited(value = "dlq edit", parameters = {"subject", "id", "*"})
+    default DeadLetter edit(String group, String id, MessageAdmin.Edit edit) {
+        return redrive(group, id, edit);
+    }
+
+    /** Starts a job that redrives many dead letters. Track it through {@link JobAdmin}. */
+    @Audited("dlq redrive")
+    JobAdmin.Job startRedrive(String group, Redrive redrive);
+
+    /** Deletes all of a group's dead letters and returns the previous counts. */
+    @Audited("dlq purge")
+    Summary purge(String group);
+
+    /**
+     * A group's dead-letter counts.
+     *
+     * @param count the retained dead letters
+     * @param left those not yet redriven
+     */
+    record Summary(String group, long count, long left) {
+        public Summary merge(Summary other) {
+            return new Summary(group, count + other.count, left + other.left);
+        }
+    }
+
+    /**
+     * A dead letter.
+     *
+     * @param originTopic its original topic; null if unknown
+     */
+    record DeadLetter(
+            String group, MessageView message, @Nullable String originTopic, boolean isRedriven) {}
+
+    /**
+     * The options of a redrive job.
+     *
+     * @param ids the dead letters to redrive, in this order; null for all that were not redriven yet, oldest first
+     * @param perSecond the rate limit in each shard
+     * @param jobId the id under which all shards run the job; null to have one chosen
+     */
+    record Redrive(@Nullable List<String> ids, int perSecond, @Nullable Long jobId) {
+        public Redrive {
+            if (ids != null && (ids.isEmpty() || ids.size() > IDS_MAX)) {
+                throw AdminException.invalid("ids: " + ids.size() + " ids (expected: 1.." + IDS_MAX + ")");
+            }
+        }
+    }
+}

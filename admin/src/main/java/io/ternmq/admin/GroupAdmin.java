@@ -1,0 +1,93 @@
+package io.ternmq.admin;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Consumer groups. An operation on a group that does not exist throws, unless it says otherwise. */
+public interface GroupAdmin {
+    /** @param text a case-insensitive substring of the name; empty for all */
+    Page<GroupView> list(String text, Sort sort, Page.Request page);
+
+    /** Returns the group with its offsets per partition. */
+    @Requires(Role.APPLICATION)
+    GroupView get(String name);
+
+    /** Returns the group's open lanes, sorted by topic and name. */
+    @Requires(Role.APPLICATION)
+    List<LaneView> lanes(String name);
+
+    /** Creates or updates a group. */
+    @Audited("group set")
+    @Requires(Role.APPLICATION)
+    GroupView put(String name, Change change);
+
+    /** Deletes a group and its offsets, but not its dead letters, and returns its last state. */
+    @Audited("group delete")
+    @Requires(Role.APPLICATION)
+    GroupView delete(String name);
+
+    /** Deletes a group, and returns whether it existed. */
+    @Audited(value = "group delete", parameters = {"subject", "withOffsets"})
+    @Requires(Role.APPLICATION)
+    boolean remove(String name, boolean withOffsets);
+
+    @Requires(Role.APPLICATION)
+    Settings settings(String name);
+
+    /** Returns the settings of all groups, sorted by name. */
+    List<Settings> allSettings();
+
+    /** Creates a group or replaces all its settings. */
+    @Audited(value = "group set", parameters = "*")
+    @Requires(Role.APPLICATION)
+    void replace(Settings settings);
+
+    enum Sort {
+        NAME,
+        /** Highest lag first. */
+        LAG
+    }
+
+    /** An open lane of a group on a topic. */
+    record LaneView(String topic, String lane) {}
+
+    /**
+     * A partial update of a group. A null component keeps the current or default value.
+     *
+     * @param retriesMax the number of redeliveries before a message is dead-lettered
+     * @param attributes settings to add; an empty value removes a setting
+     */
+    record Change(
+            @Nullable Boolean consumeEnabled,
+            @Nullable Boolean broadcastEnabled,
+            @Nullable Boolean ordered,
+            @Nullable Integer retriesMax,
+            @Nullable Backoff retryDelays,
+            @Nullable Map<String, String> attributes) {}
+
+    /**
+     * A group's settings as RocketMQ's tools know them.
+     *
+     * @param retryQueues the number of partitions of the retry topic
+     * @param notifyMembers whether members are notified immediately when one joins or leaves
+     */
+    record Settings(String name, boolean consumeEnabled, boolean broadcastEnabled, boolean ordered, int retryQueues, int retriesMax, boolean notifyMembers, Map<String, String> attributes, Backoff retryDelays) {}
+
+    /**
+     * The delays before retries: a list, exponential, or neither for RocketMQ's delay levels.
+     *
+     * @param delaysMs as RocketMQ counts: the first retry uses the third entry, and the last entry repeats
+     * @param multiplier 0 unless the delays are exponential
+     */
+    record Backoff(@Nullable List<Long> delaysMs, long initialMs, long maxMs, long multiplier) {
+        public static final Backoff CLASSIC = new Backoff(null, 0, 0, 0);
+
+        /** Returns the backoff whose first retry uses the first of these delays. */
+        public static Backoff of(List<Long> retryDelaysMs) {
+            List<Long> unused = retryDelaysMs.isEmpty() ? List.of() : Collections.nCopies(2, retryDelaysMs.get(0));
+            return new Backoff(Merges.concat(unused, retryDelaysMs), 0, 0, 0);
+        }
+    }
+}

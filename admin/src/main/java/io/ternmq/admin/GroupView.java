@@ -1,0 +1,76 @@
+package io.ternmq.admin;
+
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A consumer group.
+ *
+ * @param members the number of connected consumers
+ * @param lagMessages the lag over all topics
+ * @param lagSeconds the age of the oldest waiting message; 0 if there is none
+ * @param givenPerSecond the delivery rate over the last minute
+ * @param deadLetters the number of dead letters, including redriven ones
+ * @param consumeEnabled whether its members may consume
+ * @param broadcastEnabled whether broadcast consumption is allowed
+ * @param ordered whether it is declared to consume in order
+ * @param retriesMax the number of redeliveries before a message is dead-lettered
+ * @param retryDelays the delays of the first few retries
+ * @param attributes its settings by name
+ */
+public record GroupView(
+        String name,
+        int members,
+        long lagMessages,
+        long lagSeconds,
+        double givenPerSecond,
+        long deadLetters,
+        boolean consumeEnabled,
+        boolean broadcastEnabled,
+        boolean ordered,
+        int retriesMax,
+        List<String> retryDelays,
+        Map<String, String> attributes,
+        List<TopicProgress> topics) {
+
+    /** Clients connect to all shards, so members are not summed. */
+    public GroupView merge(GroupView other) {
+        return new GroupView(name, Math.max(members, other.members), lagMessages + other.lagMessages, Math.max(lagSeconds, other.lagSeconds), givenPerSecond + other.givenPerSecond, deadLetters + other.deadLetters, consumeEnabled, broadcastEnabled, ordered, retriesMax, retryDelays, attributes, Merges.byKey(Merges.concat(topics, other.topics).stream(), TopicProgress::topic, TopicProgress::merge));
+    }
+
+
+    /**
+     * A group's lag on a topic.
+     *
+     * @param lagSeconds the age of the oldest waiting message; 0 if there is none
+     * @param filter the subscription filter; null while no member is connected
+     * @param partitions the details per partition; null in a list of groups
+     */
+    public record TopicProgress(
+            String topic,
+            long lagMessages,
+            long lagSeconds,
+            @Nullable String filter,
+            @Nullable List<PartitionProgress> partitions) {
+        TopicProgress merge(TopicProgress other) {
+            return new TopicProgress(topic, lagMessages + other.lagMessages, Math.max(lagSeconds, other.lagSeconds), filter == null ? other.filter : filter, Merges.concatNullable(partitions, other.partitions));
+        }
+    }
+
+    /**
+     * A group's lag on a partition.
+     *
+     * @param offset the committed offset; null if there is none
+     * @param endOffset the offset that the next message will get
+     * @param lagSeconds the age of the oldest waiting message; 0 if there is none
+     * @param reader host and port of the member that pulls the partition by offset; null if there is none
+     */
+    public record PartitionProgress(
+            int partition,
+            @Nullable Long offset,
+            long endOffset,
+            long lagMessages,
+            long lagSeconds,
+            @Nullable String reader, @Nullable String broker) {}
+}

@@ -1,0 +1,63 @@
+package io.ternmq.admin;
+
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Long-running operations. Jobs survive neither a restart nor a leader change. */
+public interface JobAdmin {
+    /** Returns the running and recently finished jobs, newest first. */
+    List<Job> list();
+
+    Job get(long id);
+
+    /** Returns the outcomes of the job's first 1,000 steps in each shard. */
+    List<StepOutcome> outcomes(long id);
+
+    /** Stops a job. Completed steps are not undone. */
+    @Audited("job stop")
+    Job stop(long id);
+
+    enum State {
+        RUNNING,
+        /** All steps were attempted. */
+        DONE,
+        /** Stopped by an operator. */
+        STOPPED,
+        /** Aborted by an error. */
+        FAILED
+    }
+
+    /**
+     * The status of a job.
+     *
+     * @param name its description
+     * @param total the number of steps at the start
+     * @param done the successful steps
+     * @param failed the failed steps
+     * @param failures the reasons of the first failures
+     */
+    record Job(
+            long id,
+            String name,
+            State state,
+            long total,
+            long done,
+            long failed,
+            List<String> failures,
+            Instant started) {
+        private static final List<State> PRECEDENCE = List.of(State.RUNNING, State.FAILED, State.STOPPED, State.DONE);
+
+        public Job merge(Job other) {
+            return new Job(id, name, PRECEDENCE.indexOf(state) <= PRECEDENCE.indexOf(other.state) ? state : other.state, total + other.total, done + other.done, failed + other.failed, Merges.concat(failures, other.failures), started);
+        }
+    }
+
+    /**
+     * The outcome of a step.
+     *
+     * @param subject such as a message id
+     * @param problem why the step failed; null if it succeeded
+     */
+    record StepOutcome(String subject, @Nullable String problem, @Nullable String broker) {}
+}

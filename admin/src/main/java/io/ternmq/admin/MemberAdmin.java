@@ -1,0 +1,41 @@
+package io.ternmq.admin;
+
+import java.util.List;
+
+/** Connected clients. A client that is connected to several shards is listed once. */
+public interface MemberAdmin {
+    /** Returns the group's consumers, or throws if the group does not exist. */
+    @Requires(Role.APPLICATION)
+    List<MemberView> ofGroup(String group);
+
+    /**
+     * Returns consumers and producers. A client appears once per group.
+     *
+     * @param group empty for all
+     */
+    Page<MemberView> list(String group, Page.Request page);
+
+    /** Asks a member for its runtime status. Throws if it is not connected or does not respond. */
+    ConsumerReport describe(String group, String clientId, boolean withThreads);
+
+    /** Makes a member consume a message directly, without changing the group's offsets. */
+    @Audited(value = "member consume", parameters = {"subject", "client", "topic", "id"})
+    ConsumerTrial consume(String group, String clientId, String topic, String id);
+
+    /**
+     * Sets how a group's RocketMQ push consumers consume a topic.
+     *
+     * @param shared in lease mode, the number of other members that a member shares its partitions with; 0 for all
+     */
+    @Audited(value = "group mode", parameters = {"subject", "topic", "mode", "shared"})
+    @Requires(Role.APPLICATION)
+    void setMode(String group, String topic, Mode mode, int shared);
+
+    /** The consumption mode. */
+    enum Mode {
+        /** Each member reads its assigned partitions and commits offsets (pull). */
+        OFFSET,
+        /** Each member receives from all partitions and acknowledges individual messages (POP). */
+        LEASE
+    }
+}

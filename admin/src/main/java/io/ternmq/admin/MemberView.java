@@ -1,0 +1,38 @@
+package io.ternmq.admin;
+
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A client in a group.
+ *
+ * @param address its remote host and port
+ * @param language the language of its client library
+ * @param version its protocol-specific version number
+ * @param since when it joined its first group; null if it has just left
+ * @param addresses its address as each shard sees it; null if there is only one shard
+ */
+public record MemberView(
+        String group,
+        Role role,
+        String clientId,
+        String address,
+        String language,
+        int version,
+        @Nullable Instant since, @Nullable List<String> addresses) {
+
+    public MemberView merge(MemberView other) {
+        return new MemberView(group, role, clientId, address, language, version, since, Merges.concatNullable(addresses, other.addresses));
+    }
+
+    /** Returns what identifies the client in all shards, and sorts it. */
+    public String key() {
+        return group + ' ' + role + ' ' + clientId;
+    }
+
+    public enum Role {
+        CONSUMER,
+        PRODUCER
+    }
+}

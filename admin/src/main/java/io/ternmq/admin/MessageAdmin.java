@@ -1,0 +1,58 @@
+package io.ternmq.admin;
+
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Stored messages. An id is the producer's message id or an offset id. */
+public interface MessageAdmin {
+    /**
+     * Browses a topic in store-time order. The scan per page is limited, so a filtered page may be empty and still have
+     * a next page. With several shards, a query with an offset needs one shard.
+     */
+    Page<MessageView> browse(MessageQuery query, Page.Request page);
+
+    /**
+     * Returns the messages stored since the cursor was issued. An empty cursor yields only a cursor at the end.
+     *
+     * @param query must be oldest first
+     */
+    Tail tail(MessageQuery query, String cursor, int limit);
+
+    /** Returns the whole message, or throws if the topic does not have it. */
+    MessageView get(String topic, String id);
+
+    /** Returns the topic's messages with this key, newest first. */
+    List<MessageView> byKey(String topic, String key, int countMax, int bodyBytesMax);
+
+    /** Finds an id or a key in all topics, newest first. Throws if there are too many topics. */
+    List<MessageView> search(String text, int countMax, int bodyBytesMax);
+
+    MessageTrace trace(String topic, String id);
+
+    /** Resends a message under a new id, to all groups of the topic. */
+    @Audited(value = "message resend", parameters = {"subject", "id", "*"})
+    SentMessage resend(String topic, String id, Edit edit);
+
+    /**
+     * Newly arrived messages.
+     *
+     * @param items oldest first
+     * @param cursor to pass to the next call
+     */
+    record Tail(List<MessageView> items, String cursor) {}
+    /**
+     * Changes to apply when a message is resent. A null component is left unchanged.
+     *
+     * @param topic a different target topic
+     * @param body a replacement body
+     * @param properties additional properties, under their wire names; an empty value removes a property
+     */
+    @SuppressWarnings("ArrayRecordComponent")
+    record Edit(
+            @Nullable String topic,
+            byte @Nullable [] body,
+            @Nullable Map<String, String> properties) {
+        public static final Edit NONE = new Edit(null, null, null);
+    }
+}

@@ -1,0 +1,47 @@
+package io.ternmq.admin;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A stored message.
+ *
+ * @param id the producer-assigned id, or else the offset id
+ * @param offsetId the id that encodes its log position
+ * @param key its keys, separated by spaces; null if none
+ * @param tag null if none
+ * @param sent the creation time by the producer's clock
+ * @param stored the store time
+ * @param sender host and port of the producer
+ * @param attempts the number of failed deliveries
+ * @param properties user and system properties
+ * @param bodyBytes the length of the whole body
+ * @param body decompressed if possible, and truncated if requested
+ * @param packed whether the body is still compressed, with an unsupported codec
+ * @param broker the shard; null if there is only one
+ */
+@SuppressWarnings("ArrayRecordComponent")
+public record MessageView(
+        String id,
+        String offsetId,
+        String topic,
+        int partition,
+        long offset,
+        @Nullable String key,
+        @Nullable String tag,
+        Instant sent,
+        Instant stored,
+        String sender,
+        int attempts,
+        Map<String, String> properties,
+        int bodyBytes,
+        byte[] body,
+        boolean packed, @Nullable String broker) {
+
+
+    public List<String> keys() {
+        return key == null ? List.of() : List.of(key.split(" ", -1));
+    }
+}

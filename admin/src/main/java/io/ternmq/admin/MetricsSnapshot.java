@@ -1,0 +1,44 @@
+package io.ternmq.admin;
+
+import java.util.List;
+
+/**
+ * The metrics of one shard.
+ *
+ * @param process identifies the process that serves the shard
+ * @param families the shard's metrics
+ * @param processFamilies the metrics of that process, which are the same for all its shards
+ */
+public record MetricsSnapshot(String broker, String process, List<Family> families, List<Family> processFamilies) {
+    /** The kinds of Prometheus metrics. */
+    public enum Type {
+        COUNTER,
+        GAUGE,
+        HISTOGRAM
+    }
+
+    /**
+     * A metric with all its series.
+     *
+     * @param name without a suffix such as {@code _total}
+     */
+    public record Family(String name, Type type, String help, List<Sample> samples) {}
+
+    /**
+     * A series.
+     *
+     * @param suffix appended to the family's name
+     * @param labels formatted by {@link #labels}
+     */
+    public record Sample(String suffix, String labels, double value) {}
+
+    /** Formats alternating names and values as Prometheus does, each pair preceded by a comma. */
+    public static String labels(String... namesAndValues) {
+        StringBuilder labels = new StringBuilder();
+        for (int i = 0; i < namesAndValues.length; i += 2) {
+            String value = namesAndValues[i + 1].replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
+            labels.append(',').append(namesAndValues[i]).append("=\"").append(value).append('"');
+        }
+        return labels.toString();
+    }
+}

@@ -1,0 +1,128 @@
+package io.ternmq.admin;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Health, statistics and metrics. */
+public interface MonitorAdmin {
+    /** The maximum number of issues in {@link #attention}. */
+    int ISSUES_MAX = 20;
+
+    Health health();
+
+    /** Returns the issues that need an operator's attention, most severe first. */
+    List<Attention> attention();
+
+    Stats stats();
+
+    /**
+     * Returns a metric over time, oldest first. There are no points for periods when the server was down.
+     *
+     * @param topic empty for all
+     * @param group empty for all
+     * @param span how far to look back: up to an hour in steps of 10 s, beyond that in steps of 5 min
+     */
+    List<Point> history(HistoryMetric metric, String topic, String group, Duration span);
+
+    /** Returns one snapshot for each reachable shard. */
+    List<MetricsSnapshot> metrics();
+
+    /** Samples what alert rules evaluate, in the first shard. Metrics that are not requested may be left empty. */
+    Reading reading(Set<AlertMetric> metrics);
+
+    enum Status {
+        UP,
+        /** Serving requests, but something needs attention. */
+        DEGRADED,
+        /** Unable to serve requests. */
+        DOWN
+    }
+
+    /**
+     * The server's health.
+     *
+     * @param reasons why the status is not UP, each with a remedy
+     */
+    record Health(Status status, List<String> reasons) {}
+    enum Kind {
+        /** The group has lag and no connected members. */
+        NOBODY_CONSUMES,
+        /** The group has lag although members are connected. */
+        BEHIND,
+        /** The group has dead letters that were not redriven. */
+        DEAD_LETTERS,
+        /** Transactions that their producers have neither committed nor rolled back. */
+        UNDECIDED,
+        /** The server is unhealthy. */
+        SERVER
+    }
+
+    enum Severity {
+        /** Processing has stopped. */
+        BAD,
+        /** Processing continues, but something is failing. */
+        WARN
+    }
+
+    /**
+     * An issue.
+     *
+     * @param group null for server issues
+     * @param topic the topic on which the group has waited longest; null for other kinds
+     * @param messages the number of affected messages
+     * @param seconds the age of the oldest affected message; 0 if not applicable
+     * @param detail the reason, if known
+     */
+    record Attention(
+            Kind kind,
+            Severity severity,
+            @Nullable String group,
+            @Nullable String topic,
+            long messages,
+            long seconds,
+            @Nullable String detail) {
+        public static final Comparator<Attention> MOST_SEVERE_FIRST = Comparator.comparing(Attention::severity)
+                .thenComparing(Comparator.comparingLong(Attention::seconds).reversed());
+
+        public static Attention ofServer(Severity severity, String detail) {
+            return new Attention(Kind.SERVER, severity, null, null, 0, 0, detail);
+        }
+
+        public Attention merge(Attention other) {
+            return new Attention(kind, severity, group, topic, messages + other.messages, Math.max(seconds, other.seconds), detail);
+        }
+    }
+    /**
+     * Server stats. Totals count since the start; rates cover the last minute.
+     *
+     * @param givenMessages messages delivered to consumers
+     * @param topics the number of application topics
+     * @param lagMessages undelivered or unacknowledged messages of all groups
+     * @param timedMessages scheduled messages that are not due yet
+     * @param undecidedTransactions pending transactions
+     */
+    record Stats(
+            long sentMessages,
+            long givenMessages,
+            double sentPerSecond,
+            double givenPerSecond,
+            long topics,
+            int groups,
+            long lagMessages,
+            long oldestWaitingSeconds,
+            long deadLetters,
+            long timedMessages,
+            long undecidedTransactions,
+            long logBytes) {
+        public Stats merge(Stats other) {
+            return new Stats(sentMessages + other.sentMessages, givenMessages + other.givenMessages, sentPerSecond + other.sentPerSecond, givenPerSecond + other.givenPerSecond, Math.max(topics, other.topics), Math.max(groups, other.groups), lagMessages + other.lagMessages, Math.max(oldestWaitingSeconds, other.oldestWaitingSeconds), deadLetters + other.deadLetters, timedMessages + other.timedMessages, undecidedTransactions + other.undecidedTransactions, logBytes + other.logBytes);
+        }
+    }
+
+    /** A metric's value at a time. */
+    record Point(Instant time, double value) {}
+}

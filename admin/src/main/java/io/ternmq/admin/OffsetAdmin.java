@@ -1,0 +1,132 @@
+package io.ternmq.admin;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The positions of groups. With several shards, an operation that names a partition needs one shard. */
+public interface OffsetAdmin {
+    /** Returns the effect that {@link #reset} would have. */
+    @Requires(Role.APPLICATION)
+    Reset preview(String group, Target target);
+
+    /** Resets a group's offsets and notifies its members. Throws while pull consumers, which ignore it, are connected. */
+    @Audited("group reset")
+    @Requires(Role.APPLICATION)
+    Reset reset(String group, Target target);
+
+    /**
+     * Like {@link #reset}, even while pull consumers are connected.
+     *
+     * @param maySkip whether offsets may move forward; if not, such partitions stay unchanged
+     */
+    @Audited(value = "group reset", parameters = {"subject", "*", "maySkip"})
+    @Requires(Role.APPLICATION)
+    Reset forceReset(String group, Target target, boolean maySkip);
+
+    /**
+     * Copies another group's offsets to a group. Partitions without a source offset stay unchanged.
+     *
+     * @param topic null for all
+     */
+    @Audited(value = "group copy", parameters = {"subject", "source", "topic"})
+    @Requires(Role.APPLICATION)
+    void copy(String group, String source, @Nullable String topic);
+
+    /** Returns the group's leased messages, oldest first. */
+    @Requires(Role.APPLICATION)
+    List<Given> inFlight(String group, int countMax);
+
+    /** Makes a group skip a poison message: a leased one, or the partition's next one. It stays in its topic. */
+    @Audited(value = "group skip", parameters = {"subject", "topic", "partition", "offset"})
+    @Requires(Role.APPLICATION)
+    void skip(String group, String topic, int partition, long offset);
+
+    enum Edge {
+        /** The oldest retained message. */
+        EARLIEST,
+        /** After the newest message. */
+        LATEST
+    }
+
+    /**
+     * The target of a reset. Exactly one of edge, time and offset must be given.
+     *
+     * @param partition null for all
+     * @param time resets to the first message stored at or after this time
+     * @param offset requires a partition
+     */
+    record Target(
+            String topic,
+            @Nullable Integer partition,
+            @Nullable Edge edge,
+            @Nullable Instant time,
+            @Nullable Long offset) {
+        public Target {
+            long targetCount = Stream.<@Nullable Object>of(edge, time, offset)
+                    .filter(Objects::nonNull)
+                    .count();
+            if (targetCount != 1) {
+                throw AdminException.invalid("to, time, offset: " + targetCount + " of them (expected: exactly one)");
+            }
+            if (offset != null && partition == null) {
+                throw AdminException.invalid("partition: none (expected: one, since there is an offset)");
+            }
+        }
+    }
+
+    /**
+     * The effect of a reset.
+     *
+     * @param again the number of consumed messages that will be redelivered
+     * @param skipped the number of waiting messages that will be skipped
+     * @param isDone false for a preview
+     */
+    record Reset(
+            String group, String topic, long again, long skipped, boolean isDone, List<PartitionReset> partitions) {
+        public Reset merge(Reset other) {
+            return new Reset(group, topic, again + other.again, skipped + other.skipped, isDone, Merges.concat(partitions, other.partitions));
+        }
+    }
+
+    /**
+     * The effect of a reset on one partition.
+     *
+     * @param from the previous committed offset; null if there was none
+     * @param to the new offset
+     */
+    record PartitionReset(int partition, @Nullable Long from, long to, @Nullable String broker) {}
+
+    /** The state of a leased message. */
+    enum LeaseState {
+        /** A consumer is processing it. */
+        HELD,
+        /** It failed or its lease was extended; it is redelivered later. */
+        DELAYED,
+        /** Available for redelivery. */
+        READY,
+        /** About to be closed, with earlier messages of its ordering key or as a dead letter. */
+        ENDING
+    }
+
+    /**
+     * A delivered but unacknowledged message.
+     *
+     * @param attempts the number of deliveries
+     * @param standing its lease state
+     * @param since the time of the last delivery; null if that was before a restart
+     * @param until when it becomes visible again, while it is held or delayed
+     * @param holder host and port of the last consumer; null if the delivery was before a restart
+     */
+    record Given(
+            String topic,
+            int partition,
+            long offset,
+            int attempts,
+            LeaseState standing,
+            @Nullable Instant since,
+            @Nullable Instant until,
+            @Nullable String holder, @Nullable String broker) {}
+}

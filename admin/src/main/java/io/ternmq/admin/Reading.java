@@ -1,0 +1,65 @@
+package io.ternmq.admin;
+
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One shard's sample of the metrics that rules evaluate.
+ *
+ * @param shard the broker name
+ * @param lags by group, only for groups that have lag; null if unknown
+ * @param deadLetters the cumulative count by group
+ * @param sent message counts by topic
+ * @param disk the usage of the data disk
+ * @param damage the number of corrupt ranges in the log
+ */
+public record Reading(
+        String shard,
+        @Nullable Map<String, GroupLag> lags,
+        Map<String, Long> deadLetters,
+        Map<String, Sent> sent,
+        State disk,
+        State damage) {
+    /**
+     * A group's lag over all topics.
+     *
+     * @param waitingMs the age of the oldest message
+     * @param topic the topic of that message
+     * @param members the number of connected consumers
+     */
+    public record GroupLag(long messages, long waitingMs, String topic, int members) {
+        public GroupLag merge(GroupLag other) {
+            return new GroupLag(
+                    messages + other.messages,
+                    Math.max(waitingMs, other.waitingMs),
+                    waitingMs >= other.waitingMs ? topic : other.topic,
+                    Math.max(members, other.members));
+        }
+    }
+
+    /** The number of messages sent to a topic in the last minute, hour and day. */
+    public record Sent(long minute, long hour, long day) {
+        public Sent merge(Sent other) {
+            return new Sent(minute + other.minute, hour + other.hour, day + other.day);
+        }
+    }
+
+    /**
+     * The state of a server component.
+     *
+     * @param value compared with a rule's threshold; {@code Long.MAX_VALUE} if the component has failed
+     * @param text a human-readable description
+     */
+    public record State(long value, String text) {}
+
+    /** Returns this sample marked as coming from an unreachable shard. */
+    public Reading asUnreachable() {
+        return new Reading(shard, lags, deadLetters, sent, disk, new State(Long.MAX_VALUE, "the shard is unreachable"));
+    }
+
+    /** Returns an empty sample for a shard that has never responded. */
+    public static Reading unknown(String shard) {
+        State healthy = new State(0, "");
+        return new Reading(shard, Map.of(), Map.of(), Map.of(), healthy, healthy);
+    }
+}

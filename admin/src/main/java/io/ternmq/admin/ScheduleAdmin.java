@@ -1,0 +1,63 @@
+package io.ternmq.admin;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Messages that are sent by the clock. An operation on a schedule that does not exist throws. */
+public interface ScheduleAdmin {
+    /** Returns all schedules, sorted by name. */
+    List<Status> list();
+
+    Status get(String name);
+
+    /** Creates or replaces a schedule. If its timing changes, ticks that were already due are skipped. */
+    @Audited(value = "schedule set", parameters = "*")
+    Status put(Schedule schedule);
+
+    /** Deletes a schedule, but not its messages, and returns its last state. */
+    @Audited("schedule delete")
+    Status delete(String name);
+
+    @Audited("schedule pause")
+    Status pause(String name);
+
+    @Audited("schedule resume")
+    Status resume(String name);
+
+    /** Sends the schedule's message now, without affecting its ticks. */
+    @Audited("schedule run")
+    Status run(String name);
+
+    /** Returns the next fire times of a cron expression. */
+    List<Instant> times(CronTiming cron, int count);
+
+    /**
+     * A cron expression.
+     *
+     * @param timeZone null for the server's
+     */
+    record CronTiming(String expression, CronForm form, @Nullable String timeZone) {}
+
+    /**
+     * A recurring message.
+     *
+     * @param cron null for a fixed interval
+     * @param everyMs the interval
+     * @param startMs the interval's first fire time in epoch milliseconds; 0 for now, or for the previous start
+     * @param paused null keeps the state of an existing schedule
+     * @param properties the message's properties under their wire names, including keys and tags
+     */
+    @SuppressWarnings("ArrayRecordComponent")
+    record Schedule(String name, @Nullable CronTiming cron, long everyMs, long startMs, MissedTicks missed, @Nullable Boolean paused, String topic, Map<String, String> properties, byte[] body) {}
+
+    /**
+     * A schedule with its progress.
+     *
+     * @param next the next fire times; empty while it is paused
+     * @param last null before the first run
+     * @param waiting why the due message cannot be sent yet; normally null
+     */
+    record Status(Schedule schedule, List<Instant> next, long sent, @Nullable LastRun last, @Nullable String waiting) {}
+}

@@ -1,0 +1,48 @@
+package io.ternmq.admin;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Messages that wait for their delivery time. */
+public interface TimerAdmin {
+    /** Returns the number of waiting messages by topic. */
+    Map<String, Long> counts();
+
+    /**
+     * Lists the next messages in order of delivery time, with bodies truncated to 4 KiB.
+     *
+     * @param topic empty for all
+     * @param id a producer's message id, which requires a topic; empty for all
+     */
+    Listing next(String topic, String id, int countMax);
+
+    /** Throws if the message is no longer waiting. */
+    @Audited("timer cancel")
+    void cancel(String handle);
+
+    /**
+     * Reschedules a message, or throws if it is no longer waiting. The new timer is stored before the old one is
+     * cancelled, so a crash in between duplicates the message but never loses it.
+     *
+     * @param deliverAt null to deliver now
+     */
+    @Audited(value = "timer move", parameters = {"subject", "deliverAt"})
+    void move(String handle, @Nullable Instant deliverAt);
+
+    /**
+     * A message waiting for its delivery time.
+     *
+     * @param handle its recall handle; empty for a message with a delay level, which cannot be changed
+     * @param topic the target topic
+     */
+    record TimedMessage(String handle, String topic, Instant deliverAt, MessageView message) {}
+
+    /**
+     * The messages that are due next.
+     *
+     * @param complete false if there were too many to examine them all
+     */
+    record Listing(List<TimedMessage> messages, boolean complete) {}
+}

@@ -1,0 +1,120 @@
+package io.ternmq.admin;
+
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Topics and their partitions. An operation on a topic that does not exist throws, unless it says otherwise. */
+public interface TopicAdmin {
+    Page<TopicView> list(Selection selection, Sort sort, Page.Request page);
+
+    @Requires(Role.APPLICATION)
+    TopicView get(String name);
+
+    @Requires(Role.APPLICATION)
+    Page<PartitionView> partitions(String name, Page.Request page);
+
+    /** Returns the groups that have consumed the topic, sorted by name. */
+    List<TopicGroup> groups(String name);
+
+    /** Throws if the topic exists. */
+    @Audited("topic create")
+    @Requires(Role.APPLICATION)
+    TopicView create(String name, Change change);
+
+    /** Creates or updates a topic. */
+    @Audited("topic set")
+    @Requires(Role.APPLICATION)
+    TopicView put(String name, Change change);
+
+    @Audited("topic set")
+    @Requires(Role.APPLICATION)
+    TopicView update(String name, Change change);
+
+    /** Deletes a topic with its messages and committed offsets, and returns its last state. */
+    @Audited("topic delete")
+    @Requires(Role.APPLICATION)
+    TopicView delete(String name);
+
+    /** Like {@link #delete}, but returns whether the topic existed. */
+    @Audited("topic delete")
+    @Requires(Role.APPLICATION)
+    boolean remove(String name);
+
+    @Requires(Role.APPLICATION)
+    Settings settings(String name);
+
+    /** Returns the settings of all topics, including internal ones, sorted by name. */
+    List<Settings> allSettings();
+
+    /** Creates a topic or replaces all its settings. */
+    @Audited(value = "topic set", parameters = "*")
+    @Requires(Role.APPLICATION)
+    void replace(Settings settings);
+
+    /** What a topic is for. */
+    enum Purpose {
+        NORMAL,
+        /** A group's retry topic. */
+        RETRY,
+        /** A group's dead-letter topic. */
+        DEAD_LETTERS,
+        /** An internal topic. */
+        SYSTEM
+    }
+
+    /**
+     * A filter for listing topics.
+     *
+     * @param text a case-insensitive substring of the name; empty for all
+     * @param all whether to include retry, dead-letter and internal topics
+     */
+    record Selection(String text, boolean all) {}
+
+    enum Sort {
+        NAME,
+        /** Highest current send rate first. */
+        RATE,
+        /** Most retained messages first. */
+        MESSAGES,
+        /** Highest lag first. */
+        WAITING
+    }
+
+    /**
+     * A partial update of a topic. A null component keeps the current or default value.
+     *
+     * @param type the only message type to accept: normal, fifo, delay, transaction or priority; "any" for all
+     * @param compacted whether the newest message of each key is retained
+     * @param attributes settings to add; an empty value removes a setting
+     */
+    record Change(
+            @Nullable Integer partitions,
+            @Nullable String type,
+            @Nullable Boolean compacted,
+            @Nullable Boolean readable,
+            @Nullable Boolean writable,
+            @Nullable Map<String, String> attributes) {}
+
+    /**
+     * A topic's settings as RocketMQ's tools know them.
+     *
+     * @param readQueues the readable partitions in each shard
+     * @param writeQueues the writable partitions in each shard
+     * @param permission a bit mask of 4 (read), 2 (write) and 1 (inherit)
+     * @param ordered only stored and reported
+     */
+    record Settings(String name, int readQueues, int writeQueues, int permission, boolean ordered, Map<String, String> attributes) {}
+
+    /**
+     * A group that consumes a topic.
+     *
+     * @param members the number of connected consumers
+     * @param lagSeconds the age of the oldest unconsumed message; 0 if there is no lag
+     */
+    record TopicGroup(String group, int members, long lagMessages, long lagSeconds) {
+        public TopicGroup merge(TopicGroup other) {
+            return new TopicGroup(group, Math.max(members, other.members), lagMessages + other.lagMessages, Math.max(lagSeconds, other.lagSeconds));
+        }
+    }
+}

@@ -1,0 +1,36 @@
+package io.ternmq.admin;
+
+import java.util.Map;
+
+/**
+ * A topic.
+ *
+ * @param partitions the number of readable partitions in each shard
+ * @param messages the number of retained messages
+ * @param bytes their approximate size in the log
+ * @param sentPerSecond the send rate over the last minute
+ * @param groups the number of groups that consume or have consumed it
+ * @param waiting the lag summed over all groups
+ * @param type the only message type that it accepts, or "any"
+ * @param compacted whether the newest message of each key is retained
+ * @param attributes its settings by name
+ */
+public record TopicView(
+        String name,
+        TopicAdmin.Purpose purpose,
+        int partitions,
+        long messages,
+        long bytes,
+        double sentPerSecond,
+        long sentLastHour,
+        int groups,
+        long waiting,
+        String type,
+        boolean compacted,
+        boolean readable,
+        boolean writable,
+        Map<String, String> attributes) {
+    public TopicView merge(TopicView other) {
+        return new TopicView(name, purpose, partitions, messages + other.messages, bytes + other.bytes, sentPerSecond + other.sentPerSecond, sentLastHour + other.sentLastHour, Math.max(groups, other.groups), waiting + other.waiting, type, compacted, readable, writable, attributes);
+    }
+}

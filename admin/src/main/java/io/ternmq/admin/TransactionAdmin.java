@@ -1,0 +1,35 @@
+package io.ternmq.admin;
+
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Transactional messages that their producers have neither committed nor rolled back. Ids are unique in a shard. */
+public interface TransactionAdmin {
+    /** Returns pending transactions in the order of their next check. */
+    List<Transaction> list(int countMax);
+
+    /** Throws if the transaction has already ended. */
+    @Audited("transaction commit")
+    void commit(long id);
+
+    /** Throws if the transaction has already ended. */
+    @Audited("transaction rollback")
+    void rollBack(long id);
+
+    /**
+     * A pending transaction.
+     *
+     * @param producerGroup the group that receives its transaction checks
+     * @param checks the number of checks so far
+     * @param topic the target topic on commit; null if the message is unreadable
+     * @param message null if it is unreadable
+     */
+    record Transaction(
+            long id,
+            String producerGroup,
+            int checks,
+            Instant nextCheck,
+            @Nullable String topic,
+            @Nullable MessageView message, @Nullable String broker) {}
+}

@@ -1,0 +1,79 @@
+package io.ternmq.broker.admin;
+
+import io.ternmq.admin.MessageQuery;
+import io.ternmq.admin.MessageView;
+import io.ternmq.protocol.filter.BadFilterException;
+import io.ternmq.protocol.filter.RecordMatcher;
+import io.ternmq.protocol.filter.SqlFilter;
+import io.ternmq.protocol.message.BodyDecompression;
+import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.message.OffsetMessageId;
+import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.message.SysFlag;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Copies and filters stored records for admin requests. */
+public final class MessageViews {
+    private MessageViews() {}
+
+    /** Copies a validated record, truncating its body to {@code bodyBytesMax}. */
+    public static MessageView of(MessageRecord record, int bodyBytesMax, @Nullable String broker) {
+        Map<String, String> properties = new LinkedHashMap<>();
+        record.forEachProperty(properties::put);
+        String offsetId = new OffsetMessageId(record.storeHost(), record.position()).encode();
+        byte[] stored = record.body();
+        byte[] body = BodyDecompression.decompress(record.sysFlag(), stored);
+        boolean isPacked = (record.sysFlag() & SysFlag.COMPRESSED) != 0 && body == stored;
+        return new MessageView(
+                properties.getOrDefault(PropertyNames.UNIQUE_KEY, offsetId),
+                offsetId,
+                record.topic(),
+                record.queueId(),
+                record.queueOffset(),
+                properties.get(PropertyNames.KEYS),
+                properties.get(PropertyNames.TAGS),
+                Instant.ofEpochMilli(record.bornTimestamp()),
+                Instant.ofEpochMilli(record.storeTimestamp()),
+                record.bornHost().toString(),
+                record.reconsumeTimes(),
+                properties,
+                body.length,
+                body.length <= bodyBytesMax ? body : Arrays.copyOf(body, bodyBytesMax),
+                isPacked, broker);
+    }
+
+    /** Compiles the filter for use by one thread. Throws if the SQL expression is invalid. */
+    static Predicate<MessageRecord> compile(MessageQuery.Filter filter) {
+        String tag = filter.tag();
+        String key = filter.key();
+        try {
+            RecordMatcher matcher = filter.sql() == null ? null : SqlFilter.compile(filter.sql()).matcher();
+            String bytes = filter.text() == null ? null : new String(filter.text().getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
+            return record -> (tag == null || tag.equals(record.property(PropertyNames.TAGS)))
+                    && (key == null || hasKey(record, key))
+                    && (matcher == null || matches(matcher, record))
+                    && (bytes == null || body(record).contains(bytes));
+        } catch (BadFilterException invalid) {
+            throw AdminErrors.illegal("sql: " + invalid.getMessage());
+        }
+    }
+
+        private static boolean hasKey(MessageRecord record, String key) {
+            String keys = record.property(PropertyNames.KEYS);
+            return keys != null && List.of(keys.split(" ", -1)).contains(key);
+        }
+        private static boolean matches(RecordMatcher matcher, MessageRecord record) {
+            return matcher.matches(record.buffer(), record.recordIndex(), record.totalSize());
+        }
+        private static String body(MessageRecord record) {
+            byte[] body = BodyDecompression.decompress(record.sysFlag(), record.body());
+            return new String(body, StandardCharsets.ISO_8859_1);
+        }
+}

@@ -1,4 +1,0 @@
-package io.ternmq.broker.admin;
-
-/** The id and location of a message sent by the internal producer. */
-public record SentMessage(String id, String topic, int partition, long offset) {}
