@@ -15,17 +15,23 @@ public interface AccountAdmin {
     AccountView get(String name);
 
     /** Creates or updates a user. The first user must be an administrator, and one administrator must remain. */
-    @Audited(value = "user put", parameters = {"subject", "what"})
+    @Audited(
+            value = "user put",
+            parameters = {"subject", "what"})
     @Requires(Role.ADMIN)
     AccountView put(String name, AccountChange change, Mode mode);
 
     /** Adds a grant, replacing any grant of the same kind and pattern. */
-    @Audited(value = "user grant", parameters = {"subject", "what"})
+    @Audited(
+            value = "user grant",
+            parameters = {"subject", "what"})
     @Requires(Role.ADMIN)
     AccountView grant(String name, Grant grant);
 
     /** Removes the grant with exactly this kind and pattern, or throws if there is none. */
-    @Audited(value = "user revoke", parameters = {"subject", "what"})
+    @Audited(
+            value = "user revoke",
+            parameters = {"subject", "what"})
     @Requires(Role.ADMIN)
     AccountView revoke(String name, Grant.Resource resource);
 
@@ -39,7 +45,9 @@ public interface AccountAdmin {
     List<TokenView> tokens(@Nullable String user);
 
     /** @param expiresAt null for never */
-    @Audited(value = "token create", parameters = {"subject", "label", "expiresAt"})
+    @Audited(
+            value = "token create",
+            parameters = {"subject", "label", "expiresAt"})
     @Requires(Role.ADMIN)
     NewToken createToken(String user, String label, @Nullable Instant expiresAt);
 

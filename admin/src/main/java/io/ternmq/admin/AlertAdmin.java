@@ -42,7 +42,9 @@ public interface AlertAdmin {
     List<Silence> silences();
 
     /** Suppresses the notifications of alerts whose rule and subject match the patterns. */
-    @Audited(value = "alert silence", parameters = {"rule", "of", "lasting", "reason"})
+    @Audited(
+            value = "alert silence",
+            parameters = {"rule", "of", "lasting", "reason"})
     Silence silence(String rule, String subject, Duration lasting, String reason);
 
     @Audited("alert silence delete")
@@ -67,7 +69,19 @@ public interface AlertAdmin {
      * @param port the mail server's port; 587 by default
      * @param security starttls by default
      */
-    record ChannelChange(@Nullable String name, @Nullable ChannelKind kind, @Nullable String url, @Nullable String secret, @Nullable String keyword, @Nullable Boolean enabled, @Nullable String host, @Nullable Integer port, @Nullable MailSecurity security, @Nullable String user, @Nullable String from, @Nullable List<String> to) {
+    record ChannelChange(
+            @Nullable String name,
+            @Nullable ChannelKind kind,
+            @Nullable String url,
+            @Nullable String secret,
+            @Nullable String keyword,
+            @Nullable Boolean enabled,
+            @Nullable String host,
+            @Nullable Integer port,
+            @Nullable MailSecurity security,
+            @Nullable String user,
+            @Nullable String from,
+            @Nullable List<String> to) {
         /** Omits the secrets. */
         @Override
         public String toString() {
@@ -82,7 +96,21 @@ public interface AlertAdmin {
      * @param toldAt the time of the last notification since the server started
      * @param problem why the last notification failed
      */
-    record ChannelStatus(String name, ChannelKind kind, @Nullable String url, boolean hasSecret, @Nullable String keyword, boolean enabled, @Nullable String host, @Nullable Integer port, @Nullable MailSecurity security, @Nullable String user, @Nullable String from, @Nullable List<String> to, @Nullable Instant toldAt, @Nullable String problem) {
+    record ChannelStatus(
+            String name,
+            ChannelKind kind,
+            @Nullable String url,
+            boolean hasSecret,
+            @Nullable String keyword,
+            boolean enabled,
+            @Nullable String host,
+            @Nullable Integer port,
+            @Nullable MailSecurity security,
+            @Nullable String user,
+            @Nullable String from,
+            @Nullable List<String> to,
+            @Nullable Instant toldAt,
+            @Nullable String problem) {
         /** Returns the change that leaves this channel as it is. */
         public ChannelChange asChange() {
             return new ChannelChange(name, kind, url, null, keyword, enabled, host, port, security, user, from, to);

@@ -118,7 +118,7 @@ public record AlertRule(
 
     private static void check(boolean isValid, String what, String expected) {
         if (!isValid) {
-            throw AdminException.invalid( what + " (expected: " + expected + ")");
+            throw AdminException.invalid(what + " (expected: " + expected + ")");
         }
     }
 }

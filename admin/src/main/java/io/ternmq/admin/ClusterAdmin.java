@@ -33,9 +33,23 @@ public interface ClusterAdmin {
      * @param has the shards that it replicates; null if there is only one
      * @param leads the shards that it leads; null if there is only one
      */
-    record NodeStatus(String address, String role, long behind, long logBytes, @Nullable String problem, @Nullable List<String> has, @Nullable List<String> leads) {
+    record NodeStatus(
+            String address,
+            String role,
+            long behind,
+            long logBytes,
+            @Nullable String problem,
+            @Nullable List<String> has,
+            @Nullable List<String> leads) {
         public NodeStatus merge(NodeStatus other) {
-            return new NodeStatus(address, role, behind + other.behind, logBytes + other.logBytes, problem, Merges.concatNullable(has, other.has), Merges.concatNullable(leads, other.leads));
+            return new NodeStatus(
+                    address,
+                    role,
+                    behind + other.behind,
+                    logBytes + other.logBytes,
+                    problem,
+                    Merges.concatNullable(has, other.has),
+                    Merges.concatNullable(leads, other.leads));
         }
     }
 }

@@ -9,9 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param tookMs the processing time; null if not reported
  */
 public record ConsumerTrial(
-        Verdict verdict,
-        @Nullable String detail,
-        @Nullable Long tookMs) {
+        Verdict verdict, @Nullable String detail, @Nullable Long tookMs) {
     /** The consumer's result. */
     public enum Verdict {
         CONSUMED,

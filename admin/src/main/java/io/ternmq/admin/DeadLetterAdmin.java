@@ -12,7 +12,8 @@ public interface DeadLetterAdmin {
     List<Summary> summaries();
 
     /** Returns a page of the group's dead letters, with bodies truncated to {@code bodyBytesMax}. */
-    Page<DeadLetter> list(String group, boolean newestFirst, MessageQuery.Filter filter, Page.Request page, int bodyBytesMax);
+    Page<DeadLetter> list(
+            String group, boolean newestFirst, MessageQuery.Filter filter, Page.Request page, int bodyBytesMax);
 
     /**
      * Searches dead letters, newest first. With a filter, a page may be empty and still have a next page.
@@ -25,11 +26,15 @@ public interface DeadLetterAdmin {
     DeadLetter get(String group, String id);
 
     /** Sends a dead letter to its original topic again, marks it as redriven, and returns it as it was before. */
-    @Audited(value = "dlq redrive", parameters = {"subject", "id", "*"})
+    @Audited(
+            value = "dlq redrive",
+            parameters = {"subject", "id", "*"})
     DeadLetter redrive(String group, String id, MessageAdmin.Edit edit);
 
     /** The same as {@link #redrive}, under the name that the command line's audit entries have. */
-    @Audited(value = "dlq edit", parameters = {"subject", "id", "*"})
+    @Audited(
+            value = "dlq edit",
+            parameters = {"subject", "id", "*"})
     default DeadLetter edit(String group, String id, MessageAdmin.Edit edit) {
         return redrive(group, id, edit);
     }
@@ -69,7 +74,10 @@ public interface DeadLetterAdmin {
      * @param perSecond the rate limit in each shard
      * @param jobId the id under which all shards run the job; null to have one chosen
      */
-    record Redrive(@Nullable List<String> ids, int perSecond, @Nullable Long jobId) {
+    record Redrive(
+            @Nullable List<String> ids,
+            int perSecond,
+            @Nullable Long jobId) {
         public Redrive {
             if (ids != null && (ids.isEmpty() || ids.size() > IDS_MAX)) {
                 throw AdminException.invalid("ids: " + ids.size() + " ids (expected: 1.." + IDS_MAX + ")");

@@ -13,11 +13,19 @@ public interface DefinitionAdmin {
     Document export();
 
     /** Creates or updates everything in the document. Validates it before changing anything. */
-    @Audited(value = "definitions import", parameters = {})
+    @Audited(
+            value = "definitions import",
+            parameters = {})
     Imported load(Document document);
 
     /** The definitions. */
-    record Document(int version, List<TopicDefinition> topics, List<GroupDefinition> groups, List<ScheduleAdmin.Schedule> schedules, List<AlertAdmin.ChannelChange> alertChannels, List<AlertRule> alertRules) {}
+    record Document(
+            int version,
+            List<TopicDefinition> topics,
+            List<GroupDefinition> groups,
+            List<ScheduleAdmin.Schedule> schedules,
+            List<AlertAdmin.ChannelChange> alertChannels,
+            List<AlertRule> alertRules) {}
 
     /**
      * A topic definition.
@@ -55,6 +63,5 @@ public interface DefinitionAdmin {
      *
      * @param skipped the entries that were not imported, with reasons; documents contain no secrets
      */
-    record Imported(
-            int topics, int groups, int schedules, int alertChannels, int alertRules, List<String> skipped) {}
+    record Imported(int topics, int groups, int schedules, int alertChannels, int alertRules, List<String> skipped) {}
 }

@@ -29,7 +29,9 @@ public interface GroupAdmin {
     GroupView delete(String name);
 
     /** Deletes a group, and returns whether it existed. */
-    @Audited(value = "group delete", parameters = {"subject", "withOffsets"})
+    @Audited(
+            value = "group delete",
+            parameters = {"subject", "withOffsets"})
     @Requires(Role.APPLICATION)
     boolean remove(String name, boolean withOffsets);
 
@@ -73,7 +75,16 @@ public interface GroupAdmin {
      * @param retryQueues the number of partitions of the retry topic
      * @param notifyMembers whether members are notified immediately when one joins or leaves
      */
-    record Settings(String name, boolean consumeEnabled, boolean broadcastEnabled, boolean ordered, int retryQueues, int retriesMax, boolean notifyMembers, Map<String, String> attributes, Backoff retryDelays) {}
+    record Settings(
+            String name,
+            boolean consumeEnabled,
+            boolean broadcastEnabled,
+            boolean ordered,
+            int retryQueues,
+            int retriesMax,
+            boolean notifyMembers,
+            Map<String, String> attributes,
+            Backoff retryDelays) {}
 
     /**
      * The delays before retries: a list, exponential, or neither for RocketMQ's delay levels.

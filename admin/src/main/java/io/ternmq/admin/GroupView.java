@@ -36,9 +36,21 @@ public record GroupView(
 
     /** Clients connect to all shards, so members are not summed. */
     public GroupView merge(GroupView other) {
-        return new GroupView(name, Math.max(members, other.members), lagMessages + other.lagMessages, Math.max(lagSeconds, other.lagSeconds), givenPerSecond + other.givenPerSecond, deadLetters + other.deadLetters, consumeEnabled, broadcastEnabled, ordered, retriesMax, retryDelays, attributes, Merges.byKey(Merges.concat(topics, other.topics).stream(), TopicProgress::topic, TopicProgress::merge));
+        return new GroupView(
+                name,
+                Math.max(members, other.members),
+                lagMessages + other.lagMessages,
+                Math.max(lagSeconds, other.lagSeconds),
+                givenPerSecond + other.givenPerSecond,
+                deadLetters + other.deadLetters,
+                consumeEnabled,
+                broadcastEnabled,
+                ordered,
+                retriesMax,
+                retryDelays,
+                attributes,
+                Merges.byKey(Merges.concat(topics, other.topics).stream(), TopicProgress::topic, TopicProgress::merge));
     }
-
 
     /**
      * A group's lag on a topic.
@@ -54,7 +66,12 @@ public record GroupView(
             @Nullable String filter,
             @Nullable List<PartitionProgress> partitions) {
         TopicProgress merge(TopicProgress other) {
-            return new TopicProgress(topic, lagMessages + other.lagMessages, Math.max(lagSeconds, other.lagSeconds), filter == null ? other.filter : filter, Merges.concatNullable(partitions, other.partitions));
+            return new TopicProgress(
+                    topic,
+                    lagMessages + other.lagMessages,
+                    Math.max(lagSeconds, other.lagSeconds),
+                    filter == null ? other.filter : filter,
+                    Merges.concatNullable(partitions, other.partitions));
         }
     }
 
@@ -72,5 +89,6 @@ public record GroupView(
             long endOffset,
             long lagMessages,
             long lagSeconds,
-            @Nullable String reader, @Nullable String broker) {}
+            @Nullable String reader,
+            @Nullable String broker) {}
 }

@@ -49,7 +49,15 @@ public interface JobAdmin {
         private static final List<State> PRECEDENCE = List.of(State.RUNNING, State.FAILED, State.STOPPED, State.DONE);
 
         public Job merge(Job other) {
-            return new Job(id, name, PRECEDENCE.indexOf(state) <= PRECEDENCE.indexOf(other.state) ? state : other.state, total + other.total, done + other.done, failed + other.failed, Merges.concat(failures, other.failures), started);
+            return new Job(
+                    id,
+                    name,
+                    PRECEDENCE.indexOf(state) <= PRECEDENCE.indexOf(other.state) ? state : other.state,
+                    total + other.total,
+                    done + other.done,
+                    failed + other.failed,
+                    Merges.concat(failures, other.failures),
+                    started);
         }
     }
 
@@ -59,5 +67,8 @@ public interface JobAdmin {
      * @param subject such as a message id
      * @param problem why the step failed; null if it succeeded
      */
-    record StepOutcome(String subject, @Nullable String problem, @Nullable String broker) {}
+    record StepOutcome(
+            String subject,
+            @Nullable String problem,
+            @Nullable String broker) {}
 }

@@ -10,10 +10,14 @@ public interface KeyValueAdmin {
 
     Optional<String> get(String namespace, String key);
 
-    @Audited(value = "key-value set", parameters = {"namespace", "subject", "value"})
+    @Audited(
+            value = "key-value set",
+            parameters = {"namespace", "subject", "value"})
     void put(String namespace, String key, String value);
 
     /** Returns whether the key existed. */
-    @Audited(value = "key-value delete", parameters = {"namespace", "subject"})
+    @Audited(
+            value = "key-value delete",
+            parameters = {"namespace", "subject"})
     boolean remove(String namespace, String key);
 }

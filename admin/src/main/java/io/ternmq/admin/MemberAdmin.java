@@ -19,7 +19,9 @@ public interface MemberAdmin {
     ConsumerReport describe(String group, String clientId, boolean withThreads);
 
     /** Makes a member consume a message directly, without changing the group's offsets. */
-    @Audited(value = "member consume", parameters = {"subject", "client", "topic", "id"})
+    @Audited(
+            value = "member consume",
+            parameters = {"subject", "client", "topic", "id"})
     ConsumerTrial consume(String group, String clientId, String topic, String id);
 
     /**
@@ -27,7 +29,9 @@ public interface MemberAdmin {
      *
      * @param shared in lease mode, the number of other members that a member shares its partitions with; 0 for all
      */
-    @Audited(value = "group mode", parameters = {"subject", "topic", "mode", "shared"})
+    @Audited(
+            value = "group mode",
+            parameters = {"subject", "topic", "mode", "shared"})
     @Requires(Role.APPLICATION)
     void setMode(String group, String topic, Mode mode, int shared);
 

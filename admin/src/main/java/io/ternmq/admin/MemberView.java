@@ -20,10 +20,19 @@ public record MemberView(
         String address,
         String language,
         int version,
-        @Nullable Instant since, @Nullable List<String> addresses) {
+        @Nullable Instant since,
+        @Nullable List<String> addresses) {
 
     public MemberView merge(MemberView other) {
-        return new MemberView(group, role, clientId, address, language, version, since, Merges.concatNullable(addresses, other.addresses));
+        return new MemberView(
+                group,
+                role,
+                clientId,
+                address,
+                language,
+                version,
+                since,
+                Merges.concatNullable(addresses, other.addresses));
     }
 
     /** Returns what identifies the client in all shards, and sorts it. */

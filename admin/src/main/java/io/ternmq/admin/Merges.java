@@ -18,8 +18,8 @@ public final class Merges {
 
     /** Merges the items that have the same key, and sorts the result by key. */
     public static <T> List<T> byKey(Stream<T> items, Function<T, String> key, BinaryOperator<T> merge) {
-        return List.copyOf(
-                items.collect(Collectors.toMap(key, item -> item, merge, TreeMap::new)).values());
+        return List.copyOf(items.collect(Collectors.toMap(key, item -> item, merge, TreeMap::new))
+                .values());
     }
 
     /** Like {@link #concat}; null only if both are null. */

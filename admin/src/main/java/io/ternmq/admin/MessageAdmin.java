@@ -31,7 +31,9 @@ public interface MessageAdmin {
     MessageTrace trace(String topic, String id);
 
     /** Resends a message under a new id, to all groups of the topic. */
-    @Audited(value = "message resend", parameters = {"subject", "id", "*"})
+    @Audited(
+            value = "message resend",
+            parameters = {"subject", "id", "*"})
     SentMessage resend(String topic, String id, Edit edit);
 
     /**

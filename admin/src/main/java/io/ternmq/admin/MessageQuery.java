@@ -45,11 +45,5 @@ public record MessageQuery(
         public Filter(@Nullable String tag, @Nullable String sql, @Nullable String text) {
             this(tag, sql, text, null);
         }
-
-
-
-
-
     }
-
 }

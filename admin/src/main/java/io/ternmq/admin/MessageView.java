@@ -38,8 +38,8 @@ public record MessageView(
         Map<String, String> properties,
         int bodyBytes,
         byte[] body,
-        boolean packed, @Nullable String broker) {
-
+        boolean packed,
+        @Nullable String broker) {
 
     public List<String> keys() {
         return key == null ? List.of() : List.of(key.split(" ", -1));

@@ -36,8 +36,15 @@ public record MetricsSnapshot(String broker, String process, List<Family> famili
     public static String labels(String... namesAndValues) {
         StringBuilder labels = new StringBuilder();
         for (int i = 0; i < namesAndValues.length; i += 2) {
-            String value = namesAndValues[i + 1].replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
-            labels.append(',').append(namesAndValues[i]).append("=\"").append(value).append('"');
+            String value = namesAndValues[i + 1]
+                    .replace("\\", "\\\\")
+                    .replace("\"", "\\\"")
+                    .replace("\n", "\\n");
+            labels.append(',')
+                    .append(namesAndValues[i])
+                    .append("=\"")
+                    .append(value)
+                    .append('"');
         }
         return labels.toString();
     }

@@ -48,6 +48,7 @@ public interface MonitorAdmin {
      * @param reasons why the status is not UP, each with a remedy
      */
     record Health(Status status, List<String> reasons) {}
+
     enum Kind {
         /** The group has lag and no connected members. */
         NOBODY_CONSUMES,
@@ -93,7 +94,8 @@ public interface MonitorAdmin {
         }
 
         public Attention merge(Attention other) {
-            return new Attention(kind, severity, group, topic, messages + other.messages, Math.max(seconds, other.seconds), detail);
+            return new Attention(
+                    kind, severity, group, topic, messages + other.messages, Math.max(seconds, other.seconds), detail);
         }
     }
     /**
@@ -119,7 +121,19 @@ public interface MonitorAdmin {
             long undecidedTransactions,
             long logBytes) {
         public Stats merge(Stats other) {
-            return new Stats(sentMessages + other.sentMessages, givenMessages + other.givenMessages, sentPerSecond + other.sentPerSecond, givenPerSecond + other.givenPerSecond, Math.max(topics, other.topics), Math.max(groups, other.groups), lagMessages + other.lagMessages, Math.max(oldestWaitingSeconds, other.oldestWaitingSeconds), deadLetters + other.deadLetters, timedMessages + other.timedMessages, undecidedTransactions + other.undecidedTransactions, logBytes + other.logBytes);
+            return new Stats(
+                    sentMessages + other.sentMessages,
+                    givenMessages + other.givenMessages,
+                    sentPerSecond + other.sentPerSecond,
+                    givenPerSecond + other.givenPerSecond,
+                    Math.max(topics, other.topics),
+                    Math.max(groups, other.groups),
+                    lagMessages + other.lagMessages,
+                    Math.max(oldestWaitingSeconds, other.oldestWaitingSeconds),
+                    deadLetters + other.deadLetters,
+                    timedMessages + other.timedMessages,
+                    undecidedTransactions + other.undecidedTransactions,
+                    logBytes + other.logBytes);
         }
     }
 

@@ -22,7 +22,9 @@ public interface OffsetAdmin {
      *
      * @param maySkip whether offsets may move forward; if not, such partitions stay unchanged
      */
-    @Audited(value = "group reset", parameters = {"subject", "*", "maySkip"})
+    @Audited(
+            value = "group reset",
+            parameters = {"subject", "*", "maySkip"})
     @Requires(Role.APPLICATION)
     Reset forceReset(String group, Target target, boolean maySkip);
 
@@ -31,7 +33,9 @@ public interface OffsetAdmin {
      *
      * @param topic null for all
      */
-    @Audited(value = "group copy", parameters = {"subject", "source", "topic"})
+    @Audited(
+            value = "group copy",
+            parameters = {"subject", "source", "topic"})
     @Requires(Role.APPLICATION)
     void copy(String group, String source, @Nullable String topic);
 
@@ -40,7 +44,9 @@ public interface OffsetAdmin {
     List<Given> inFlight(String group, int countMax);
 
     /** Makes a group skip a poison message: a leased one, or the partition's next one. It stays in its topic. */
-    @Audited(value = "group skip", parameters = {"subject", "topic", "partition", "offset"})
+    @Audited(
+            value = "group skip",
+            parameters = {"subject", "topic", "partition", "offset"})
     @Requires(Role.APPLICATION)
     void skip(String group, String topic, int partition, long offset);
 
@@ -87,7 +93,13 @@ public interface OffsetAdmin {
     record Reset(
             String group, String topic, long again, long skipped, boolean isDone, List<PartitionReset> partitions) {
         public Reset merge(Reset other) {
-            return new Reset(group, topic, again + other.again, skipped + other.skipped, isDone, Merges.concat(partitions, other.partitions));
+            return new Reset(
+                    group,
+                    topic,
+                    again + other.again,
+                    skipped + other.skipped,
+                    isDone,
+                    Merges.concat(partitions, other.partitions));
         }
     }
 
@@ -97,7 +109,11 @@ public interface OffsetAdmin {
      * @param from the previous committed offset; null if there was none
      * @param to the new offset
      */
-    record PartitionReset(int partition, @Nullable Long from, long to, @Nullable String broker) {}
+    record PartitionReset(
+            int partition,
+            @Nullable Long from,
+            long to,
+            @Nullable String broker) {}
 
     /** The state of a leased message. */
     enum LeaseState {
@@ -128,5 +144,6 @@ public interface OffsetAdmin {
             LeaseState standing,
             @Nullable Instant since,
             @Nullable Instant until,
-            @Nullable String holder, @Nullable String broker) {}
+            @Nullable String holder,
+            @Nullable String broker) {}
 }

@@ -22,4 +22,5 @@ public record PartitionView(
         boolean readable,
         boolean writable,
         @Nullable Instant oldest,
-        @Nullable Instant newest, @Nullable String broker) {}
+        @Nullable Instant newest,
+        @Nullable String broker) {}

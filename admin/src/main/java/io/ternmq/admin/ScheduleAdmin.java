@@ -38,7 +38,8 @@ public interface ScheduleAdmin {
      *
      * @param timeZone null for the server's
      */
-    record CronTiming(String expression, CronForm form, @Nullable String timeZone) {}
+    record CronTiming(
+            String expression, CronForm form, @Nullable String timeZone) {}
 
     /**
      * A recurring message.
@@ -50,7 +51,16 @@ public interface ScheduleAdmin {
      * @param properties the message's properties under their wire names, including keys and tags
      */
     @SuppressWarnings("ArrayRecordComponent")
-    record Schedule(String name, @Nullable CronTiming cron, long everyMs, long startMs, MissedTicks missed, @Nullable Boolean paused, String topic, Map<String, String> properties, byte[] body) {}
+    record Schedule(
+            String name,
+            @Nullable CronTiming cron,
+            long everyMs,
+            long startMs,
+            MissedTicks missed,
+            @Nullable Boolean paused,
+            String topic,
+            Map<String, String> properties,
+            byte[] body) {}
 
     /**
      * A schedule with its progress.
@@ -59,5 +69,10 @@ public interface ScheduleAdmin {
      * @param last null before the first run
      * @param waiting why the due message cannot be sent yet; normally null
      */
-    record Status(Schedule schedule, List<Instant> next, long sent, @Nullable LastRun last, @Nullable String waiting) {}
+    record Status(
+            Schedule schedule,
+            List<Instant> next,
+            long sent,
+            @Nullable LastRun last,
+            @Nullable String waiting) {}
 }

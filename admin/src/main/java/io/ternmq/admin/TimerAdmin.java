@@ -28,7 +28,9 @@ public interface TimerAdmin {
      *
      * @param deliverAt null to deliver now
      */
-    @Audited(value = "timer move", parameters = {"subject", "deliverAt"})
+    @Audited(
+            value = "timer move",
+            parameters = {"subject", "deliverAt"})
     void move(String handle, @Nullable Instant deliverAt);
 
     /**

@@ -104,7 +104,13 @@ public interface TopicAdmin {
      * @param permission a bit mask of 4 (read), 2 (write) and 1 (inherit)
      * @param ordered only stored and reported
      */
-    record Settings(String name, int readQueues, int writeQueues, int permission, boolean ordered, Map<String, String> attributes) {}
+    record Settings(
+            String name,
+            int readQueues,
+            int writeQueues,
+            int permission,
+            boolean ordered,
+            Map<String, String> attributes) {}
 
     /**
      * A group that consumes a topic.
@@ -114,7 +120,11 @@ public interface TopicAdmin {
      */
     record TopicGroup(String group, int members, long lagMessages, long lagSeconds) {
         public TopicGroup merge(TopicGroup other) {
-            return new TopicGroup(group, Math.max(members, other.members), lagMessages + other.lagMessages, Math.max(lagSeconds, other.lagSeconds));
+            return new TopicGroup(
+                    group,
+                    Math.max(members, other.members),
+                    lagMessages + other.lagMessages,
+                    Math.max(lagSeconds, other.lagSeconds));
         }
     }
 }

@@ -31,6 +31,20 @@ public record TopicView(
         boolean writable,
         Map<String, String> attributes) {
     public TopicView merge(TopicView other) {
-        return new TopicView(name, purpose, partitions, messages + other.messages, bytes + other.bytes, sentPerSecond + other.sentPerSecond, sentLastHour + other.sentLastHour, Math.max(groups, other.groups), waiting + other.waiting, type, compacted, readable, writable, attributes);
+        return new TopicView(
+                name,
+                purpose,
+                partitions,
+                messages + other.messages,
+                bytes + other.bytes,
+                sentPerSecond + other.sentPerSecond,
+                sentLastHour + other.sentLastHour,
+                Math.max(groups, other.groups),
+                waiting + other.waiting,
+                type,
+                compacted,
+                readable,
+                writable,
+                attributes);
     }
 }

@@ -31,5 +31,6 @@ public interface TransactionAdmin {
             int checks,
             Instant nextCheck,
             @Nullable String topic,
-            @Nullable MessageView message, @Nullable String broker) {}
+            @Nullable MessageView message,
+            @Nullable String broker) {}
 }

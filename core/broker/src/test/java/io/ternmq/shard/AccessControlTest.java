@@ -173,8 +173,7 @@ class AccessControlTest {
         Principal reader = authentication.login(ShardFixture.HOST, "reader", "reader-password");
         Principal operator = authentication.login(ShardFixture.HOST, "operator", "operator-password");
 
-        var unusedTopic =
-                as(operator, adminService -> adminService.topics().create("orders", change()));
+        var unusedTopic = as(operator, adminService -> adminService.topics().create("orders", change()));
         TopicConfig seen = as(reader, adminService -> adminService.topics().config("orders"));
         assertThat(seen.name()).isEqualTo("orders");
         assertThat(seen)
@@ -190,10 +189,10 @@ class AccessControlTest {
                 () -> as(shop, adminService -> adminService.topics().remove("orders")));
         assertRefused(
                 ErrorCode.NOT_PERMITTED,
-                () -> as(
-                        reader, adminService -> {
- adminService.keyValues().put("tools", "key", "value");
- return true; }));
+                () -> as(reader, adminService -> {
+                    adminService.keyValues().put("tools", "key", "value");
+                    return true;
+                }));
         assertRefused(
                 ErrorCode.NOT_PERMITTED,
                 () -> as(operator, adminService -> adminService.accounts().list()));
@@ -217,7 +216,8 @@ class AccessControlTest {
     @Test
     void tokensStandForUsersUntilTheyEnd() {
         put("admin", ADMIN);
-        AccountAdmin.NewToken token = ask(adminService -> adminService.accounts().createToken("admin", "backup", null));
+        AccountAdmin.NewToken token =
+                ask(adminService -> adminService.accounts().createToken("admin", "backup", null));
         AccountAdmin.NewToken ended =
                 ask(adminService -> adminService.accounts().createToken("admin", "old", Instant.EPOCH));
 

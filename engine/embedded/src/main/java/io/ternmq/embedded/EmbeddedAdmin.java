@@ -97,8 +97,7 @@ final class EmbeddedAdmin implements EngineAdmin, AutoCloseable {
     @Override
     public CompletableFuture<Void> putTopic(String name, int partitions, Map<String, String> attributes) {
         Change change = new Change(partitions, null, null, null, null, attributes);
-        return execute(adminService -> adminService.topics().put(name, change))
-                .thenAccept(created -> {});
+        return execute(adminService -> adminService.topics().put(name, change)).thenAccept(created -> {});
     }
 
     @Override
@@ -147,8 +146,8 @@ final class EmbeddedAdmin implements EngineAdmin, AutoCloseable {
         OffsetAdmin.Target target = new OffsetAdmin.Target(topic, null, null, time, null);
         return embeddedTopics
                 .getOrCreateGroup(group)
-                .thenCompose(
-                        created -> execute(adminService -> adminService.offsets().resetReaders(group, target, true)))
+                .thenCompose(created ->
+                        execute(adminService -> adminService.offsets().resetReaders(group, target, true)))
                 .thenAccept(done -> {});
     }
 

@@ -265,7 +265,7 @@ public final class HttpServer implements AutoCloseable {
         all.addAll(new DefinitionResource(backgroundServices.schedules(), backgroundServices.alerts()).operations());
         all.addAll(new HistoryResource(history).operations());
         all.addAll(TopicResource.operations());
-        
+
         all.addAll(TraceResource.operations());
         all.addAll(MessageResource.operations());
         all.addAll(SearchResource.operations());

@@ -81,8 +81,7 @@ public final class Accounts implements AccountAdmin {
         return audited(
                 "user put",
                 change.toString(),
-                change(decision ->
-                        records.put(decision, prepared, mode != Mode.CHANGE, mode != Mode.CREATE)));
+                change(decision -> records.put(decision, prepared, mode != Mode.CHANGE, mode != Mode.CREATE)));
     }
 
     @Override
@@ -115,7 +114,6 @@ public final class Accounts implements AccountAdmin {
                 .map(Accounts::viewOf)
                 .toList();
     }
-
 
     @Override
     public NewToken createToken(String user, String label, @Nullable Instant expiresAt) {

@@ -12,7 +12,10 @@ public final class AdminErrors {
     /** Converts a rejection to the admin interface's exception. */
     public static AdminException of(RejectedException rejection) {
         ErrorCode code = rejection.errorCode();
-        return new AdminException(AdminException.Kind.valueOf(code.kind().name()), code.name().toLowerCase(Locale.ROOT).replace('_', '-'), rejection.detail());
+        return new AdminException(
+                AdminException.Kind.valueOf(code.kind().name()),
+                code.name().toLowerCase(Locale.ROOT).replace('_', '-'),
+                rejection.detail());
     }
 
     /** @param detail in the form {@code name: value (expected: ...)} */

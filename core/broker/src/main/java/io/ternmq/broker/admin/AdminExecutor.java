@@ -55,8 +55,13 @@ public final class AdminExecutor implements AutoCloseable {
         InternalProducer producer = new InternalProducer(broker, options);
         ShardAccess shard = new ShardAccess(broker, brokerName, producer);
         AtomicLong lastJobId = new AtomicLong();
-        Jobs jobs = new Jobs(threads, clockMs, () -> shard.label() == null ? lastJobId.incrementAndGet() : Jobs.clusterWideId(timeMs()), shard::label);
-        this.shared = new AdminService.Shared(shard, producer, new ConsumerRules(broker, creation), jobs, new Backlog(shard), new ReentrantLock());
+        Jobs jobs = new Jobs(
+                threads,
+                clockMs,
+                () -> shard.label() == null ? lastJobId.incrementAndGet() : Jobs.clusterWideId(timeMs()),
+                shard::label);
+        this.shared = new AdminService.Shared(
+                shard, producer, new ConsumerRules(broker, creation), jobs, new Backlog(shard), new ReentrantLock());
     }
 
     /** Returns the operations of a principal, for a thread that may block. */

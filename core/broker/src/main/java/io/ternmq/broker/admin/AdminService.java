@@ -23,13 +23,14 @@ public final class AdminService {
      * State shared by all callers.
      *
      * @param producer resends messages
-     
+     *
      * @param redriveLock held while dead letters are redriven
      */
     record Shared(
             ShardAccess shard,
             InternalProducer producer,
-            ConsumerRules rules, Jobs jobs,
+            ConsumerRules rules,
+            Jobs jobs,
             Backlog backlog,
             Lock redriveLock) {}
 
@@ -50,7 +51,6 @@ public final class AdminService {
     ShardAccess shard() {
         return shard;
     }
-
 
     /** Returns the caller's principal, for admin operations that are implemented elsewhere. */
     public Principal principal() {
@@ -114,7 +114,6 @@ public final class AdminService {
         return new Messages(readAccess());
     }
 
-
     public Members members() {
         return new Members(shard, shared.rules);
     }
@@ -144,7 +143,6 @@ public final class AdminService {
         return new PendingTransactionAdmin(readAccess());
     }
 
-
     public Jobs jobs() {
         shard.principal().requireRead();
         return shared.jobs;
@@ -157,9 +155,6 @@ public final class AdminService {
     public KeyValues keyValues() {
         return new KeyValues(readAccess());
     }
-
-
-
 
     public Audit audit() {
         return new Audit(shared.shard, shared.producer, shard);

@@ -55,8 +55,6 @@ public final class DeadLetters implements DeadLetterAdmin {
         this.redriveLock = redriveLock;
     }
 
-
-
     @Override
     public List<Summary> summaries() {
         return shard.catalog().topics().stream()
@@ -80,7 +78,6 @@ public final class DeadLetters implements DeadLetterAdmin {
         RedriveMarks marks = marks(topic);
         return new Summary(group, end - begin, Math.max(0, end - Math.max(begin, marks.floor()) - marks.aheadCount()));
     }
-
 
     @Override
     public Page<DeadLetter> list(
@@ -121,7 +118,6 @@ public final class DeadLetters implements DeadLetterAdmin {
         Topic topic = topic(group);
         return view(messages.get(topic.name(), id), marks(topic));
     }
-
 
     @Override
     public DeadLetter redrive(String group, String id, Edit edit) {
@@ -205,7 +201,11 @@ public final class DeadLetters implements DeadLetterAdmin {
 
     private JobAdmin.Job redriveAll(String group, Topic topic, Redrive options) {
         return jobs.start(
-                "send dead letters of " + group + " again", summary(group).left(), options.perSecond(), options.jobId(), new Jobs.Work() {
+                "send dead letters of " + group + " again",
+                summary(group).left(),
+                options.perSecond(),
+                options.jobId(),
+                new Jobs.Work() {
                     private final RedriveMarks marks = marks(topic);
                     private long offset =
                             Math.max(marks.floor(), shard.shard().queues().minOffset(topic.queueNo(0)));
@@ -272,28 +272,33 @@ public final class DeadLetters implements DeadLetterAdmin {
     }
 
     private JobAdmin.Job redriveSome(String group, List<String> ids, Redrive options) {
-        return jobs.start("send dead letters of " + group + " again", ids.size(), options.perSecond(), options.jobId(), new Jobs.Work() {
-            private int next;
+        return jobs.start(
+                "send dead letters of " + group + " again",
+                ids.size(),
+                options.perSecond(),
+                options.jobId(),
+                new Jobs.Work() {
+                    private int next;
 
-            @Override
-            public String subject() {
-                return ids.get(next - 1);
-            }
+                    @Override
+                    public String subject() {
+                        return ids.get(next - 1);
+                    }
 
-            @Override
-            public boolean step() {
-                if (next == ids.size()) {
-                    return false;
-                }
-                DeadLetter unused = redrive(group, ids.get(next++), Edit.NONE);
-                return true;
-            }
+                    @Override
+                    public boolean step() {
+                        if (next == ids.size()) {
+                            return false;
+                        }
+                        DeadLetter unused = redrive(group, ids.get(next++), Edit.NONE);
+                        return true;
+                    }
 
-            @Override
-            public void end() {
-                // each step has already saved its mark
-            }
-        });
+                    @Override
+                    public void end() {
+                        // each step has already saved its mark
+                    }
+                });
     }
 
     @Override

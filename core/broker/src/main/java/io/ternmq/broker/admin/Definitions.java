@@ -31,7 +31,10 @@ public final class Definitions {
     public boolean isEmpty() {
         Page.Request one = Page.Request.first(1);
         return allGroups.list("", GroupAdmin.Sort.NAME, one).items().isEmpty()
-                && allTopics.list(new TopicAdmin.Selection("", false), TopicAdmin.Sort.NAME, one).items().isEmpty();
+                && allTopics
+                        .list(new TopicAdmin.Selection("", false), TopicAdmin.Sort.NAME, one)
+                        .items()
+                        .isEmpty();
     }
 
     /**
@@ -43,8 +46,6 @@ public final class Definitions {
             @Nullable Integer version,
             @Nullable List<TopicDefinition> topics,
             @Nullable List<GroupDefinition> groups) {}
-
-
 
     /** The numbers of imported topics and groups. */
     public record Imported(int topics, int groups) {}

@@ -47,8 +47,6 @@ public final class Groups implements GroupAdmin {
         this.consumption = new Consumption(shard);
     }
 
-
-
     @Override
     public Page<GroupView> list(String text, Sort sort, Page.Request page) {
         String part = text.toLowerCase(Locale.ROOT);
@@ -103,21 +101,40 @@ public final class Groups implements GroupAdmin {
         } else if (group.retryPolicy() instanceof RetryPolicy.Exponential growing) {
             backoff = new Backoff(null, growing.initialMs(), growing.maxMs(), growing.multiplier());
         }
-        return new Settings(group.name(), group.consumeEnabled(), group.broadcastEnabled(), group.ordered(), group.retryQueues(), group.retryMax(), group.notifyMembers(), group.attributes(), backoff);
+        return new Settings(
+                group.name(),
+                group.consumeEnabled(),
+                group.broadcastEnabled(),
+                group.ordered(),
+                group.retryQueues(),
+                group.retryMax(),
+                group.notifyMembers(),
+                group.attributes(),
+                backoff);
     }
 
     @Override
     public void replace(Settings group) {
-        GroupConfig unused = put(new GroupConfig(group.name(), group.consumeEnabled(), group.broadcastEnabled(), group.ordered(), group.retryQueues(), group.retriesMax(), group.notifyMembers(), group.attributes(), policy(group.retryDelays())));
+        GroupConfig unused = put(new GroupConfig(
+                group.name(),
+                group.consumeEnabled(),
+                group.broadcastEnabled(),
+                group.ordered(),
+                group.retryQueues(),
+                group.retriesMax(),
+                group.notifyMembers(),
+                group.attributes(),
+                policy(group.retryDelays())));
     }
 
     private static RetryPolicy policy(Backoff backoff) {
         if (backoff.delaysMs() != null) {
             return new RetryPolicy.Custom(backoff.delaysMs());
         }
-        return backoff.equals(Backoff.CLASSIC) ? RetryPolicy.CLASSIC : new RetryPolicy.Exponential(backoff.initialMs(), backoff.maxMs(), backoff.multiplier());
+        return backoff.equals(Backoff.CLASSIC)
+                ? RetryPolicy.CLASSIC
+                : new RetryPolicy.Exponential(backoff.initialMs(), backoff.maxMs(), backoff.multiplier());
     }
-
 
     @Override
     public List<LaneView> lanes(String name) {
@@ -131,7 +148,6 @@ public final class Groups implements GroupAdmin {
                 .map(parts -> new LaneView(parts[0], parts[1]))
                 .toList();
     }
-
 
     @Override
     public GroupView put(String name, Change change) {
@@ -270,7 +286,8 @@ public final class Groups implements GroupAdmin {
                 offsets.end(),
                 offsets.lag(),
                 Duration.ofMillis(consumption.waitingMs(offsets)).toSeconds(),
-                reader(group, offsets.topic(), offsets.partition()), shard.label());
+                reader(group, offsets.topic(), offsets.partition()),
+                shard.label());
     }
 
     private @Nullable String reader(String group, String topic, int queueId) {

@@ -12,13 +12,10 @@ import org.jspecify.annotations.Nullable;
 /** Lists a group's in-flight (unacknowledged) messages. Admin threads only. */
 final class InFlight {
     private final ShardAccess shard;
-    
 
     InFlight(ShardAccess shard) {
         this.shard = shard;
-        
     }
-
 
     /** Returns the group's leased messages, oldest first, or throws if the group does not exist. */
     List<Given> list(String group, int countMax) {
@@ -38,6 +35,15 @@ final class InFlight {
 
     private Given view(LeaseSnapshot lease) {
         boolean ends = lease.status() == LeaseSnapshot.Status.HELD || lease.status() == LeaseSnapshot.Status.DELAYED;
-        return new Given(lease.topic(), lease.queueId(), lease.offset(), lease.attempts(), OffsetAdmin.LeaseState.valueOf(lease.status().name()), lease.sinceMs() == 0 ? null : Instant.ofEpochMilli(lease.sinceMs()), ends ? Instant.ofEpochMilli(lease.untilMs()) : null, lease.holder() == null ? null : lease.holder().toString(), shard.label());
+        return new Given(
+                lease.topic(),
+                lease.queueId(),
+                lease.offset(),
+                lease.attempts(),
+                OffsetAdmin.LeaseState.valueOf(lease.status().name()),
+                lease.sinceMs() == 0 ? null : Instant.ofEpochMilli(lease.sinceMs()),
+                ends ? Instant.ofEpochMilli(lease.untilMs()) : null,
+                lease.holder() == null ? null : lease.holder().toString(),
+                shard.label());
     }
 }

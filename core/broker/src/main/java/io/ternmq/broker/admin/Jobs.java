@@ -15,6 +15,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs long admin jobs step by step, rate-limited, on the admin threads. Jobs do not survive a restart. Thread-safe.
@@ -30,6 +32,7 @@ public final class Jobs implements JobAdmin {
 
     private static final int TICKS_PER_SECOND = 10;
     private static final long SECOND_MS = 1_000;
+    private static final Logger LOG = LoggerFactory.getLogger(Jobs.class);
 
     private final Map<Long, Run> runs = new LinkedHashMap<>();
     private final ScheduledExecutorService threads;
@@ -55,12 +58,9 @@ public final class Jobs implements JobAdmin {
         /** Returns the subject of the last step, such as a message id. */
         String subject();
 
-        /** Called once after the last step. */
+        /** Called once after the last step, even if that failed. */
         void end();
     }
-
-
-
 
     @Override
     public List<StepOutcome> outcomes(long id) {
@@ -83,7 +83,13 @@ public final class Jobs implements JobAdmin {
             throw new RejectedException(
                     ErrorCode.BUSY, "jobs: " + running + " running (expected: fewer than " + RUNNING_MAX + ")");
         }
-        Run run = new Run(id == null ? newId.getAsLong() : id, name, total, perSecond, work, Instant.ofEpochMilli(clockMs.getAsLong()));
+        Run run = new Run(
+                id == null ? newId.getAsLong() : id,
+                name,
+                total,
+                perSecond,
+                work,
+                Instant.ofEpochMilli(clockMs.getAsLong()));
         if (runs.putIfAbsent(run.id, run) != null) {
             throw AdminErrors.illegal("job: " + run.id + " (expected: an id that is not in use)");
         }
@@ -163,15 +169,29 @@ public final class Jobs implements JobAdmin {
             State next = State.FAILED;
             try {
                 next = steps();
-                if (next != State.RUNNING) {
-                    work.end();
-                }
+            } catch (RuntimeException failure) {
+                abort(failure);
             } finally {
-                state = next;
+                state = next == State.RUNNING ? next : end(next);
             }
-            if (next == State.RUNNING && !threads.isShutdown()) {
+            if (state == State.RUNNING && !threads.isShutdown()) {
                 var unused = threads.schedule(this::tick, SECOND_MS / TICKS_PER_SECOND, TimeUnit.MILLISECONDS);
             }
+        }
+
+        private State end(State last) {
+            try {
+                work.end();
+                return last;
+            } catch (RuntimeException failure) {
+                abort(failure);
+                return State.FAILED;
+            }
+        }
+
+        private synchronized void abort(RuntimeException failure) {
+            LOG.error("Job {} failed: {}", id, name, failure);
+            failures.add(failure.toString());
         }
 
         private State steps() {

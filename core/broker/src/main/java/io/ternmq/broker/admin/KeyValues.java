@@ -41,7 +41,8 @@ public final class KeyValues implements KeyValueAdmin {
     @Override
     public void put(String namespace, String key, String value) {
         rejectInternal(namespace);
-        String unused = shard.execute(outcome -> StateCommands.putSetting(new SettingKey(namespace, key), value, outcome));
+        String unused =
+                shard.execute(outcome -> StateCommands.putSetting(new SettingKey(namespace, key), value, outcome));
     }
 
     @Override

@@ -25,14 +25,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Lists connected clients and sends admin requests to them. Admin threads only. */
 public final class Members implements MemberAdmin {
-    
 
     private final ShardAccess shard;
-    
+
     private final ConsumerRules rules;
 
     Members(ShardAccess shard, ConsumerRules rules) {
-        
+
         this.rules = rules;
         this.shard = shard;
     }
@@ -61,7 +60,8 @@ public final class Members implements MemberAdmin {
 
     @Override
     public List<MemberView> ofGroup(String group) {
-        ConsumerGroupView found = shard.broker().membership().consumers(shard.group(group).name());
+        ConsumerGroupView found =
+                shard.broker().membership().consumers(shard.group(group).name());
         List<MemberView> all = new ArrayList<>();
         if (found != null) {
             found.members().forEach(member -> all.add(view(group, MemberView.Role.CONSUMER, member)));
@@ -83,7 +83,8 @@ public final class Members implements MemberAdmin {
                 poller.address(),
                 poller.protocol().toUpperCase(Locale.ROOT),
                 0,
-                Instant.ofEpochMilli(shard.shard().timeMs() - active.presentMs()), addresses(poller.address()));
+                Instant.ofEpochMilli(shard.shard().timeMs() - active.presentMs()),
+                addresses(poller.address()));
     }
 
     private @Nullable List<String> addresses(String address) {
@@ -99,7 +100,8 @@ public final class Members implements MemberAdmin {
                 member.connection().remoteAddress(),
                 member.language(),
                 member.version(),
-                presentMs < 0 ? null : Instant.ofEpochMilli(shard.shard().timeMs() - presentMs), addresses(member.connection().remoteAddress()));
+                presentMs < 0 ? null : Instant.ofEpochMilli(shard.shard().timeMs() - presentMs),
+                addresses(member.connection().remoteAddress()));
     }
 
     @Override
@@ -128,22 +130,23 @@ public final class Members implements MemberAdmin {
     @Override
     public void setMode(String group, String topic, Mode mode, int shared) {
         CompletableFuture<String> stored = new CompletableFuture<>();
-        new Assignments(shard.broker(), rules).set(shard.producer(), topic, group, mode == Mode.LEASE ? "POP" : "PULL", shared, new Callback<>() {
-            @Override
-            public void onSuccess(String value) {
-                stored.complete(value);
-            }
+        new Assignments(shard.broker(), rules)
+                .set(shard.producer(), topic, group, mode == Mode.LEASE ? "POP" : "PULL", shared, new Callback<>() {
+                    @Override
+                    public void onSuccess(String value) {
+                        stored.complete(value);
+                    }
 
-            @Override
-            public void onRejected(RejectedException rejection) {
-                stored.completeExceptionally(rejection);
-            }
+                    @Override
+                    public void onRejected(RejectedException rejection) {
+                        stored.completeExceptionally(rejection);
+                    }
 
-            @Override
-            public void onUnknown(String detail) {
-                stored.completeExceptionally(new RejectedException(ErrorCode.OUTCOME_UNKNOWN, detail));
-            }
-        });
+                    @Override
+                    public void onUnknown(String detail) {
+                        stored.completeExceptionally(new RejectedException(ErrorCode.OUTCOME_UNKNOWN, detail));
+                    }
+                });
         String unused = ShardAccess.await(stored);
     }
 }

@@ -93,5 +93,4 @@ final class MergedScan {
         }
         return positions;
     }
-
 }

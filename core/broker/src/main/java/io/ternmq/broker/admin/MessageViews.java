@@ -46,7 +46,8 @@ public final class MessageViews {
                 properties,
                 body.length,
                 body.length <= bodyBytesMax ? body : Arrays.copyOf(body, bodyBytesMax),
-                isPacked, broker);
+                isPacked,
+                broker);
     }
 
     /** Compiles the filter for use by one thread. Throws if the SQL expression is invalid. */
@@ -54,8 +55,12 @@ public final class MessageViews {
         String tag = filter.tag();
         String key = filter.key();
         try {
-            RecordMatcher matcher = filter.sql() == null ? null : SqlFilter.compile(filter.sql()).matcher();
-            String bytes = filter.text() == null ? null : new String(filter.text().getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
+            RecordMatcher matcher = filter.sql() == null
+                    ? null
+                    : SqlFilter.compile(filter.sql()).matcher();
+            String bytes = filter.text() == null
+                    ? null
+                    : new String(filter.text().getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
             return record -> (tag == null || tag.equals(record.property(PropertyNames.TAGS)))
                     && (key == null || hasKey(record, key))
                     && (matcher == null || matches(matcher, record))
@@ -65,15 +70,17 @@ public final class MessageViews {
         }
     }
 
-        private static boolean hasKey(MessageRecord record, String key) {
-            String keys = record.property(PropertyNames.KEYS);
-            return keys != null && List.of(keys.split(" ", -1)).contains(key);
-        }
-        private static boolean matches(RecordMatcher matcher, MessageRecord record) {
-            return matcher.matches(record.buffer(), record.recordIndex(), record.totalSize());
-        }
-        private static String body(MessageRecord record) {
-            byte[] body = BodyDecompression.decompress(record.sysFlag(), record.body());
-            return new String(body, StandardCharsets.ISO_8859_1);
-        }
+    private static boolean hasKey(MessageRecord record, String key) {
+        String keys = record.property(PropertyNames.KEYS);
+        return keys != null && List.of(keys.split(" ", -1)).contains(key);
+    }
+
+    private static boolean matches(RecordMatcher matcher, MessageRecord record) {
+        return matcher.matches(record.buffer(), record.recordIndex(), record.totalSize());
+    }
+
+    private static String body(MessageRecord record) {
+        byte[] body = BodyDecompression.decompress(record.sysFlag(), record.body());
+        return new String(body, StandardCharsets.ISO_8859_1);
+    }
 }

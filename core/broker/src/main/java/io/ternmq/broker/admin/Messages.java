@@ -61,7 +61,6 @@ public final class Messages implements MessageAdmin {
         return scan(List.of(shard.topic(query.topic())), query, page.after()).page(page.limit());
     }
 
-
     @Override
     public Tail tail(MessageQuery query, String cursor, int limit) {
         Topic topic = shard.topic(query.topic());
@@ -75,7 +74,6 @@ public final class Messages implements MessageAdmin {
                 .collect(Collectors.joining("."));
         return new Tail(List.of(), ends);
     }
-
 
     /** @param topics scanned together; the query's topic is ignored */
     MergedScan scan(List<Topic> topics, MessageQuery query, String cursor) {
@@ -206,7 +204,8 @@ public final class Messages implements MessageAdmin {
         find(
                 new MessageKeyQuery(topic, false, key, 0, Long.MAX_VALUE, countMax * CANDIDATES_PER_MESSAGE),
                 (buffer, index, length, offset) -> {
-                    MessageView message = MessageViews.of(record.wrap(buffer, index, length), bodyBytesMax, shard.label());
+                    MessageView message =
+                            MessageViews.of(record.wrap(buffer, index, length), bodyBytesMax, shard.label());
                     if (matches.test(message)) {
                         found.add(message);
                         bytes[0] += message.body().length;

@@ -27,10 +27,6 @@ public final class OffsetResets implements OffsetAdmin {
         this.shard = shard;
     }
 
-
-
-
-
     @Override
     public Reset reset(String group, Target target) {
         Reset plan = preview(group, target);
@@ -103,7 +99,8 @@ public final class OffsetResets implements OffsetAdmin {
             long to = offset(queueNo, target);
             again += Math.max(0, from - Math.max(to, begin));
             skipped += Math.max(0, to - from);
-            resets.add(new PartitionReset(partitions[i], committed.get(i) < 0 ? null : committed.get(i), to, shard.label()));
+            resets.add(new PartitionReset(
+                    partitions[i], committed.get(i) < 0 ? null : committed.get(i), to, shard.label()));
         }
         return new Reset(name, topic.name(), again, skipped, false, resets);
     }
@@ -196,7 +193,6 @@ public final class OffsetResets implements OffsetAdmin {
             throw AdminErrors.illegal("offset: " + offset + " (expected: " + first
                     + ", the group's next offset, or that of an unacknowledged message)");
         }
-        seek(
-                queue.group(), List.of(new CommittedOffset(queue.group(), topic.name(), partition, offset + 1)));
+        seek(queue.group(), List.of(new CommittedOffset(queue.group(), topic.name(), partition, offset + 1)));
     }
 }

@@ -23,7 +23,6 @@ public final class PendingTransactionAdmin implements TransactionAdmin {
         this.messages = new Messages(shard);
     }
 
-
     @Override
     public List<Transaction> list(int countMax) {
         List<HalfMessage> halves = shard.execute(outcome -> new StateCommand<>(
@@ -38,7 +37,9 @@ public final class PendingTransactionAdmin implements TransactionAdmin {
                 half.producerGroup(),
                 half.checks(),
                 Instant.ofEpochMilli(half.nextCheckMs()),
-                message == null ? null : message.properties().get(PropertyNames.REAL_TOPIC), message, shard.label());
+                message == null ? null : message.properties().get(PropertyNames.REAL_TOPIC),
+                message,
+                shard.label());
     }
 
     @Override

@@ -47,7 +47,9 @@ record ResendRequest(String topic, Map<String, String> properties, byte[] body, 
             PropertyNames.TIMER_OUT_MS,
             PropertyNames.TRANSACTION_PREPARED,
             PropertyNames.FIRST_POP_TIME,
-            PropertyNames.POP_CHECK, PropertyNames.FAILURE, PropertyNames.FAILURE_MS);
+            PropertyNames.POP_CHECK,
+            PropertyNames.FAILURE,
+            PropertyNames.FAILURE_MS);
 
     static ResendRequest of(MessageRecord record, String topic) {
         Map<String, String> properties = new LinkedHashMap<>();

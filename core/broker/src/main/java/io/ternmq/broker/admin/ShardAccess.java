@@ -41,7 +41,12 @@ public final class ShardAccess {
         this(broker, brokerName, producer, Principal.OWNER, ThreadLocal.withInitial(ReadScratch::new));
     }
 
-    private ShardAccess(Broker broker, String brokerName, @Nullable InternalProducer producer, Principal principal, ThreadLocal<ReadScratch> scratch) {
+    private ShardAccess(
+            Broker broker,
+            String brokerName,
+            @Nullable InternalProducer producer,
+            Principal principal,
+            ThreadLocal<ReadScratch> scratch) {
         this.producer = producer;
         this.brokerName = brokerName;
         this.broker = broker;

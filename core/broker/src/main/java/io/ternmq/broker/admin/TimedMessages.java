@@ -23,13 +23,11 @@ public final class TimedMessages implements TimerAdmin {
 
     private final ShardAccess shard;
     private final Messages messages;
-    
 
     TimedMessages(ShardAccess shard) {
         this.shard = shard;
         this.messages = new Messages(shard);
     }
-
 
     @Override
     public Map<String, Long> counts() {
@@ -39,7 +37,12 @@ public final class TimedMessages implements TimerAdmin {
     @Override
     public Listing next(String topic, String id, int countMax) {
         NextTimers.Found found = find(topic, id, countMax);
-        return new Listing(found.timers().stream().map(this::view).flatMap(Optional::stream).toList(), found.complete());
+        return new Listing(
+                found.timers().stream()
+                        .map(this::view)
+                        .flatMap(Optional::stream)
+                        .toList(),
+                found.complete());
     }
 
     /**
@@ -94,13 +97,16 @@ public final class TimedMessages implements TimerAdmin {
         if (copy == null) {
             throw unknown(handle);
         }
-        SentMessage unused = shard.producer().send(
-                deliverAt == null
-                        ? copy
-                        : copy.with(
-                                null, Map.of(PropertyNames.TIMER_DELIVER_MS, Long.toString(deliverAt.toEpochMilli()))));
+        SentMessage unused = shard.producer()
+                .send(
+                        deliverAt == null
+                                ? copy
+                                : copy.with(
+                                        null,
+                                        Map.of(
+                                                PropertyNames.TIMER_DELIVER_MS,
+                                                Long.toString(deliverAt.toEpochMilli()))));
         int unusedCount = recall(key);
-        
     }
 
     private @Nullable ResendRequest find(TimerKey key) {

@@ -53,14 +53,11 @@ public final class Topics implements TopicAdmin {
         return Names.isRetryTopic(topic) ? Purpose.RETRY : Purpose.NORMAL;
     }
 
-
-
-
     @Override
     public Page<TopicView> list(Selection selection, Sort sort, Page.Request page) {
         String text = selection.text().toLowerCase(Locale.ROOT);
         Collection<Topic> topics = shard.catalog().topics().stream()
-                .filter(topic -> selection.all()  || purpose(topic.name()) == Purpose.NORMAL)
+                .filter(topic -> selection.all() || purpose(topic.name()) == Purpose.NORMAL)
                 .filter(topic -> topic.name().toLowerCase(Locale.ROOT).contains(text))
                 .toList();
         Backlog.Snapshot waiting = backlog.recent();
@@ -134,17 +131,17 @@ public final class Topics implements TopicAdmin {
                 queueId < topic.config().readQueues(),
                 queueId < topic.config().writeQueues(),
                 Timestamps.of(times.first(queueNo)),
-                Timestamps.of(times.last(queueNo)), shard.label());
+                Timestamps.of(times.last(queueNo)),
+                shard.label());
     }
-
-
 
     @Override
     public List<TopicGroup> groups(String name) {
-        
+
         return backlog.recent().byTopic().getOrDefault(shard.topic(name).name(), List.of()).stream()
                 .sorted(Comparator.comparing(Backlog.Lag::group))
-                .map(lag -> new TopicGroup(lag.group(), members.consumerCount(lag.group()), lag.messages(), lag.waitingMs() / 1_000))
+                .map(lag -> new TopicGroup(
+                        lag.group(), members.consumerCount(lag.group()), lag.messages(), lag.waitingMs() / 1_000))
                 .toList();
     }
 
@@ -178,12 +175,24 @@ public final class Topics implements TopicAdmin {
     }
 
     private static Settings settings(TopicConfig topic) {
-        return new Settings(topic.name(), topic.readQueues(), topic.writeQueues(), topic.permission(), topic.ordered(), topic.attributes());
+        return new Settings(
+                topic.name(),
+                topic.readQueues(),
+                topic.writeQueues(),
+                topic.permission(),
+                topic.ordered(),
+                topic.attributes());
     }
 
     @Override
     public void replace(Settings topic) {
-        Topic unused = set(new TopicConfig(topic.name(), topic.readQueues(), topic.writeQueues(), topic.permission(), topic.ordered(), topic.attributes()));
+        Topic unused = set(new TopicConfig(
+                topic.name(),
+                topic.readQueues(),
+                topic.writeQueues(),
+                topic.permission(),
+                topic.ordered(),
+                topic.attributes()));
     }
 
     /** Creates or replaces a topic's whole configuration and returns the result. Durable on return. */

@@ -47,21 +47,22 @@ class JobsTest {
 
     private JobAdmin.Job run(BooleanSupplier step) {
         long id = jobs.start("test", 3, 1_000, null, new Jobs.Work() {
-            @Override
-            public boolean step() {
-                return step.getAsBoolean();
-            }
+                    @Override
+                    public boolean step() {
+                        return step.getAsBoolean();
+                    }
 
-            @Override
-            public String subject() {
-                return "message";
-            }
+                    @Override
+                    public String subject() {
+                        return "message";
+                    }
 
-            @Override
-            public void end() {
-                ends.incrementAndGet();
-            }
-        }).id();
+                    @Override
+                    public void end() {
+                        ends.incrementAndGet();
+                    }
+                })
+                .id();
         return await().until(() -> jobs.get(id), job -> job.state() != JobAdmin.State.RUNNING);
     }
 }

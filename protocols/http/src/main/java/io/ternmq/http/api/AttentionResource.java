@@ -38,9 +38,6 @@ public final class AttentionResource {
         this.health = health;
     }
 
-
-
-
     public List<Operation> operations() {
         return List.of(Operation.get(
                         HttpCall.BASE + "/attention", "Lists up to 20 issues that need attention, most severe first.")

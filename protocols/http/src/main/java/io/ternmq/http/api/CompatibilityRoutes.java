@@ -102,7 +102,8 @@ public final class CompatibilityRoutes {
 
     private static void topics(HttpCall httpCall) {
         var page = httpCall.page();
-        httpCall.respondPage(adminService -> adminService.topics().list(new TopicAdmin.Selection("", false), TopicAdmin.Sort.NAME, page));
+        httpCall.respondPage(adminService ->
+                adminService.topics().list(new TopicAdmin.Selection("", false), TopicAdmin.Sort.NAME, page));
     }
 
     private static void create(HttpCall httpCall) {
@@ -115,7 +116,19 @@ public final class CompatibilityRoutes {
     private static void messages(HttpCall httpCall) {
         String topic = httpCall.require(TOPIC);
         httpCall.execute(
-                adminService -> adminService.messages().browse(new MessageQuery(topic, null, true, null, null, null, MessageQuery.Filter.ALL, Integer.MAX_VALUE), Page.Request.first(SHOWN_MAX)),
+                adminService -> adminService
+                        .messages()
+                        .browse(
+                                new MessageQuery(
+                                        topic,
+                                        null,
+                                        true,
+                                        null,
+                                        null,
+                                        null,
+                                        MessageQuery.Filter.ALL,
+                                        Integer.MAX_VALUE),
+                                Page.Request.first(SHOWN_MAX)),
                 found -> httpCall.json(Map.of(
                         "items",
                         found.items().stream()

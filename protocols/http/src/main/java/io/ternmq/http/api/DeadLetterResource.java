@@ -23,8 +23,6 @@ public final class DeadLetterResource {
     private static final String OF_GROUP = HttpCall.BASE + "/groups/{group}/dead-letters";
     private static final int RATE_DEFAULT = 100;
 
-    
-
     private static final Parameter<MessageResource.Order> ORDER =
             Parameter.oneOf("order", MessageResource.Order.class, "The sort order; newest first by default.");
     private static final Parameter<String> GROUP = Parameter.text("group", "Only dead letters of this group.");
@@ -48,14 +46,16 @@ public final class DeadLetterResource {
             String group,
             @Nullable String originTopic,
             @Nullable String reason,
-            boolean redriven, @Nullable String broker) {
+            boolean redriven,
+            @Nullable String broker) {
         static DeadLetterJson of(DeadLetterAdmin.DeadLetter dead, BodyText.@Nullable Encoding encoding) {
             return new DeadLetterJson(
                     MessageJson.of(dead.message(), encoding),
                     dead.group(),
                     dead.originTopic(),
                     dead.message().properties().get(PropertyNames.FAILURE),
-                    dead.isRedriven(), dead.message().broker());
+                    dead.isRedriven(),
+                    dead.message().broker());
         }
     }
 
@@ -225,6 +225,8 @@ public final class DeadLetterResource {
         RedriveBody options = httpCall.body(RedriveBody.class, RedriveBody.DEFAULT);
         int perSecond = Objects.requireNonNullElse(options.perSecond, RATE_DEFAULT);
         DeadLetterAdmin.Redrive redrive = new DeadLetterAdmin.Redrive(options.ids, perSecond, null);
-        httpCall.execute(adminService -> adminService.deadLetters().startRedrive(httpCall.path("group"), redrive), job -> httpCall.json(202, job));
+        httpCall.execute(
+                adminService -> adminService.deadLetters().startRedrive(httpCall.path("group"), redrive),
+                job -> httpCall.json(202, job));
     }
 }

@@ -49,7 +49,6 @@ public final class DefinitionResource {
             @Nullable List<ChannelBody> alertChannels,
             @Nullable List<RuleJson> alertRules) {}
 
-
     public List<Operation> operations() {
         return List.of(
                 Operation.get(

@@ -183,7 +183,8 @@ public final class GroupResource {
     }
 
     private static void put(HttpCall httpCall) {
-        GroupAdmin.Change change = httpCall.body(GroupBody.class, GroupBody.NOTHING).change();
+        GroupAdmin.Change change =
+                httpCall.body(GroupBody.class, GroupBody.NOTHING).change();
         httpCall.respond(adminService -> adminService.groups().put(httpCall.path("group"), change));
     }
 
@@ -204,7 +205,9 @@ public final class GroupResource {
         if (body.preview) {
             httpCall.skipAudit();
         }
-        httpCall.respond(adminService -> body.preview ? adminService.offsets().preview(httpCall.path("group"), target) : adminService.offsets().reset(httpCall.path("group"), target));
+        httpCall.respond(adminService -> body.preview
+                ? adminService.offsets().preview(httpCall.path("group"), target)
+                : adminService.offsets().reset(httpCall.path("group"), target));
     }
 
     private static void skip(HttpCall httpCall) {
@@ -212,7 +215,8 @@ public final class GroupResource {
         String topic = Problem.require("topic", body.topic, "the message's topic");
         int partition = Problem.require("partition", body.partition, "its partition");
         long offset = Problem.require("offset", body.offset, "its offset");
-        httpCall.respondNoContent(adminService -> adminService.offsets().skip(httpCall.path("group"), topic, partition, offset));
+        httpCall.respondNoContent(
+                adminService -> adminService.offsets().skip(httpCall.path("group"), topic, partition, offset));
     }
 
     private static void connections(HttpCall httpCall) {

@@ -46,8 +46,6 @@ public final class HealthResource {
         this.isRemotelyReachable = isRemotelyReachable;
     }
 
-
-
     public List<Operation> operations() {
         return List.of(
                 Operation.get("/health/live", "Returns 200 while the process is responsive.")

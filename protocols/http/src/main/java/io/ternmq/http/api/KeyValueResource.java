@@ -37,7 +37,9 @@ public final class KeyValueResource {
                         .responds(
                                 ResponseSchema.NOTHING,
                                 httpCall -> httpCall.execute(
-                                        adminService -> adminService.keyValues().remove(httpCall.path("namespace"), httpCall.path("key")),
+                                        adminService -> adminService
+                                                .keyValues()
+                                                .remove(httpCall.path("namespace"), httpCall.path("key")),
                                         existed -> respondRemoved(httpCall, existed))));
     }
 
@@ -47,9 +49,9 @@ public final class KeyValueResource {
             throw new ProblemException(Problem.invalidValue("value", "missing", "a string"));
         }
         httpCall.respond(adminService -> {
- adminService.keyValues().put(httpCall.path("namespace"), httpCall.path("key"), value);
- return new KeyValue(httpCall.path("key"), value);
- });
+            adminService.keyValues().put(httpCall.path("namespace"), httpCall.path("key"), value);
+            return new KeyValue(httpCall.path("key"), value);
+        });
     }
 
     private static void respondRemoved(HttpCall httpCall, boolean existed) {
@@ -63,5 +65,4 @@ public final class KeyValueResource {
                     "key: " + httpCall.path("key") + " (expected: an existing key of the namespace)"));
         }
     }
-
 }

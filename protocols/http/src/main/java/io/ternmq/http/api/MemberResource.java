@@ -20,7 +20,6 @@ public final class MemberResource {
     private static final Parameter<Boolean> THREADS =
             Parameter.flag("threads", "Also returns a thread dump, which takes longer.");
 
-
     private MemberResource() {}
 
     /**
@@ -30,7 +29,6 @@ public final class MemberResource {
      */
     public record TrialBody(
             @Nullable String topic, @Nullable String id) {}
-
 
     /**
      * The consumption mode of a group for a topic.
@@ -66,9 +64,8 @@ public final class MemberResource {
 
     private static void describe(HttpCall httpCall) {
         boolean withThreads = httpCall.get(THREADS, false);
-        httpCall.respond(
-                adminService ->
-                        adminService.members().describe(httpCall.path("group"), httpCall.path("client"), withThreads));
+        httpCall.respond(adminService ->
+                adminService.members().describe(httpCall.path("group"), httpCall.path("client"), withThreads));
     }
 
     private static void consume(HttpCall httpCall) {
@@ -76,10 +73,8 @@ public final class MemberResource {
         if (body.topic == null || body.id == null) {
             throw new ProblemException(Problem.invalidValue("topic, id", "missing", "both, of a message"));
         }
-        httpCall.respond(
-                adminService -> adminService
-                        .members()
-                        .consume(httpCall.path("group"), httpCall.path("client"), body.topic, body.id));
+        httpCall.respond(adminService ->
+                adminService.members().consume(httpCall.path("group"), httpCall.path("client"), body.topic, body.id));
     }
 
     private static void mode(HttpCall httpCall) {
@@ -87,6 +82,7 @@ public final class MemberResource {
         if (body.topic == null || body.mode == null) {
             throw new ProblemException(Problem.invalidValue("topic, mode", "missing", "both; offset or lease as mode"));
         }
-        httpCall.respondNoContent(adminService -> adminService.members().setMode(httpCall.path("group"), body.topic, body.mode, body.shared));
+        httpCall.respondNoContent(adminService ->
+                adminService.members().setMode(httpCall.path("group"), body.topic, body.mode, body.shared));
     }
 }

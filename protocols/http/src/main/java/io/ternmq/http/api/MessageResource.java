@@ -121,7 +121,8 @@ public final class MessageResource {
                                     .edit();
                             httpCall.execute(
                                     adminService -> adminService
-                                            .messages().resend(httpCall.path("topic"), httpCall.path("id"), edit),
+                                            .messages()
+                                            .resend(httpCall.path("topic"), httpCall.path("id"), edit),
                                     sent -> httpCall.json(201, sent));
                         }),
                 Operation.get(MESSAGES + "/{id}", "Shows a message by its message id or offset id.")

@@ -26,10 +26,19 @@ public final class PendingMessageResource {
      *
      * @param handle identifies the message; empty for a delay-level message, which cannot be changed
      */
-    public record TimedJson(String handle, String topic, Instant deliverAt, MessageJson message, @Nullable String broker) {
- static TimedJson of(TimerAdmin.TimedMessage timed) {
+    public record TimedJson(
+            String handle,
+            String topic,
+            Instant deliverAt,
+            MessageJson message,
+            @Nullable String broker) {
+        static TimedJson of(TimerAdmin.TimedMessage timed) {
             return new TimedJson(
-                    timed.handle(), timed.topic(), timed.deliverAt(), MessageJson.of(timed.message(), null), timed.message().broker());
+                    timed.handle(),
+                    timed.topic(),
+                    timed.deliverAt(),
+                    MessageJson.of(timed.message(), null),
+                    timed.message().broker());
         }
     }
 
@@ -58,15 +67,17 @@ public final class PendingMessageResource {
             int checks,
             Instant nextCheck,
             @Nullable String topic,
-            @Nullable MessageJson message, @Nullable String broker) {
- static TransactionJson of(TransactionAdmin.Transaction half) {
+            @Nullable MessageJson message,
+            @Nullable String broker) {
+        static TransactionJson of(TransactionAdmin.Transaction half) {
             return new TransactionJson(
                     half.id(),
                     half.producerGroup(),
                     half.checks(),
                     half.nextCheck(),
                     half.topic(),
-                    half.message() == null ? null : MessageJson.of(half.message(), null), half.broker());
+                    half.message() == null ? null : MessageJson.of(half.message(), null),
+                    half.broker());
         }
     }
 
@@ -86,7 +97,8 @@ public final class PendingMessageResource {
                         .audited("timer cancel", "handle")
                         .responds(
                                 ResponseSchema.NOTHING,
-                                httpCall -> httpCall.respondNoContent(adminService -> adminService.timers().cancel(httpCall.path("handle")))),
+                                httpCall -> httpCall.respondNoContent(
+                                        adminService -> adminService.timers().cancel(httpCall.path("handle")))),
                 Operation.post(TIMED + "/{handle}/move", "Reschedules a message, or delivers it now.")
                         .accepts(MoveBody.class)
                         .audited("timer move", "handle")
@@ -129,11 +141,11 @@ public final class PendingMessageResource {
     private static void endTransaction(HttpCall httpCall, boolean commit) {
         long id = TRANSACTION.parse(httpCall.path("transaction"));
         httpCall.respondNoContent(adminService -> {
- if (commit) {
- adminService.transactions().commit(id);
- } else {
- adminService.transactions().rollBack(id);
- }
- });
+            if (commit) {
+                adminService.transactions().commit(id);
+            } else {
+                adminService.transactions().rollBack(id);
+            }
+        });
     }
 }

@@ -37,7 +37,6 @@ public final class ServerResource {
     /** A setting with its effective value and the source of that value. */
     public record SettingView(String key, String value, String source, String doc) {}
 
-
     public ServerResource(Broker broker, Metrics metrics, Identity identity, List<SettingView> settings) {
         this.broker = broker;
         this.metrics = metrics;

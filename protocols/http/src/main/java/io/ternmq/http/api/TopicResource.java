@@ -52,7 +52,10 @@ public final class TopicResource {
     public static List<Operation> operations() {
         return List.of(
                 Operation.get(TOPIC + "/groups", "Lists the groups that have consumed the topic.")
-                        .responds(ResponseSchema.list(TopicAdmin.TopicGroup.class), httpCall -> httpCall.respondList(adminService -> adminService.topics().groups(httpCall.path("topic")))),
+                        .responds(
+                                ResponseSchema.list(TopicAdmin.TopicGroup.class),
+                                httpCall -> httpCall.respondList(
+                                        adminService -> adminService.topics().groups(httpCall.path("topic")))),
                 Operation.get(TOPICS, "Lists topics.")
                         .with(TEXT, ALL, SORT, HttpCall.CURSOR, HttpCall.LIMIT)
                         .requires(RequiredRole.LOGIN)
@@ -110,8 +113,7 @@ public final class TopicResource {
 
     private static void put(HttpCall httpCall) {
         TopicBody body = httpCall.body(TopicBody.class, TopicBody.NOTHING);
-        httpCall.respond(
-                adminService -> adminService.topics().put(httpCall.path("topic"), body.change()));
+        httpCall.respond(adminService -> adminService.topics().put(httpCall.path("topic"), body.change()));
     }
 
     private static void partitions(HttpCall httpCall) {

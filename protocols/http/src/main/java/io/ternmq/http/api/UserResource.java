@@ -161,8 +161,9 @@ public final class UserResource {
                         .responds(ResponseSchema.of(AccountView.class), httpCall -> {
                             Grant.Kind kind = httpCall.require(KIND);
                             String pattern = httpCall.require(PATTERN);
-                            httpCall.respond(adminService ->
-                                    adminService.accounts().revoke(httpCall.path("user"), new Grant.Resource(kind, pattern)));
+                            httpCall.respond(adminService -> adminService
+                                    .accounts()
+                                    .revoke(httpCall.path("user"), new Grant.Resource(kind, pattern)));
                         }),
                 Operation.get(TOKENS, "Lists API tokens, oldest first, without their secret values.")
                         .with(OF_USER)
@@ -185,12 +186,14 @@ public final class UserResource {
                         .requires(RequiredRole.ADMIN)
                         .responds(
                                 ResponseSchema.NOTHING,
-                                httpCall -> httpCall.respondNoContent(adminService -> adminService.accounts().deleteToken(httpCall.path("token")))));
+                                httpCall -> httpCall.respondNoContent(
+                                        adminService -> adminService.accounts().deleteToken(httpCall.path("token")))));
     }
 
     private static void put(HttpCall httpCall) {
         AccountChange change = httpCall.body(UserBody.class).change();
-        httpCall.respond(adminService -> adminService.accounts().put(httpCall.path("user"), change, AccountAdmin.Mode.PUT));
+        httpCall.respond(
+                adminService -> adminService.accounts().put(httpCall.path("user"), change, AccountAdmin.Mode.PUT));
     }
 
     private static void createToken(HttpCall httpCall) {

@@ -267,10 +267,12 @@ public final class HttpCall {
 
     /** Runs an admin request that has no result and responds with 204 No Content. */
     public void respondNoContent(Consumer<AdminService> request) {
-        execute(adminService -> {
-            request.accept(adminService);
-            return true;
-        }, done -> noContent());
+        execute(
+                adminService -> {
+                    request.accept(adminService);
+                    return true;
+                },
+                done -> noContent());
     }
 
     /** Runs an admin request and responds with the resulting list. */
@@ -422,7 +424,10 @@ public final class HttpCall {
                 .whenComplete((written, failure) -> loop.runOnContext(nothing -> {
                     if (failure != null) {
                         LOG.warn(
-                                "Failed to write the audit entry to {}: {}: {}", AuditAdmin.TOPIC, line, failure.toString());
+                                "Failed to write the audit entry to {}: {}: {}",
+                                AuditAdmin.TOPIC,
+                                line,
+                                failure.toString());
                     }
                     write(status, type, responseBody);
                 }));

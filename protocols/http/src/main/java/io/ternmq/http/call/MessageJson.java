@@ -46,7 +46,8 @@ public record MessageJson(
         return new MessageJson(
                 message.id(),
                 message.offsetId(),
-                message.topic(), message.broker(),
+                message.topic(),
+                message.broker(),
                 message.partition(),
                 message.offset(),
                 message.key(),

@@ -54,10 +54,18 @@ public record Problem(
     }
 
     public static Problem of(AdminException rejection) {
-        String detail = rejection.detail().replaceFirst("^queueId: ", "partition: "); // this API calls queues partitions
+        String detail =
+                rejection.detail().replaceFirst("^queueId: ", "partition: "); // this API calls queues partitions
         Matcher validationError = VALIDATION_ERROR.matcher(detail);
         boolean isValidationError = validationError.matches();
-        return new Problem(TYPE_PREFIX + rejection.code(), title(rejection), status(rejection), detail, isValidationError ? validationError.group(1) : null, isValidationError ? validationError.group(2) : null, isValidationError ? validationError.group(3) : null);
+        return new Problem(
+                TYPE_PREFIX + rejection.code(),
+                title(rejection),
+                status(rejection),
+                detail,
+                isValidationError ? validationError.group(1) : null,
+                isValidationError ? validationError.group(2) : null,
+                isValidationError ? validationError.group(3) : null);
     }
 
     /** Returns whether the request may succeed if retried shortly. */

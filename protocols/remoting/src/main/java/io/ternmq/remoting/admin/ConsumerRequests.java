@@ -112,9 +112,7 @@ public final class ConsumerRequests {
         return JsonObjectBody.of("order", false)
                 .with("autoCommit", true)
                 .with("consumeResult", verdict == ConsumerTrial.Verdict.CONSUMED ? "CR_SUCCESS" : "CR_LATER")
-                .with(
-                        "remark",
-                        verdict == ConsumerTrial.Verdict.UNSUPPORTED ? "not supported" : "from gRPC client")
+                .with("remark", verdict == ConsumerTrial.Verdict.UNSUPPORTED ? "not supported" : "from gRPC client")
                 .with("spentTimeMills", 0);
     }
 
