@@ -124,6 +124,10 @@ final class SubCommand implements Callable<Integer> {
             context.console()
                     .out()
                     .println(common.json() ? MessageFormat.json(message) : MessageFormat.line(message, false));
+            if (context.console().out().checkError() && !reader.isGone()) {
+                notice("cannot write to standard output");
+                return ExitStatus.FAILED;
+            }
             if (context.console().out().checkError() || !reader.hasRead(signal::isStopped)) {
                 return ExitStatus.OK; // the reader has exited, so the message is not acknowledged
             }

@@ -29,7 +29,8 @@ public record Console(
 
     /** Returns the process's standard streams. */
     public static Console system() {
-        var out = new PrintWriter(new OutputStreamWriter(System.out, StandardCharsets.UTF_8));
+        // System.out swallows write errors; only a writer that wraps it directly reports them in checkError
+        var out = new PrintWriter(System.out, false, StandardCharsets.UTF_8);
         var err = new PrintWriter(new OutputStreamWriter(System.err, StandardCharsets.UTF_8), true);
         return new Console(
                 System.in,

@@ -115,6 +115,34 @@ class ProgramTest {
         }
     }
 
+    /** The same happens when the reader of a pipe exits just before a write. */
+    @Test
+    void aMessageThatCannotBeWrittenIsNotConsumed() throws Exception {
+        try (var fixture = ServerFixture.start(folder.resolve("data"))) {
+            String connect = fixture.address();
+            tern.run("pub", "T", "--size", "10", "--count", "5", "--connect", connect);
+
+            Process sub = shell(
+                    "\"$@\" >/dev/full",
+                    "sub",
+                    "T",
+                    "--group",
+                    "G",
+                    "--from",
+                    "earliest",
+                    "--wait",
+                    "2",
+                    "--connect",
+                    connect);
+
+            assertThat(sub.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+            tern.run("group", "describe", "G", "--connect", connect);
+            assertThat(tern.out()).contains("group G: 0 members, lag 5");
+            assertThat(sub.exitValue()).isEqualTo(ExitStatus.FAILED);
+            assertThat(err()).isEqualTo("tern sub: cannot write to standard output\n");
+        }
+    }
+
     @Test
     void aConsumerThatIsInterruptedBeforeItsCountFails() throws Exception {
         try (var fixture = ServerFixture.start(folder.resolve("data"))) {
@@ -162,6 +190,7 @@ class ProgramTest {
                 "-Xmx128m",
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
+                "-Dio.netty.machineId=00:00:00:00:00:01",
                 "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED",
                 "--add-opens=java.base/java.nio=ALL-UNNAMED",
                 "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED"));
