@@ -90,10 +90,15 @@ final class GroupOptions {
             boolean on = Amounts.isOn("--broadcast", broadcast);
             changes.add(settings -> settings.withBroadcast(on));
         }
-        addRate(changes, GroupLimit.MESSAGES, "--rate", rate);
-        addRate(changes, GroupLimit.CLIENT_MESSAGES, "--client-rate", clientRate);
-        addRate(changes, GroupLimit.BYTES, "--byte-rate", bytes("--byte-rate", byteRate));
-        addRate(changes, GroupLimit.CLIENT_BYTES, "--client-byte-rate", bytes("--client-byte-rate", clientByteRate));
+        addRate(changes, GroupLimit.MESSAGES, "--rate", rate, RATE_MAX);
+        addRate(changes, GroupLimit.CLIENT_MESSAGES, "--client-rate", clientRate, RATE_MAX);
+        addRate(changes, GroupLimit.BYTES, "--byte-rate", bytes("--byte-rate", byteRate), BYTE_RATE_MAX);
+        addRate(
+                changes,
+                GroupLimit.CLIENT_BYTES,
+                "--client-byte-rate",
+                bytes("--client-byte-rate", clientByteRate),
+                BYTE_RATE_MAX);
         return settings -> {
             GroupSettings changed = settings;
             for (UnaryOperator<GroupSettings> change : changes) {
@@ -104,9 +109,13 @@ final class GroupOptions {
     }
 
     private static void addRate(
-            List<UnaryOperator<GroupSettings>> changes, GroupLimit limit, String option, @Nullable Long perSecond) {
+            List<UnaryOperator<GroupSettings>> changes,
+            GroupLimit limit,
+            String option,
+            @Nullable Long perSecond,
+            long max) {
         if (perSecond != null) {
-            long checked = Ranges.check(option, perSecond, 0, Math.max(RATE_MAX, BYTE_RATE_MAX));
+            long checked = Ranges.check(option, perSecond, 0, max);
             changes.add(settings -> settings.withRate(limit, checked));
         }
     }

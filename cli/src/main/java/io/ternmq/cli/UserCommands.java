@@ -97,7 +97,7 @@ final class UserCommands {
                 "",
                 "Examples:",
                 "  tern user create admin --role admin --save admin.credentials",
-                "  tern --help; export TERN_CREDENTIALS=admin.credentials",
+                "  export TERN_CREDENTIALS=admin.credentials",
                 "  tern user create shop",
                 "  tern user create anna --role reader --password-file -"
             })

@@ -69,6 +69,10 @@ enum ServerFlag {
 
     /** Returns a setting's value for this flag's value. The gRPC, HTTP and MQTT ports are 1, 3 and 4 below it. */
     String value(Setting<?> setting, String value) {
+        if (this == PORT && value.strip().matches("0*[1-" + MQTT_DISTANCE + "]")) {
+            throw new UsageException(flag + ": '" + value + "' (expected: a number, " + (MQTT_DISTANCE + 1)
+                    + "..65535, or 0 for any free port)");
+        }
         if (value.equals("0")) {
             return value;
         }

@@ -93,6 +93,16 @@ class ServerArgumentsTest {
     }
 
     @Test
+    void rejectsAPortWithNoRoomForThePortsBelowIt() {
+        for (String port : List.of("1", "3", "4")) {
+            assertThatThrownBy(() -> parse("--port", port))
+                    .isInstanceOf(UsageException.class)
+                    .hasMessage("--port: '" + port + "' (expected: a number, 5..65535, or 0 for any free port)");
+        }
+        assertThat(parse("--port", "5").get(ServerSetting.MQTT_PORTS).ports()).containsExactly(1);
+    }
+
+    @Test
     void helpListsEveryFlagAndSetting() {
         String help = ServerHelp.text();
         assertThat(ServerFlag.values()).allSatisfy(flag -> assertThat(help).contains(flag.flag()));
