@@ -1,10 +1,6 @@
 package io.ternmq.cli;
 
-import io.ternmq.Filter;
-import io.ternmq.StartAt;
-import io.ternmq.cli.client.AdminConnection;
-import io.ternmq.cli.client.CliConsumer;
-import io.ternmq.cli.client.TopicAdminClient;
+import io.ternmq.TernMQ;
 import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.Ranges;
@@ -105,18 +101,33 @@ final class BenchCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         BenchPlan plan = plan();
         try (var signal = new StopSignal();
-                AdminConnection adminConnection = server.open(context)) {
-            var topicAdminClient = new TopicAdminClient(adminConnection);
-            if (topicAdminClient.find(topic).isEmpty()) {
-                topicAdminClient.put(topic, NEW_TOPIC_QUEUES);
+                TernMQ queue = open()) {
+            if (queue.admin().topic(topic).isEmpty()) {
+                queue.admin().putTopic(topic, NEW_TOPIC_QUEUES);
             }
-            var load = new BenchLoad(context, plan, server.connectionOptions(context));
+            var load = new BenchLoad(context, plan, this::open);
             signal.onStop(load::stop);
             BenchResult result = load.run();
             print(plan, result);
             context.console().out().flush();
             return result.errorCount() == 0 ? ExitStatus.OK : ExitStatus.FAILED;
         }
+    }
+
+    /** Opens a client with one connection per broker. It does not compress, because the bodies are mostly zeros. */
+    private TernMQ open() {
+        String unlimited = Integer.toString(Integer.MAX_VALUE);
+        return server.api(
+                context,
+                Map.of(
+                        "io.threads",
+                        "1",
+                        "compression.threshold",
+                        unlimited,
+                        "connection.requests-max",
+                        unlimited,
+                        "connection.bytes-max",
+                        unlimited));
     }
 
     private BenchPlan plan() {
@@ -128,8 +139,7 @@ final class BenchCommand implements Callable<Integer> {
         Ranges.check("--in-flight", inFlight, 1, IN_FLIGHT_MAX);
         Ranges.check("--rate", rate, 0, Integer.MAX_VALUE);
         String group = "tern-bench-" + Long.toString(context.clock().time(), Character.MAX_RADIX);
-        var subscription = new CliConsumer.Subscription(group, topic, Filter.all(), StartAt.LATEST);
-        return new BenchPlan(subscription, threadCount, sizeBytes, seconds, warmUpSeconds, inFlight, rate, consume);
+        return new BenchPlan(topic, group, threadCount, sizeBytes, seconds, warmUpSeconds, inFlight, rate, consume);
     }
 
     private void print(BenchPlan plan, BenchResult result) {

@@ -1,44 +1,55 @@
 package io.ternmq.cli;
 
-import io.ternmq.cli.client.AdminConnection;
-import io.ternmq.cli.client.CliConsumer;
-import io.ternmq.cli.client.MessageDetails;
+import io.ternmq.AllocationStrategies;
+import io.ternmq.ReceivedMessage;
+import io.ternmq.StartAt;
+import io.ternmq.Subscription;
+import io.ternmq.TernMQ;
 import io.ternmq.cli.terminal.ProgressLine;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 
 /** Runs a benchmark: the senders, an optional consumer, and the warm-up and measurement phases. */
 final class BenchLoad {
 
     private static final long POLL_INTERVAL_NS = 100_000_000;
-    private static final Duration CONSUMER_WAIT = Duration.ofMillis(200);
 
     private final CommandContext context;
     private final BenchPlan plan;
-    private final AdminConnection.Options options;
+    private final Supplier<TernMQ> clients;
     private final BenchMeters meters = new BenchMeters();
     private final AtomicBoolean stopped = new AtomicBoolean();
 
-    BenchLoad(CommandContext context, BenchPlan plan, AdminConnection.Options options) {
+    BenchLoad(CommandContext context, BenchPlan plan, Supplier<TernMQ> clients) {
         this.context = context;
         this.plan = plan;
-        this.options = options;
+        this.clients = clients;
     }
 
     /** @throws io.ternmq.TernMQException if the benchmark cannot start; later errors are only counted */
     BenchResult run() throws InterruptedException {
-        List<Thread> threads = new ArrayList<>();
-        if (plan.consume()) {
-            CliConsumer member = new CliConsumer(new AdminConnection(options), plan.subscription(), notice -> {});
-            member.join();
-            threads.add(new Thread(() -> consume(member), "bench-consumer"));
+        if (!plan.consume()) {
+            return measure();
         }
+        try (TernMQ client = clients.get()) {
+            Subscription unused = client.consumer(plan.group())
+                    .on(plan.topic(), this::onReceived)
+                    .allocate(AllocationStrategies.average())
+                    .concurrency(1)
+                    .startAt(StartAt.LATEST)
+                    .start();
+            return measure();
+        }
+    }
+
+    private BenchResult measure() throws InterruptedException {
+        List<Thread> threads = new ArrayList<>();
         for (int i = 0; i < plan.threadCount(); i++) {
-            var sender = new BenchSender(context, plan, options, meters, stopped);
+            var sender = new BenchSender(context, plan, clients, meters, stopped);
             threads.add(new Thread(sender, "bench-sender-" + i));
         }
         threads.forEach(Thread::start);
@@ -75,15 +86,11 @@ final class BenchLoad {
         progress.clear();
     }
 
-    private void consume(CliConsumer member) {
-        try (member) {
-            while (!stopped.get()) {
-                MessageDetails message = member.next(CONSUMER_WAIT);
-                if (message != null && message.body().length >= BenchPlan.STAMP_BYTES) {
-                    long sentNs = ByteBuffer.wrap(message.body()).getLong();
-                    meters.received(context.nanoClock().nanoTime() - sentNs);
-                }
-            }
+    private void onReceived(ReceivedMessage message) {
+        byte[] body = message.body();
+        if (body.length >= BenchPlan.STAMP_BYTES) {
+            meters.received(
+                    context.nanoClock().nanoTime() - ByteBuffer.wrap(body).getLong());
         }
     }
 }

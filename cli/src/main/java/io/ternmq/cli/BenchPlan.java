@@ -1,11 +1,8 @@
 package io.ternmq.cli;
 
-import io.ternmq.cli.client.CliConsumer;
-
 /**
  * The parameters of a benchmark.
  *
- * @param subscription the topic and group
  * @param threadCount the number of senders, each with its own connection
  * @param sizeBytes the body size
  * @param seconds the measurement time
@@ -13,7 +10,8 @@ import io.ternmq.cli.client.CliConsumer;
  * @param rate the total messages per second; 0 for unlimited
  */
 record BenchPlan(
-        CliConsumer.Subscription subscription,
+        String topic,
+        String group,
         int threadCount,
         int sizeBytes,
         int seconds,

@@ -1,15 +1,14 @@
 package io.ternmq.cli;
 
+import io.ternmq.Message;
+import io.ternmq.Producer;
+import io.ternmq.TernMQ;
 import io.ternmq.TernMQException;
-import io.ternmq.cli.client.AdminConnection;
-import io.ternmq.cli.client.CliMessage;
-import io.ternmq.cli.client.MessageSender;
 import java.nio.ByteBuffer;
-import java.util.Map;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 
 /** One sender thread of a benchmark. */
 final class BenchSender implements Runnable {
@@ -18,19 +17,19 @@ final class BenchSender implements Runnable {
 
     private final CommandContext context;
     private final BenchPlan plan;
-    private final AdminConnection.Options options;
+    private final Supplier<TernMQ> clients;
     private final BenchMeters meters;
     private final AtomicBoolean stopped;
 
     BenchSender(
             CommandContext context,
             BenchPlan plan,
-            AdminConnection.Options options,
+            Supplier<TernMQ> clients,
             BenchMeters meters,
             AtomicBoolean stopped) {
         this.context = context;
         this.plan = plan;
-        this.options = options;
+        this.clients = clients;
         this.meters = meters;
         this.stopped = stopped;
     }
@@ -38,18 +37,14 @@ final class BenchSender implements Runnable {
     @Override
     public void run() {
         var permits = new Semaphore(plan.inFlight());
-        try (var adminConnection = new AdminConnection(options)) {
-            var sender = new MessageSender(adminConnection, plan.subscription().topic());
+        try (TernMQ client = clients.get()) {
             long dueNs = context.nanoClock().nanoTime();
-            while (!stopped.get() && permits.tryAcquire(options.timeout().toMillis(), TimeUnit.MILLISECONDS)) {
+            while (!stopped.get()) {
+                permits.acquire(); // every send completes within the request timeout
                 dueNs = awaitTurn(dueNs);
-                send(sender, permits);
+                send(client, permits);
             }
-            boolean allCompleted =
-                    permits.tryAcquire(plan.inFlight(), options.timeout().toMillis(), TimeUnit.MILLISECONDS);
-            if (!allCompleted) {
-                meters.failed();
-            }
+            permits.acquire(plan.inFlight());
         } catch (TernMQException startFailure) {
             meters.failed();
         } catch (InterruptedException interrupted) {
@@ -71,19 +66,18 @@ final class BenchSender implements Runnable {
         return dueNs + gapNs;
     }
 
-    private void send(MessageSender sender, Semaphore permits) {
+    private void send(Producer producer, Semaphore permits) {
         long startNs = context.nanoClock().nanoTime();
         byte[] body = new byte[plan.sizeBytes()];
         ByteBuffer.wrap(body).putLong(startNs);
-        var unused = sender.sendAsync(new CliMessage(plan.subscription().topic(), Map.of(), body))
-                .whenComplete((receipt, error) -> {
-                    if (error == null) {
-                        meters.sent(context.nanoClock().nanoTime() - startNs);
-                    } else {
-                        meters.failed();
-                        LockSupport.parkNanos(PAUSE_AFTER_ERROR_NS);
-                    }
-                    permits.release();
-                });
+        var unused = producer.sendAsync(Message.to(plan.topic()).body(body)).whenComplete((receipt, error) -> {
+            if (error == null) {
+                meters.sent(context.nanoClock().nanoTime() - startNs);
+            } else {
+                meters.failed();
+                LockSupport.parkNanos(PAUSE_AFTER_ERROR_NS);
+            }
+            permits.release();
+        });
     }
 }

@@ -257,7 +257,7 @@ final class ScheduleCommands {
     }
 
     private <T> T call(ServerOptions server, Function<Schedules, T> request) {
-        try (TernMQ mq = server.api(context)) {
+        try (TernMQ mq = server.api(context, Map.of())) {
             return request.apply(mq.admin().schedules());
         }
     }

@@ -3,6 +3,7 @@ package io.ternmq.cli;
 import io.ternmq.Credentials;
 import io.ternmq.TernMQ;
 import io.ternmq.TernMQBuilder;
+import io.ternmq.TernMQException;
 import io.ternmq.Tls;
 import io.ternmq.cli.client.AdminConnection;
 import io.ternmq.cli.client.CredentialsFile;
@@ -19,32 +20,37 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** Options of every command that talks to a server. */
-final class ServerOptions {
+public final class ServerOptions {
 
+    private static final int NAME_SERVER_PORT = 9_876;
+    private static final int BROKER_PORT = 10_911;
+    private static final String DEFAULT_ADDRESS = "127.0.0.1:" + NAME_SERVER_PORT;
+    private static final long CLIENT_TIMEOUT_MS_MAX = 600_000;
     private static final Duration TIMEOUT_MIN = Duration.ofMillis(100);
     private static final Duration TIMEOUT_MAX = Duration.ofHours(1);
 
     @Option(
             names = "--connect",
             paramLabel = "ADDRESS",
-            defaultValue = "${env:TERN_CONNECT:-127.0.0.1:9876}",
             description = "the server, HOST:PORT or tern://HOST:PORT; a service registry, such as "
                     + "tern+consul://HOST:PORT; or the JDBC URL of a database (default: $TERN_CONNECT, else "
                     + "127.0.0.1:9876)")
-    private String connect = "";
+    private @Nullable String connect;
 
     @Option(
             names = "--config",
             paramLabel = "FILE",
             defaultValue = "${env:TERN_CONFIG:-}",
-            description = "a server's configuration file, for its registry.* settings if --connect names a registry"
-                    + " (default: $TERN_CONFIG)")
+            description =
+                    "a server's configuration file: for its registry.* settings if --connect names a registry, and"
+                            + " for its cluster.tls-* settings in 'tern cluster' (default: $TERN_CONFIG)")
     private String config = "";
 
     @Option(
@@ -76,6 +82,19 @@ final class ServerOptions {
             description = "use TLS, and trust the server or CA certificates in this PEM file; 'java' for the JVM's "
                     + "trust store (default: $TERN_TRUST, else plaintext)")
     private @Nullable String trust;
+
+    /** Returns whether {@code --connect} is on the command line. */
+    public boolean isConnectGiven() {
+        return connect != null;
+    }
+
+    private String connect() {
+        return connect != null ? connect : Objects.requireNonNullElse(System.getenv("TERN_CONNECT"), DEFAULT_ADDRESS);
+    }
+
+    public Optional<Path> configFile() {
+        return config.isEmpty() ? Optional.empty() : Optional.of(Path.of(config));
+    }
 
     /** @throws UsageException when there is no such file */
     Optional<Tls> tls() {
@@ -116,22 +135,22 @@ final class ServerOptions {
 
     /** @throws UsageException if it is not a server address */
     private String address() {
-        if (DatabaseUrl.isJdbc(connect)) {
+        if (DatabaseUrl.isJdbc(connect())) {
             throw new UsageException(
                     "only for a server, and --connect names a database (docs/databases.md lists the commands "
                             + "for databases)");
         }
-        boolean hasScheme = connect.startsWith(ServerAddress.SCHEME + "://") || ServerAddress.isRegistry(connect);
-        if (!hasScheme && HostPort.parse(connect).isEmpty()) {
+        boolean hasScheme = connect().startsWith(ServerAddress.SCHEME + "://") || ServerAddress.isRegistry(connect());
+        if (!hasScheme && HostPort.parse(connect()).isEmpty()) {
             throw invalidAddress();
         }
-        String address = hasScheme ? connect : ServerAddress.SCHEME + "://" + connect;
+        String address = hasScheme ? connect() : ServerAddress.SCHEME + "://" + connect();
         return address.endsWith("/") ? address.substring(0, address.length() - 1) : address;
     }
 
     /** Returns the client library's registry settings, if the address needs them. */
     private Map<String, String> registry(CommandContext context) {
-        return config.isEmpty() || !ServerAddress.isRegistry(connect)
+        return config.isEmpty() || !ServerAddress.isRegistry(connect())
                 ? Map.of()
                 : context.serverParts().registrySettings(Path.of(config));
     }
@@ -147,19 +166,44 @@ final class ServerOptions {
      *
      * @throws UsageException if the address is not a server address
      */
-    TernMQ api(CommandContext context) {
+    TernMQ api(CommandContext context, Map<String, String> settings) {
         TernMQBuilder queue = TernMQ.at(address());
+        String timeoutMs = Math.min(timeout().toMillis(), CLIENT_TIMEOUT_MS_MAX) + "ms";
+        queue.set("request.timeout", timeoutMs).set("connect.timeout", timeoutMs);
+        settings.forEach(queue::set);
         registry(context).forEach(queue::set);
         credentials().ifPresent(queue::credentials);
         tls().ifPresent(queue::tls);
         return checked(queue::open);
     }
 
+    /**
+     * Asks the server for the broker address of the node that leads the metadata shard. A cluster without a leader does
+     * not respond; then this says so and assumes the port that goes with the address.
+     */
+    public HostPort brokerAddress(CommandContext context) {
+        try (AdminConnection connection = open(context)) {
+            try {
+                return connection.metadataBroker();
+            } catch (TernMQException failure) {
+                HostPort given = connection
+                        .await(connection.options().nameServers().addresses())
+                        .get(0);
+                HostPort assumed = given.port() == NAME_SERVER_PORT ? new HostPort(given.host(), BROKER_PORT) : given;
+                context.console()
+                        .err()
+                        .println("tern: " + failure.getMessage() + "; trying the node " + assumed
+                                + " (--node names another)");
+                return assumed;
+            }
+        }
+    }
+
     private <T> T checked(Supplier<T> opening) {
         try {
             return opening.get();
         } catch (IllegalArgumentException wrong) {
-            throw ServerAddress.isRegistry(connect)
+            throw ServerAddress.isRegistry(connect())
                     ? new UsageException("--connect: " + wrong.getMessage())
                     : invalidAddress();
         }
@@ -167,7 +211,7 @@ final class ServerOptions {
 
     private UsageException invalidAddress() {
         return new UsageException(
-                "--connect: '" + connect + "' (expected: host:port, such as 127.0.0.1:9876, or tern://host:port)");
+                "--connect: '" + connect() + "' (expected: host:port, such as 127.0.0.1:9876, or tern://host:port)");
     }
 
     /** @throws UsageException when it is out of range */
@@ -186,7 +230,7 @@ final class ServerOptions {
      * @param createTables whether to create missing tables in a database
      */
     QueueAccess queue(CommandContext context, boolean createTables) {
-        return DatabaseUrl.isJdbc(connect) ? database(context, createTables) : new ServerQueue(open(context));
+        return DatabaseUrl.isJdbc(connect()) ? database(context, createTables) : new ServerQueue(open(context));
     }
 
     /**
@@ -196,10 +240,11 @@ final class ServerOptions {
      */
     DatabaseQueueAccess database(CommandContext context, boolean createTables) {
         Duration requestTimeout = timeout();
-        DatabaseUrl.requireDriver(connect);
+        DatabaseUrl.requireDriver(connect());
         Map<String, String> settings = Map.of("prefix", prefix, "schema", createTables ? "auto" : "check");
         try {
-            return new DatabaseQueueAccess(DatabaseTools.open(connect, settings), requestTimeout, context.nanoClock());
+            return new DatabaseQueueAccess(
+                    DatabaseTools.open(connect(), settings), requestTimeout, context.nanoClock());
         } catch (IllegalArgumentException invalid) {
             throw new UsageException(String.valueOf(invalid.getMessage()));
         }

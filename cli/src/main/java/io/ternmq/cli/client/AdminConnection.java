@@ -18,6 +18,7 @@ import io.ternmq.client.wire.ConnectionSettings;
 import io.ternmq.client.wire.Connections;
 import io.ternmq.client.wire.ServerConnection;
 import io.ternmq.engine.ReadRequest;
+import io.ternmq.protocol.remoting.HostPort;
 import io.ternmq.runtime.message.Awaiting;
 import java.time.Duration;
 import java.util.List;
@@ -139,6 +140,11 @@ public final class AdminConnection implements AutoCloseable {
         return await(brokers.find()
                 .thenCompose(found -> request.apply(
                         connections.to(new TreeMap<>(found).firstEntry().getValue()))));
+    }
+
+    /** Returns the broker whose name sorts first, which in a cluster is the metadata shard. */
+    public HostPort metadataBroker() {
+        return new TreeMap<>(await(brokers.find())).firstEntry().getValue();
     }
 
     /** Returns the connections to the brokers that host a topic. */

@@ -29,7 +29,7 @@ final class ClusterAddCommand implements Callable<Integer> {
     private final CommandContext context;
 
     @Mixin
-    private final NodeOptions node = new NodeOptions();
+    private final NodeOptions node;
 
     @Mixin
     private final CommonOptions common = new CommonOptions();
@@ -39,6 +39,7 @@ final class ClusterAddCommand implements Callable<Integer> {
 
     ClusterAddCommand(CommandContext context) {
         this.context = context;
+        this.node = new NodeOptions(context);
     }
 
     @Override

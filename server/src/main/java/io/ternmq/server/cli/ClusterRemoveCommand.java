@@ -26,7 +26,7 @@ final class ClusterRemoveCommand implements Callable<Integer> {
     private final CommandContext context;
 
     @Mixin
-    private final NodeOptions node = new NodeOptions();
+    private final NodeOptions node;
 
     @Mixin
     private final CommonOptions common = new CommonOptions();
@@ -36,6 +36,7 @@ final class ClusterRemoveCommand implements Callable<Integer> {
 
     ClusterRemoveCommand(CommandContext context) {
         this.context = context;
+        this.node = new NodeOptions(context);
     }
 
     @Override

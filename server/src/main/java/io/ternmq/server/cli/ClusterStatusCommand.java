@@ -43,13 +43,14 @@ final class ClusterStatusCommand implements Callable<Integer> {
     private final CommandContext context;
 
     @Mixin
-    private final NodeOptions node = new NodeOptions();
+    private final NodeOptions node;
 
     @Mixin
     private final CommonOptions common = new CommonOptions();
 
     ClusterStatusCommand(CommandContext context) {
         this.context = context;
+        this.node = new NodeOptions(context);
     }
 
     @Override

@@ -27,7 +27,7 @@ final class ClusterTransferCommand implements Callable<Integer> {
     private final CommandContext context;
 
     @Mixin
-    private final NodeOptions node = new NodeOptions();
+    private final NodeOptions node;
 
     @Mixin
     private final CommonOptions common = new CommonOptions();
@@ -37,6 +37,7 @@ final class ClusterTransferCommand implements Callable<Integer> {
 
     ClusterTransferCommand(CommandContext context) {
         this.context = context;
+        this.node = new NodeOptions(context);
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.ternmq.server.cli;
 
+import io.ternmq.cli.CommandContext;
+import io.ternmq.cli.ServerOptions;
 import io.ternmq.cli.terminal.UsageException;
 import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.cluster.config.NodeIdentity;
@@ -7,25 +9,33 @@ import io.ternmq.cluster.control.ShardsControl;
 import io.ternmq.server.NodeConfig;
 import io.ternmq.server.SettingsReader;
 import java.io.IOException;
-import java.nio.file.Path;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Options for the node through which a command reaches the cluster. */
 final class NodeOptions {
+    private static final String DEFAULT_NODE = "127.0.0.1:10911";
+
+    private final CommandContext context;
+
+    @Mixin
+    private final ServerOptions server = new ServerOptions();
+
     @Option(
             names = "--node",
             paramLabel = "ADDRESS",
-            defaultValue = "${env:TERN_NODE:-127.0.0.1:10911}",
-            description = "the broker address of any node, HOST:PORT (default: $TERN_NODE, else 127.0.0.1:10911)")
-    private String node = "";
+            description =
+                    "the broker address of any node, HOST:PORT (default: found through --connect, else $TERN_NODE,"
+                            + " else found through $TERN_CONNECT, else " + DEFAULT_NODE + ")")
+    private @Nullable String node;
 
-    @Option(
-            names = "--config",
-            paramLabel = "FILE",
-            defaultValue = "${env:TERN_CONFIG:-}",
-            description = "the node's configuration file, for its cluster.tls-* settings (default: $TERN_CONFIG)")
-    private String config = "";
+    private @Nullable NodeAddress resolved;
+
+    NodeOptions(CommandContext context) {
+        this.context = context;
+    }
 
     ShardsControl connect() throws IOException {
         return connect(address());
@@ -37,13 +47,27 @@ final class NodeOptions {
     }
 
     NodeAddress address() {
-        return address("--node", node);
+        if (resolved == null) {
+            resolved = address("--node", resolve());
+        }
+        return resolved;
+    }
+
+    private String resolve() {
+        if (node != null) {
+            return node;
+        }
+        String variable = System.getenv("TERN_NODE");
+        if (server.isConnectGiven() || (variable == null && System.getenv("TERN_CONNECT") != null)) {
+            return server.brokerAddress(context).toString();
+        }
+        return Objects.requireNonNullElse(variable, DEFAULT_NODE);
     }
 
     private @Nullable NodeIdentity identity() {
-        return config.isEmpty()
-                ? null
-                : NodeConfig.identity(new SettingsReader().file(Path.of(config)).settings());
+        return server.configFile()
+                .map(file -> NodeConfig.identity(new SettingsReader().file(file).settings()))
+                .orElse(null);
     }
 
     static NodeAddress address(String name, String text) {

@@ -8,6 +8,7 @@ import io.ternmq.server.NodePorts;
 import io.ternmq.server.ServerFixture;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -28,13 +29,19 @@ class ClusterAddTest {
         try (ClusteredServer first = start("first", ports.get(0), "cluster.nodes=127.0.0.1:" + ports.get(0))) {
             String known = first.config().cluster().own().toString();
             CompletableFuture<Integer> ended = CompletableFuture.supplyAsync(
-                    () -> tern.run("cluster", "add", added, "--node", known), task -> new Thread(task).start());
+                    () -> tern.run("cluster", "add", added, "--connect", known), task -> new Thread(task).start());
             await().atMost(LONGEST).until(() -> tern.err().contains("--port " + ports.get(1) + " --join " + known));
             try (ClusteredServer second = start("second", ports.get(1), "cluster.join=" + known)) {
                 assertThat(ended.get(LONGEST.toMinutes(), TimeUnit.MINUTES)).isZero();
                 assertThat(tern.out())
                         .isEqualTo(
                                 second.config().cluster().own() + " belongs to the cluster" + System.lineSeparator());
+
+                for (String option : List.of("--connect", "--node")) {
+                    assertThat(tern.run("cluster", "status", option, known)).isZero();
+                    assertThat(tern.out()).contains(known, added, "leader");
+                    assertThat(tern.err()).isEmpty();
+                }
             }
         }
     }

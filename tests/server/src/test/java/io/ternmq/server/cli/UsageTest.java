@@ -44,6 +44,7 @@ class UsageTest {
                 "schedule list",
                 "schedule put",
                 "schedule pause",
+                "cluster status",
                 "audit",
                 "health",
                 "bench"
@@ -108,6 +109,7 @@ class UsageTest {
                 "dlq edit g --offset 4                 | nothing to change (expected: --body",
                 "timer move t id                       | when? (expected: one of --at, --delay and --now)",
                 "group set g --retry-delays 1s..x      | --retry-delays: 'x' (expected: a duration",
+                "group set g --rate 1000000001         | --rate: '1000000001' (expected: a number, 0..1000000000)",
                 "group set g --consuming maybe         | --consuming: 'maybe' (expected: on or off)",
                 "topic set t --cleanup shred           | --cleanup: 'shred' (expected: delete or compaction)",
                 "topic set t --permission all          | --permission: 'all' (expected: read-write,",
