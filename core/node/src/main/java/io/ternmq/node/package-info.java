@@ -1,4 +1,10 @@
-/** Messaging and administration above the shards. */
+/**
+ * Messaging and administration above the shards.
+ * <pre>
+ *   Caller + ShardRequest ──► ShardRouter ──► ShardHandle ──► LocalShard           a direct call
+ *                                                        └──► rpc.RemoteLeader     one RPC to the leader's LocalShard
+ * </pre>
+ */
 @NullMarked
 package io.ternmq.node;
 

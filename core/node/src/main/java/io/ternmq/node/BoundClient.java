@@ -1,0 +1,104 @@
+package io.ternmq.node;
+
+import io.ternmq.broker.account.Principal;
+import io.ternmq.broker.request.Client;
+import io.ternmq.broker.request.ClientLoop;
+import io.ternmq.broker.request.Completion;
+import io.ternmq.broker.request.LoopReplies;
+import io.ternmq.broker.request.MemoryLimit;
+import io.ternmq.broker.traffic.ClientThrottles;
+import io.ternmq.protocol.message.HostAddress;
+import io.ternmq.shard.claim.Connection;
+import io.ternmq.shard.command.Command;
+import org.jspecify.annotations.Nullable;
+
+/** A caller bound to one local shard. */
+abstract class BoundClient implements Client {
+    final Caller caller;
+    private final ClientLoop commands;
+
+    BoundClient(Caller caller, LocalShard shard) {
+        this.caller = caller;
+        this.commands = caller.callerLoop().commands(shard);
+    }
+
+    @Override
+    public String id() {
+        return caller.id();
+    }
+
+    @Override
+    public Principal principal() {
+        return caller.principal();
+    }
+
+    @Override
+    public HostAddress address() {
+        return caller.address();
+    }
+
+    @Override
+    public @Nullable Connection member() {
+        return caller.member();
+    }
+
+    @Override
+    public boolean isOpen() {
+        return caller.isOpen();
+    }
+
+    @Override
+    public boolean isReady() {
+        return caller.isReady();
+    }
+
+    @Override
+    public void whenReady(Completion step) {
+        caller.whenReady(step);
+    }
+
+    @Override
+    public void later(long delayMs, Completion step) {
+        caller.callerLoop().later(delayMs, step::finish);
+    }
+
+    @Override
+    public boolean beginWaiting() {
+        return caller.beginWaiting();
+    }
+
+    @Override
+    public void endWaiting() {
+        caller.endWaiting();
+    }
+
+    @Override
+    public boolean mayReadInline() {
+        return caller.mayReadInline();
+    }
+
+    @Override
+    public boolean submit(Command command) {
+        return commands.submit(command);
+    }
+
+    @Override
+    public LoopReplies replies() {
+        return commands.replies();
+    }
+
+    @Override
+    public void onSent(int messages, long bytes, long nowMs) {
+        caller.onSent(messages, bytes, nowMs);
+    }
+
+    @Override
+    public ClientThrottles throttles() {
+        return caller.throttles();
+    }
+
+    @Override
+    public MemoryLimit.Share memory() {
+        return caller.memory();
+    }
+}

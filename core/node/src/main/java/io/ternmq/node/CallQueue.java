@@ -1,0 +1,209 @@
+package io.ternmq.node;
+
+import io.ternmq.broker.account.Principal;
+import io.ternmq.broker.request.Callback;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The unfinished calls from one event loop to one replicated shard, oldest first. A call does not start while an
+ * older one is held or still runs at a former leader, so a leader change does not reorder calls. Confined to the loop.
+ */
+final class CallQueue {
+    /** Longer than an election takes. */
+    static final long HOLD_MS_MAX = 5_000;
+
+    /** How long a former leader may take to finish its calls. */
+    static final long DRAIN_MS_MAX = 1_000;
+
+    private static final long TICK_MS = 25;
+    private static final int UNKNOWN_OUTCOMES_MAX = 3;
+
+    private final ShardHandle handle;
+    private final CallerLoop loop;
+    private final Set<Call<?>> calls = new LinkedHashSet<>();
+    private final Runnable tick = this::tick;
+    private int runningCount;
+    /** Where the running calls are; null if there are none. */
+    private @Nullable ShardLeader runningAt;
+
+    private long drainedMs;
+    private boolean isTickScheduled;
+
+    CallQueue(ShardHandle handle, CallerLoop loop) {
+        this.handle = handle;
+        this.loop = loop;
+    }
+
+    ShardHandle handle() {
+        return handle;
+    }
+
+    <R> Cancellable add(Caller caller, ShardRequest<R> request, Callback<? super R> callback) {
+        var call = new Call<>(caller, request, callback);
+        boolean isNoneHeld = runningCount == calls.size();
+        calls.add(call);
+        scheduleTick();
+        ShardLeader leader = handle.leader();
+        if (isNoneHeld && leader != null && mayStartAt(leader)) {
+            call.start(leader);
+        }
+        return call;
+    }
+
+    private boolean mayStartAt(ShardLeader leader) {
+        return runningCount == 0 || leader == runningAt;
+    }
+
+    private void scheduleTick() {
+        if (!isTickScheduled && !calls.isEmpty()) {
+            isTickScheduled = true;
+            loop.later(TICK_MS, tick);
+        }
+    }
+
+    private void tick() {
+        isTickScheduled = false;
+        scheduleTick();
+        ShardLeader leader = handle.leader();
+        drainedMs = runningCount == 0 || leader == runningAt ? 0 : drainedMs + TICK_MS;
+        if (drainedMs >= DRAIN_MS_MAX) {
+            List.copyOf(calls).forEach(Call::abort);
+        }
+        if (runningCount < calls.size()) {
+            resumeHeld(leader);
+        }
+    }
+
+    private void resumeHeld(@Nullable ShardLeader leader) {
+        boolean isBlocked = false;
+        for (Call<?> call : List.copyOf(calls)) {
+            if (call.isHeld() && call.keepsWaiting() && !isBlocked && leader != null && mayStartAt(leader)) {
+                call.start(leader);
+            }
+            isBlocked |= call.isHeld();
+        }
+    }
+
+    private final class Call<R> implements Callback<R>, Cancellable {
+        private final Caller caller;
+        private final ShardRequest<R> request;
+        private final Callback<? super R> callback;
+        private final Principal principal;
+        private @Nullable ShardLeader leader;
+        private @Nullable Cancellable attempt;
+        private @Nullable RejectedException lastRejection;
+        private int unknownOutcomes;
+        private long heldMs;
+        private boolean isDone;
+
+        Call(Caller caller, ShardRequest<R> request, Callback<? super R> callback) {
+            this.caller = caller;
+            this.request = request;
+            this.callback = callback;
+            this.principal = caller.principal();
+        }
+
+        boolean isHeld() {
+            return !isDone && leader == null;
+        }
+
+        /** Counts one tick of waiting, and ends the call if that was the last. */
+        boolean keepsWaiting() {
+            heldMs += TICK_MS;
+            if (heldMs > HOLD_MS_MAX || !caller.isOpen()) {
+                reject(Objects.requireNonNullElseGet(
+                        lastRejection,
+                        () -> new RejectedException(
+                                ErrorCode.STOPPED, handle.brokerName() + " has no leader; try again later")));
+            }
+            return !isDone;
+        }
+
+        void start(ShardLeader at) {
+            leader = at;
+            runningAt = at;
+            runningCount++;
+            // While the call was held, its connection may have made a request as another user.
+            Caller origin = heldMs == 0 || caller.principal() == principal
+                    ? caller
+                    : new DetachedCaller(caller.id(), principal, caller.address(), caller.memory(), loop);
+            Cancellable started = at.attempt(origin, request, this);
+            attempt = leader == null ? null : started;
+        }
+
+        void abort() {
+            if (attempt != null) {
+                attempt.cancel();
+                onUnknown("the leader of " + handle.brokerName() + " changed during the request");
+            }
+        }
+
+        private void endAttempt() {
+            if (leader != null && --runningCount == 0) {
+                runningAt = null;
+            }
+            leader = null;
+            attempt = null;
+        }
+
+        private void finish() {
+            endAttempt();
+            isDone = true;
+            calls.remove(this);
+        }
+
+        @Override
+        public void cancel() {
+            if (attempt != null) {
+                attempt.cancel();
+            }
+            finish();
+        }
+
+        @Override
+        public void onSuccess(R result) {
+            finish();
+            callback.onSuccess(result);
+        }
+
+        @Override
+        public void onRejected(RejectedException rejection) {
+            ErrorCode code = rejection.errorCode();
+            boolean isClosing = code == ErrorCode.BUSY && handle.leader() != leader; // a closed mailbox looks full
+            if (code == ErrorCode.OUTCOME_UNKNOWN) {
+                onUnknown(rejection.detail());
+            } else if (!isDone && (code == ErrorCode.STOPPED || isClosing)) {
+                lastRejection = rejection;
+                endAttempt();
+            } else {
+                reject(rejection);
+            }
+        }
+
+        /** A rejection promises that nothing changed, which an earlier attempt may have made untrue. */
+        private void reject(RejectedException rejection) {
+            finish();
+            if (unknownOutcomes > 0) {
+                callback.onUnknown(rejection.detail());
+            } else {
+                callback.onRejected(rejection);
+            }
+        }
+
+        @Override
+        public void onUnknown(String detail) {
+            if (!isDone && request.isIdempotent() && ++unknownOutcomes < UNKNOWN_OUTCOMES_MAX) {
+                endAttempt();
+            } else {
+                finish();
+                callback.onUnknown(detail);
+            }
+        }
+    }
+}

@@ -1,0 +1,57 @@
+package io.ternmq.node;
+
+import io.ternmq.broker.account.Principal;
+import io.ternmq.broker.request.Client;
+import io.ternmq.broker.request.Completion;
+import io.ternmq.broker.request.MemoryLimit;
+import io.ternmq.broker.traffic.ClientThrottles;
+import io.ternmq.protocol.message.HostAddress;
+import io.ternmq.shard.claim.Connection;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The origin of a request, not bound to a shard. {@link LocalShard#client} binds it to one; see {@link Client} for the
+ * contract of the methods that both have. Use it only on its event loop unless that contract says otherwise.
+ */
+public interface Caller {
+    String id();
+
+    Principal principal();
+
+    HostAddress address();
+
+    boolean isOpen();
+
+    MemoryLimit.Share memory();
+
+    /** Callable from any thread. */
+    CallerLoop callerLoop();
+
+    default @Nullable Connection member() {
+        return null;
+    }
+
+    default boolean isReady() {
+        return true;
+    }
+
+    default void whenReady(Completion step) {
+        step.finish();
+    }
+
+    default boolean beginWaiting() {
+        return true;
+    }
+
+    default void endWaiting() {}
+
+    default boolean mayReadInline() {
+        return true;
+    }
+
+    default void onSent(int messages, long bytes, long nowMs) {}
+
+    default ClientThrottles throttles() {
+        return ClientThrottles.UNLIMITED;
+    }
+}

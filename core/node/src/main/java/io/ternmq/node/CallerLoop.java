@@ -1,0 +1,107 @@
+package io.ternmq.node;
+
+import io.ternmq.broker.request.ClientLoop;
+import java.util.Arrays;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** The event loop of a set of callers, with its links to the shards of one node. */
+public final class CallerLoop implements Executor {
+    private final Executor loop;
+    private final Timer timer;
+    private final Runnable afterBatch;
+
+    // Indexed by shard number, and confined to the loop.
+    private @Nullable Link[] links = new Link[0];
+    private @Nullable CallQueue[] queues = new CallQueue[0];
+
+    /** Runs delayed tasks on the loop. */
+    public interface Timer {
+        void schedule(long delayMs, Runnable task);
+    }
+
+    private record Link(LocalShard shard, ClientLoop commands) {}
+
+    /** @param afterBatch runs on the loop after each batch of callbacks, for example to flush connections */
+    public CallerLoop(ScheduledExecutorService loop, Runnable afterBatch) {
+        this(
+                loop,
+                (delayMs, task) -> {
+                    var unused = loop.schedule(task, delayMs, TimeUnit.MILLISECONDS);
+                },
+                afterBatch);
+    }
+
+    public CallerLoop(Executor loop, Timer timer, Runnable afterBatch) {
+        this.loop = loop;
+        this.timer = timer;
+        this.afterBatch = afterBatch;
+    }
+
+    /** Runs the task on the loop as a batch of its own; drops it if the loop has stopped. Callable from any thread. */
+    @Override
+    public void execute(Runnable task) {
+        try {
+            loop.execute(() -> runAsBatch(task));
+        } catch (RejectedExecutionException stopped) {
+            // The loop's connections are closed, so nobody waits for the task.
+        }
+    }
+
+    /** Like {@link #execute}, after a delay. */
+    public void later(long delayMs, Runnable task) {
+        try {
+            timer.schedule(delayMs, () -> runAsBatch(task));
+        } catch (RejectedExecutionException stopped) {
+            // As above.
+        }
+    }
+
+    private void runAsBatch(Runnable task) {
+        try {
+            task.run();
+        } finally {
+            afterBatch.run();
+        }
+    }
+
+    /** Returns this loop's channel to the shard. Call on the loop. */
+    public ClientLoop commands(LocalShard shard) {
+        int number = shard.number();
+        if (number >= links.length) {
+            links = Arrays.copyOf(links, number + 1);
+        }
+        Link link = links[number];
+        if (link == null || link.shard() != shard) {
+            link = new Link(shard, shard.broker().clientLoop(loop, afterBatch));
+            if (shard.addLoop(this)) {
+                links[number] = link;
+            }
+        }
+        return link.commands();
+    }
+
+    /** Lets the state of a closed shard be garbage collected. */
+    void unlink(LocalShard closed) {
+        Link link = links[closed.number()];
+        if (link != null && link.shard() == closed) {
+            links[closed.number()] = null;
+        }
+    }
+
+    CallQueue queue(ShardHandle handle) {
+        int number = handle.number();
+        if (number >= queues.length) {
+            queues = Arrays.copyOf(queues, number + 1);
+        }
+        CallQueue queue = queues[number];
+        if (queue == null || queue.handle() != handle) {
+            queue = new CallQueue(handle, this);
+            queues[number] = queue;
+        }
+        return queue;
+    }
+}

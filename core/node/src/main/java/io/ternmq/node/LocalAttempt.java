@@ -1,0 +1,78 @@
+package io.ternmq.node;
+
+import io.ternmq.broker.account.Principal;
+import io.ternmq.broker.request.Callback;
+import io.ternmq.shard.command.RejectedException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One execution of a request on a local shard. It is the request's client and its callback. */
+final class LocalAttempt<R> extends BoundClient implements Callback<R>, Cancellable {
+    private static final Logger LOG = LoggerFactory.getLogger(LocalAttempt.class);
+
+    private final LocalShard shard;
+    private final ShardRequest<R> request;
+    private final Callback<? super R> callback;
+    /** Captured, because the connection's next request may have another principal. */
+    private final Principal principal;
+
+    private volatile boolean isCancelled;
+
+    LocalAttempt(LocalShard shard, Caller caller, ShardRequest<R> request, Callback<? super R> callback) {
+        super(caller, shard);
+        this.shard = shard;
+        this.request = request;
+        this.callback = callback;
+        this.principal = caller.principal();
+    }
+
+    void start() {
+        try {
+            request.execute(shard, this, this);
+        } catch (RejectedException rejection) {
+            onRejected(rejection);
+        } catch (RuntimeException bug) {
+            LOG.error("The request {} failed", request.getClass().getSimpleName(), bug);
+            onUnknown("see the server log");
+        }
+    }
+
+    @Override
+    public Principal principal() {
+        return principal;
+    }
+
+    @Override
+    public boolean isOpen() {
+        return !isCancelled && caller.isOpen();
+    }
+
+    @Override
+    public void cancel() {
+        isCancelled = true;
+    }
+
+    @Override
+    public void onSuccess(R result) {
+        if (!isOpen() && request.needsDelivery(result)) {
+            request.onUndelivered(shard, this, result);
+            onUnknown("the client has disconnected");
+        } else if (!isCancelled) {
+            callback.onSuccess(result);
+        }
+    }
+
+    @Override
+    public void onRejected(RejectedException rejection) {
+        if (!isCancelled) {
+            callback.onRejected(rejection);
+        }
+    }
+
+    @Override
+    public void onUnknown(String detail) {
+        if (!isCancelled) {
+            callback.onUnknown(detail);
+        }
+    }
+}

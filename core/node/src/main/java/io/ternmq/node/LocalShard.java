@@ -1,0 +1,134 @@
+package io.ternmq.node;
+
+import io.ternmq.broker.core.Broker;
+import io.ternmq.broker.request.Callback;
+import io.ternmq.broker.request.Client;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.WeakHashMap;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A shard for as long as this node leads it, with the services that live as long. Thread-safe. */
+public final class LocalShard implements ShardLeader, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(LocalShard.class);
+
+    private final Node node;
+    private final int number;
+    private final Broker broker;
+    private final ShardIdentity identity;
+    private final Map<Class<?>, Object> services = new ConcurrentHashMap<>();
+    private final Deque<AutoCloseable> resources = new ArrayDeque<>();
+    private final Set<CallerLoop> loops = Collections.newSetFromMap(new WeakHashMap<>());
+    private volatile boolean isClosed;
+
+    LocalShard(Node node, int number, Broker broker, ShardIdentity identity) {
+        this.node = node;
+        this.number = number;
+        this.broker = broker;
+        this.identity = identity;
+    }
+
+    public int number() {
+        return number;
+    }
+
+    public Node node() {
+        return node;
+    }
+
+    public Broker broker() {
+        return broker;
+    }
+
+    public ShardIdentity identity() {
+        return identity;
+    }
+
+    /** Binds the caller to this shard, for direct calls. Call on the caller's event loop. */
+    public Client client(Caller caller) {
+        return new BoundClient(caller, this) {};
+    }
+
+    @Override
+    public <R> Cancellable attempt(Caller caller, ShardRequest<R> request, Callback<? super R> callback) {
+        var attempt = new LocalAttempt<>(this, caller, request, callback);
+        attempt.start();
+        return attempt;
+    }
+
+    /**
+     * Returns this shard's instance of a service that the node {@linkplain Node#provide provides}.
+     *
+     * @throws RejectedException if the service would have to be created after the shard has closed
+     */
+    public <S> S service(Class<S> type) {
+        Object service = services.get(type);
+        return type.cast(service == null ? create(type) : service);
+    }
+
+    private synchronized Object create(Class<?> type) {
+        Object service = services.get(type);
+        if (service == null) {
+            requireOpen();
+            service = node.factory(type).apply(this);
+            services.put(type, service);
+            if (service instanceof AutoCloseable resource) {
+                resources.push(resource);
+            }
+        }
+        return service;
+    }
+
+    /** Closes the resource when the leadership ends, before those that were added earlier. */
+    public synchronized void onClose(AutoCloseable resource) {
+        requireOpen();
+        resources.push(resource);
+    }
+
+    private void requireOpen() {
+        if (isClosed) {
+            throw new RejectedException(ErrorCode.STOPPED, identity.brokerName() + " has stopped on this node");
+        }
+    }
+
+    /** Returns false if the shard has closed. */
+    boolean addLoop(CallerLoop loop) {
+        synchronized (loops) {
+            if (!isClosed) {
+                loops.add(loop);
+            }
+            return !isClosed;
+        }
+    }
+
+    /** Stops routing requests here and closes the services. The broker and its shard stay open. */
+    @Override
+    public void close() {
+        node.router().shard(number).resign(this);
+        List<AutoCloseable> open;
+        synchronized (this) {
+            isClosed = true;
+            open = List.copyOf(resources);
+            resources.clear();
+        }
+        for (AutoCloseable resource : open) {
+            try {
+                resource.close();
+            } catch (Exception e) {
+                LOG.error("Failed to close a service of {}", identity.brokerName(), e);
+            }
+        }
+        synchronized (loops) {
+            loops.forEach(loop -> loop.execute(() -> loop.unlink(this)));
+            loops.clear();
+        }
+    }
+}

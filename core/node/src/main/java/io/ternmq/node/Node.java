@@ -1,0 +1,253 @@
+package io.ternmq.node;
+
+import io.ternmq.broker.account.Authentication;
+import io.ternmq.broker.account.Principal;
+import io.ternmq.broker.core.Broker;
+import io.ternmq.broker.core.Readers;
+import io.ternmq.broker.request.Callback;
+import io.ternmq.broker.request.MemoryLimit;
+import io.ternmq.protocol.message.HostAddress;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.memory.MemoryAccount;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.agrona.concurrent.EpochClock;
+import org.jspecify.annotations.Nullable;
+
+/** What a process has once, whichever shards it leads at the moment. Thread-safe. */
+public final class Node implements AutoCloseable {
+    private static final long CALL_S_MAX = 60;
+    private static final HostAddress LOOPBACK = HostAddress.of(new byte[] {127, 0, 0, 1}, 0);
+
+    private final ShardRouter router;
+    private final Authentication authentication;
+    private final MemoryAccount memory;
+    private final Readers readers;
+    private final EpochClock clock;
+    private final Map<String, Class<?>> requestTypes = new ConcurrentHashMap<>();
+    private final Map<Class<?>, Function<LocalShard, ?>> factories = new ConcurrentHashMap<>();
+    private final List<Consumer<LocalShard>> leadListeners = new CopyOnWriteArrayList<>();
+    private final Set<CompletableFuture<?>> pendingCalls = ConcurrentHashMap.newKeySet();
+    /** Its thread starts with the first task. */
+    private final ScheduledThreadPoolExecutor internalLoop = new ScheduledThreadPoolExecutor(1, Node::newThread);
+
+    private final Caller internalCaller = new DetachedCaller(
+            "",
+            Principal.OWNER,
+            LOOPBACK,
+            new MemoryLimit(Long.MAX_VALUE, Long.MAX_VALUE).newShare(),
+            new CallerLoop(internalLoop, () -> {}));
+
+    /** The node closes none of its arguments. */
+    public Node(
+            ShardRouter router,
+            Authentication authentication,
+            MemoryAccount memory,
+            Readers readers,
+            EpochClock clock) {
+        this.router = router;
+        this.authentication = authentication;
+        this.memory = memory;
+        this.readers = readers;
+        this.clock = clock;
+    }
+
+    /** Returns a node whose only shard is the broker's. */
+    public static Node standalone(Broker broker, ShardIdentity identity) {
+        var router = new ShardRouter(List.of(ShardHandle.unreplicated(0, identity.brokerName())));
+        var node = new Node(router, broker.authentication(), broker.memory(), broker.readers(), broker.clock());
+        LocalShard unused = node.lead(0, broker, identity);
+        return node;
+    }
+
+    private static Thread newThread(Runnable work) {
+        var thread = new Thread(work, "tern-node");
+        thread.setDaemon(true);
+        return thread;
+    }
+
+    public ShardRouter router() {
+        return router;
+    }
+
+    /** Returns the authentication against the users of the metadata shard. */
+    public Authentication authentication() {
+        return authentication;
+    }
+
+    /** Returns the account for memory that belongs to no shard, such as connections. */
+    public MemoryAccount memory() {
+        return memory;
+    }
+
+    public Readers readers() {
+        return readers;
+    }
+
+    /** Returns the wall clock. */
+    public EpochClock clock() {
+        return clock;
+    }
+
+    /** Returns the metadata shard's time in epoch milliseconds if that shard is local, otherwise the wall clock's. */
+    public long timeMs() {
+        LocalShard metadata = router.metadata().local();
+        return metadata == null ? clock.time() : metadata.broker().timeMs();
+    }
+
+    /**
+     * Lets other nodes send these requests, which the wire identifies by their simple class names.
+     *
+     * @param types {@link ShardRequest} records, or sealed interfaces that stand for all their records
+     */
+    public void register(Class<?>... types) {
+        for (Class<?> type : types) {
+            if (type.isSealed()) {
+                register(type.getPermittedSubclasses());
+            } else if (!type.isRecord() || !ShardRequest.class.isAssignableFrom(type)) {
+                throw new IllegalArgumentException(type + " (expected: a record that implements ShardRequest)");
+            } else if (requestTypes.computeIfAbsent(type.getSimpleName(), name -> type) != type) {
+                throw new IllegalArgumentException(type + " (expected: a simple name that no other request has)");
+            }
+        }
+    }
+
+    /** Returns the registered request type of that name, or null. */
+    public @Nullable Class<?> requestType(String name) {
+        return requestTypes.get(name);
+    }
+
+    /** Defines a {@linkplain LocalShard#service service of each local shard}, which is created on first use. */
+    public <S> void provide(Class<S> type, Function<LocalShard, S> factory) {
+        factories.put(type, factory);
+    }
+
+    Function<LocalShard, ?> factory(Class<?> type) {
+        return Objects.requireNonNull(factories.get(type), () -> "no factory was provided for " + type);
+    }
+
+    /** Calls the listener for each shard that this node leads, now or later. Register it while the node starts. */
+    public void onLead(Consumer<LocalShard> listener) {
+        leadListeners.add(listener);
+        for (ShardHandle handle : router.shards()) {
+            LocalShard local = handle.local();
+            if (local != null) {
+                listener.accept(local);
+            }
+        }
+    }
+
+    /** Routes the shard's requests to the broker until the result is closed. */
+    public LocalShard lead(int number, Broker broker, ShardIdentity identity) {
+        var shard = new LocalShard(this, number, broker, identity);
+        router.shard(number).lead(shard);
+        try {
+            leadListeners.forEach(listener -> listener.accept(shard));
+        } catch (RuntimeException failure) {
+            shard.close();
+            throw failure;
+        }
+        return shard;
+    }
+
+    /** Returns the caller for the node's own work. It has all permissions and its own event loop. */
+    public Caller internalCaller() {
+        return internalCaller;
+    }
+
+    /**
+     * Calls a shard from any thread. Cancelling the future cancels the call.
+     *
+     * @param as supplies the id, principal and address
+     * @return completes on the {@linkplain #internalCaller internal event loop}, or fails with a {@link
+     *     RejectedException}
+     */
+    @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
+    public <R> CompletableFuture<R> callAsync(ShardHandle shard, Caller as, ShardRequest<R> request) {
+        CallerLoop loop = internalCaller.callerLoop();
+        var caller = new DetachedCaller(as.id(), as.principal(), as.address(), internalCaller.memory(), loop);
+        var result = new CompletableFuture<R>();
+        pendingCalls.add(result);
+        var unused = result.whenComplete((value, failure) -> pendingCalls.remove(result));
+        if (internalLoop.isShutdown()) {
+            result.completeExceptionally(new RejectedException(ErrorCode.STOPPED, "the server is stopping"));
+        }
+        loop.execute(() -> {
+            Cancellable call = shard.call(caller, request, new FutureCallback<>(result));
+            var unusedStage = result.whenComplete((value, failure) -> {
+                if (result.isCancelled()) {
+                    loop.execute(call::cancel);
+                }
+            });
+        });
+        return result;
+    }
+
+    /**
+     * Like {@link #callAsync}, but waits for at most a minute. Never call it on an event loop.
+     *
+     * @throws RejectedException with {@code OUTCOME_UNKNOWN} if the request may have taken effect
+     */
+    public <R> R callBlocking(ShardHandle shard, Caller as, ShardRequest<R> request) {
+        CompletableFuture<R> result = callAsync(shard, as, request);
+        try {
+            return result.get(CALL_S_MAX, TimeUnit.SECONDS);
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof RejectedException rejection ? rejection : unknown(e.toString());
+        } catch (TimeoutException e) {
+            throw unknown(shard.brokerName() + " did not respond within " + CALL_S_MAX + " s");
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw unknown("interrupted while waiting for " + shard.brokerName());
+        } finally {
+            result.cancel(false);
+        }
+    }
+
+    private static RejectedException unknown(String detail) {
+        return new RejectedException(ErrorCode.OUTCOME_UNKNOWN, detail);
+    }
+
+    private record FutureCallback<R>(CompletableFuture<R> future) implements Callback<R> {
+        @Override
+        public void onSuccess(R result) {
+            future.complete(result);
+        }
+
+        @Override
+        public void onRejected(RejectedException rejection) {
+            future.completeExceptionally(rejection);
+        }
+
+        @Override
+        public void onUnknown(String detail) {
+            future.completeExceptionally(unknown(detail));
+        }
+    }
+
+    /** Fails the node's own calls, and closes the services of the shards that are still local. */
+    @Override
+    public void close() {
+        internalLoop.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        internalLoop.shutdown(); // an interrupt could close a file channel that the thread shares with a shard
+        pendingCalls.forEach(call -> call.completeExceptionally(unknown("the server is stopping")));
+        for (ShardHandle handle : router.shards()) {
+            LocalShard local = handle.local();
+            if (local != null) {
+                local.close();
+            }
+        }
+    }
+}

@@ -1,0 +1,113 @@
+package io.ternmq.node;
+
+import io.ternmq.broker.request.Callback;
+import io.ternmq.shard.catalog.Catalog;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The way to one shard. It lives as long as the node; a leader change swaps what is behind it. Thread-safe. */
+public final class ShardHandle {
+    private final int number;
+    private final String brokerName;
+    private final @Nullable Supplier<Catalog> replicaCatalog;
+    private final AtomicReference<@Nullable LocalShard> local = new AtomicReference<>();
+    private volatile @Nullable ShardLeader remote;
+    /** Outlives an unreplicated shard, so that a stopping server still knows its users. */
+    private volatile Catalog lastCatalog = new Catalog();
+
+    /** Where a request would run now. */
+    public enum State {
+        LOCAL,
+        REMOTE,
+        LEADERLESS
+    }
+
+    private ShardHandle(int number, String brokerName, @Nullable Supplier<Catalog> replicaCatalog) {
+        this.number = number;
+        this.brokerName = brokerName;
+        this.replicaCatalog = replicaCatalog;
+    }
+
+    /** Returns the handle of a shard that only this node can lead. */
+    public static ShardHandle unreplicated(int number, String brokerName) {
+        return new ShardHandle(number, brokerName, null);
+    }
+
+    /** @param catalog supplies this node's view of the shard while it is not the leader */
+    public static ShardHandle replicated(int number, String brokerName, Supplier<Catalog> catalog) {
+        return new ShardHandle(number, brokerName, catalog);
+    }
+
+    public int number() {
+        return number;
+    }
+
+    public String brokerName() {
+        return brokerName;
+    }
+
+    /** Returns the committed topics, groups and settings as this node knows them; a follower's view may lag. */
+    public Catalog catalog() {
+        LocalShard shard = local.get();
+        if (shard != null) {
+            return shard.broker().catalog();
+        }
+        return replicaCatalog == null ? lastCatalog : replicaCatalog.get();
+    }
+
+    public State state() {
+        if (local.get() != null) {
+            return State.LOCAL;
+        }
+        return remote == null ? State.LEADERLESS : State.REMOTE;
+    }
+
+    /** Returns the shard if this node leads it. */
+    public @Nullable LocalShard local() {
+        return local.get();
+    }
+
+    /**
+     * Runs the request at the shard's leader. Calls from one event loop start in order. During an election a call is
+     * held for up to five seconds; it is repeated if it was not executed, or is idempotent.
+     *
+     * @param callback invoked once on the caller's event loop, possibly before this method returns
+     */
+    public <R> Cancellable call(Caller caller, ShardRequest<R> request, Callback<? super R> callback) {
+        if (replicaCatalog != null) {
+            return caller.callerLoop().queue(this).add(caller, request, callback);
+        }
+        LocalShard shard = local.get();
+        if (shard != null) {
+            return shard.attempt(caller, request, callback);
+        }
+        callback.onRejected(new RejectedException(ErrorCode.STOPPED, brokerName + " is not running"));
+        return () -> {};
+    }
+
+    /** @param leader the link to the node that leads the shard; null if none is known or this node leads */
+    public void follow(@Nullable ShardLeader leader) {
+        remote = leader;
+    }
+
+    /** Stops routing new requests to the local shard. Those in progress may still complete. */
+    public void resign(LocalShard shard) {
+        boolean unused = local.compareAndSet(shard, null);
+    }
+
+    void lead(LocalShard shard) {
+        if (replicaCatalog == null) {
+            lastCatalog = shard.broker().catalog();
+        }
+        local.set(shard);
+    }
+
+    @Nullable
+    ShardLeader leader() {
+        LocalShard shard = local.get();
+        return shard == null ? remote : shard;
+    }
+}

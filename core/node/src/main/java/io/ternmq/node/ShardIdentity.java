@@ -1,0 +1,30 @@
+package io.ternmq.node;
+
+import io.ternmq.broker.core.CreationRules;
+import io.ternmq.broker.send.ProduceOptions;
+import io.ternmq.protocol.message.HostAddress;
+import java.net.InetSocketAddress;
+
+/**
+ * How a local shard appears to clients.
+ *
+ * @param address the advertised HOST:PORT
+ * @param storeHost that address as written into records and message ids
+ */
+public record ShardIdentity(
+        String clusterName, String brokerName, String address, HostAddress storeHost, CreationRules creation) {
+    /** @throws IllegalArgumentException if the host does not resolve */
+    public static ShardIdentity of(
+            String clusterName, String brokerName, String host, int port, CreationRules creation) {
+        var address = new InetSocketAddress(host, port);
+        if (address.isUnresolved()) {
+            throw new IllegalArgumentException(
+                    "advertisedHost: " + host + " (expected: an address or a name that resolves)");
+        }
+        return new ShardIdentity(clusterName, brokerName, host + ":" + port, HostAddress.of(address), creation);
+    }
+
+    public ProduceOptions produceOptions() {
+        return new ProduceOptions(storeHost, clusterName, creation.topics());
+    }
+}

@@ -1,0 +1,14 @@
+package io.ternmq.node;
+
+import io.ternmq.broker.request.Callback;
+
+/** What executes the requests of a {@link ShardHandle}: a local shard, or the link to another node. */
+public interface ShardLeader {
+    /**
+     * Makes one attempt. Call on the caller's event loop.
+     *
+     * @param callback invoked once on that loop unless the attempt is cancelled; a rejection with {@code STOPPED}
+     *     means that the request was not executed
+     */
+    <R> Cancellable attempt(Caller caller, ShardRequest<R> request, Callback<? super R> callback);
+}

@@ -1,0 +1,36 @@
+package io.ternmq.node;
+
+import io.ternmq.broker.request.Callback;
+import io.ternmq.broker.request.Client;
+
+/**
+ * A request that runs at a shard's leader. To cross nodes it must be a record that is {@linkplain Node#register
+ * registered}, and {@link io.ternmq.protocol.codec.RecordCodec} must be able to encode it and its result.
+ *
+ * @param <R> the result type
+ */
+public interface ShardRequest<R> {
+    /**
+     * Authorizes and starts the request. Runs on an event loop and must not block.
+     *
+     * @param callback to be invoked once, on the client's event loop
+     * @throws io.ternmq.shard.command.RejectedException instead of invoking the callback
+     */
+    void execute(LocalShard shard, Client client, Callback<R> callback);
+
+    /** Returns whether the request may be repeated on the same shard after an unknown outcome. */
+    default boolean isIdempotent() {
+        return false;
+    }
+
+    /** Returns whether the result holds something, such as leases, that {@link #onUndelivered} must release. */
+    default boolean needsDelivery(R result) {
+        return false;
+    }
+
+    /**
+     * Runs at the leader if a result that {@linkplain #needsDelivery needs delivery} did not reach the caller: it
+     * cancelled or disconnected, or the node that forwarded the request failed.
+     */
+    default void onUndelivered(LocalShard shard, Client client, R result) {}
+}

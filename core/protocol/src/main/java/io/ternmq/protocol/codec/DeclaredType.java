@@ -1,0 +1,62 @@
+package io.ternmq.protocol.codec;
+
+import java.lang.reflect.GenericArrayType;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
+import java.lang.reflect.WildcardType;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** A generic type whose variables are resolved. An array's only argument is its element type. */
+record DeclaredType(Class<?> raw, List<DeclaredType> arguments) implements Type {
+    static final DeclaredType ANY = new DeclaredType(Object.class, List.of());
+
+    static DeclaredType of(Type type, Map<Type, DeclaredType> variables) {
+        if (type instanceof Class<?> plain) {
+            return new DeclaredType(
+                    plain, plain.isArray() ? List.of(of(plain.getComponentType(), variables)) : List.of());
+        } else if (type instanceof ParameterizedType generic) {
+            return new DeclaredType(
+                    (Class<?>) generic.getRawType(),
+                    Arrays.stream(generic.getActualTypeArguments())
+                            .map(argument -> of(argument, variables))
+                            .toList());
+        } else if (type instanceof GenericArrayType array) {
+            DeclaredType element = of(array.getGenericComponentType(), variables);
+            return new DeclaredType(element.raw.arrayType(), List.of(element));
+        } else if (type instanceof WildcardType wildcard) {
+            return of(wildcard.getUpperBounds()[0], variables);
+        }
+        return type instanceof DeclaredType resolved ? resolved : variables.getOrDefault(type, ANY);
+    }
+
+    DeclaredType argument(int index) {
+        return index < arguments.size() ? arguments.get(index) : ANY;
+    }
+
+    /** Resolves a type that this type's declaration mentions. */
+    DeclaredType member(Type type) {
+        Map<Type, DeclaredType> variables = new HashMap<>();
+        for (int i = 0; i < arguments.size(); i++) {
+            variables.put(raw.getTypeParameters()[i], arguments.get(i));
+        }
+        return of(type, variables);
+    }
+
+    @Nullable
+    DeclaredType supertype(Class<?> wanted) {
+        if (raw == wanted) {
+            return this;
+        }
+        for (Type parent : raw.getGenericInterfaces()) {
+            DeclaredType found = member(parent).supertype(wanted);
+            if (found != null) {
+                return found;
+            }
+        }
+        return null;
+    }
+}

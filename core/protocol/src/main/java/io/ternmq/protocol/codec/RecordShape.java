@@ -1,0 +1,63 @@
+package io.ternmq.protocol.codec;
+
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Method;
+import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Type;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The components and the canonical constructor of a record class. */
+final class RecordShape {
+    private static final ClassValue<RecordShape> SHAPES = new ClassValue<>() {
+        @Override
+        protected RecordShape computeValue(Class<?> type) {
+            return new RecordShape(type);
+        }
+    };
+
+    final String name;
+    final List<String> names;
+    final List<Type> types;
+    private final List<Method> accessors;
+    private final Constructor<?> constructor;
+
+    private RecordShape(Class<?> type) {
+        List<RecordComponent> components = List.of(type.getRecordComponents());
+        name = type.getSimpleName();
+        names = components.stream().map(RecordComponent::getName).toList();
+        types = components.stream().map(RecordComponent::getGenericType).toList();
+        accessors = components.stream().map(RecordComponent::getAccessor).toList();
+        accessors.forEach(accessor -> accessor.setAccessible(true));
+        try {
+            constructor = type.getDeclaredConstructor(
+                    components.stream().map(RecordComponent::getType).toArray(Class<?>[]::new));
+        } catch (NoSuchMethodException e) {
+            throw new IllegalStateException(type + " has no canonical constructor", e);
+        }
+        constructor.setAccessible(true);
+    }
+
+    static RecordShape of(Class<?> type) {
+        return SHAPES.get(type);
+    }
+
+    @Nullable
+    Object get(Object record, int index) {
+        try {
+            return accessors.get(index).invoke(record);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalArgumentException("cannot read " + name + "." + names.get(index), e);
+        }
+    }
+
+    Object create(@Nullable Object[] values) {
+        try {
+            return constructor.newInstance(values);
+        } catch (ReflectiveOperationException e) {
+            Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
+            throw new IllegalArgumentException("invalid " + name + ": " + cause.getMessage(), cause);
+        }
+    }
+}

@@ -1,0 +1,279 @@
+package io.ternmq.protocol.codec;
+
+import io.ternmq.protocol.message.HostAddress;
+import java.lang.invoke.MethodType;
+import java.lang.reflect.Array;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Reads one value in the format of {@link RecordCodec}. */
+final class ValueReader {
+    /** Bounds the heap that an input of tiny values can claim. */
+    private static final int VALUES_MAX = 4_000_000;
+
+    private final byte[] input;
+    private final List<String> names = new ArrayList<>();
+    private int position;
+    private int valueCount;
+
+    ValueReader(byte[] input) {
+        this.input = input;
+    }
+
+    @Nullable
+    Object readAll(DeclaredType type) {
+        Object value = read(type, 0);
+        if (position != input.length) {
+            throw malformed((input.length - position) + " more bytes", "the end");
+        }
+        return value;
+    }
+
+    private @Nullable Object read(DeclaredType type, int depth) {
+        if (depth > RecordCodec.DEPTH_MAX || ++valueCount > VALUES_MAX) {
+            throw malformed("too many values", VALUES_MAX + " at most, " + RecordCodec.DEPTH_MAX + " levels deep");
+        }
+        Class<?> raw = type.raw();
+        if (raw == Optional.class) {
+            return Optional.ofNullable(read(type.argument(0), depth));
+        }
+        int tag = nextByte();
+        if (tag == RecordCodec.NULL) {
+            return absent(raw);
+        }
+        Object value = switch (tag) {
+            case RecordCodec.FALSE, RecordCodec.TRUE -> tag == RecordCodec.TRUE;
+            case RecordCodec.INTEGER -> integer(number(), raw);
+            case RecordCodec.DOUBLE -> decimal(Double.longBitsToDouble(number()), raw);
+            case RecordCodec.STRING -> text(new String(bytes(), StandardCharsets.UTF_8), raw);
+            case RecordCodec.BYTES -> raw == HostAddress.class ? address(bytes()) : bytes();
+            case RecordCodec.LIST -> list(type, depth + 1);
+            case RecordCodec.MAP -> map(type, depth + 1);
+            case RecordCodec.RECORD -> record(type, depth + 1);
+            default -> throw malformed("tag " + tag, "0.." + RecordCodec.RECORD);
+        };
+        if (!boxed(raw).isInstance(value)) {
+            throw malformed(value.getClass().getSimpleName(), raw.getSimpleName());
+        }
+        return value;
+    }
+
+    private static Class<?> boxed(Class<?> raw) {
+        return raw.isPrimitive() ? MethodType.methodType(raw).wrap().returnType() : raw;
+    }
+
+    private static @Nullable Object absent(Class<?> raw) {
+        if (raw.isPrimitive()) {
+            return Array.get(Array.newInstance(raw, 1), 0);
+        } else if (raw == Optional.class) {
+            return Optional.empty();
+        } else if (raw == OptionalLong.class) {
+            return OptionalLong.empty();
+        } else if (raw == OptionalInt.class) {
+            return OptionalInt.empty();
+        }
+        return raw == OptionalDouble.class ? OptionalDouble.empty() : null;
+    }
+
+    private static @Nullable Object missing(Class<?> raw) {
+        if (raw == List.class || raw == Collection.class) {
+            return List.of();
+        } else if (raw == Set.class) {
+            return Set.of();
+        } else if (raw == Map.class) {
+            return Map.of();
+        }
+        return raw.isArray() ? Array.newInstance(raw.getComponentType(), 0) : absent(raw);
+    }
+
+    private static Object integer(long value, Class<?> raw) {
+        if (raw == OptionalLong.class) {
+            return OptionalLong.of(value);
+        } else if (raw == OptionalInt.class && value == (int) value) {
+            return OptionalInt.of((int) value);
+        } else if ((raw == int.class || raw == Integer.class) && value == (int) value) {
+            return (int) value;
+        } else if ((raw == short.class || raw == Short.class) && value == (short) value) {
+            return (short) value;
+        } else if ((raw == byte.class || raw == Byte.class) && value == (byte) value) {
+            return (byte) value;
+        }
+        return value;
+    }
+
+    private static Object decimal(double value, Class<?> raw) {
+        if (raw == float.class || raw == Float.class) {
+            return (float) value;
+        }
+        return raw == OptionalDouble.class ? OptionalDouble.of(value) : (Object) value;
+    }
+
+    private Object text(String value, Class<?> raw) {
+        if (raw.isEnum()) {
+            for (Object constant : raw.getEnumConstants()) {
+                if (((Enum<?>) constant).name().equals(value)) {
+                    return constant;
+                }
+            }
+            throw malformed("'" + value + "'", "one of " + Arrays.toString(raw.getEnumConstants()));
+        }
+        try {
+            if (raw == Instant.class) {
+                return Instant.parse(value);
+            }
+            return raw == Duration.class ? Duration.parse(value) : value;
+        } catch (DateTimeException e) {
+            throw malformed("'" + value + "'", raw.getSimpleName());
+        }
+    }
+
+    private static HostAddress address(byte[] encoded) {
+        int portAt = Math.max(0, encoded.length - Integer.BYTES);
+        int port = portAt == 0 ? 0 : ByteBuffer.wrap(encoded).getInt(portAt);
+        return HostAddress.of(Arrays.copyOf(encoded, portAt), port);
+    }
+
+    private Object list(DeclaredType type, int depth) {
+        List<@Nullable Object> elements = new ArrayList<>();
+        for (int i = count(); i > 0; i--) {
+            elements.add(read(type.argument(0), depth));
+        }
+        if (type.raw().isArray()) {
+            Object array = Array.newInstance(type.raw().getComponentType(), elements.size());
+            for (int i = 0; i < elements.size(); i++) {
+                Array.set(array, i, elements.get(i));
+            }
+            return array;
+        }
+        return type.raw() == Set.class ? new LinkedHashSet<>(elements) : elements;
+    }
+
+    private Object map(DeclaredType type, int depth) {
+        boolean isSorted = SortedMap.class.isAssignableFrom(type.raw());
+        Map<Object, @Nullable Object> map = isSorted ? new TreeMap<>() : new LinkedHashMap<>();
+        for (int i = count(); i > 0; i--) {
+            Object key = read(type.argument(0), depth);
+            if (key == null) {
+                throw malformed("null", "a map key");
+            }
+            map.put(key, read(type.argument(1), depth));
+        }
+        return map;
+    }
+
+    private Object record(DeclaredType declared, int depth) {
+        String name = name();
+        if (declared.raw() == Object.class) {
+            Map<String, @Nullable Object> components = new LinkedHashMap<>();
+            for (int i = count(); i > 0; i--) {
+                components.put(name(), read(DeclaredType.ANY, depth));
+            }
+            return components;
+        }
+        Class<?> raw = declared.raw().isRecord() ? declared.raw() : permitted(declared.raw(), name);
+        if (raw == null) {
+            throw malformed("record " + name, declared.raw().getSimpleName());
+        }
+        boolean sharesArguments =
+                raw.getTypeParameters().length == declared.arguments().size();
+        var type = new DeclaredType(raw, sharesArguments ? declared.arguments() : List.of());
+        RecordShape shape = RecordShape.of(raw);
+        @Nullable Object[] values = new Object[shape.names.size()];
+        boolean[] isPresent = new boolean[values.length];
+        for (int i = count(); i > 0; i--) {
+            int index = shape.names.indexOf(name());
+            Object value = read(index < 0 ? DeclaredType.ANY : type.member(shape.types.get(index)), depth);
+            if (index >= 0) {
+                values[index] = value;
+                isPresent[index] = true;
+            }
+        }
+        for (int i = 0; i < values.length; i++) {
+            if (!isPresent[i]) {
+                values[i] = missing(type.member(shape.types.get(i)).raw());
+            }
+        }
+        return shape.create(values);
+    }
+
+    private static @Nullable Class<?> permitted(Class<?> type, String name) {
+        if (!type.isSealed()) {
+            return type.isRecord() && type.getSimpleName().equals(name) ? type : null;
+        }
+        for (Class<?> subtype : type.getPermittedSubclasses()) {
+            Class<?> found = permitted(subtype, name);
+            if (found != null) {
+                return found;
+            }
+        }
+        return null;
+    }
+
+    private String name() {
+        long index = number();
+        if (index == -1) {
+            names.add(new String(bytes(), StandardCharsets.UTF_8));
+            return names.get(names.size() - 1);
+        }
+        if (index < 0 || index >= names.size()) {
+            throw malformed("name " + index, "one of " + names.size() + " earlier names");
+        }
+        return names.get((int) index);
+    }
+
+    private byte[] bytes() {
+        int count = count();
+        position += count;
+        return Arrays.copyOfRange(input, position - count, position);
+    }
+
+    private int count() {
+        long count = number();
+        if (count < 0 || count > input.length - position) {
+            throw malformed("length " + count, "0.." + (input.length - position));
+        }
+        return (int) count;
+    }
+
+    private long number() {
+        long zigzag = 0;
+        for (int shift = 0; shift < Long.SIZE; shift += 7) {
+            int next = nextByte();
+            zigzag |= (long) (next & 0x7F) << shift;
+            if (next < 0x80) {
+                return (zigzag >>> 1) ^ -(zigzag & 1);
+            }
+        }
+        throw malformed("a longer number", "at most 64 bits");
+    }
+
+    private int nextByte() {
+        if (position == input.length) {
+            throw malformed("the end", "more bytes");
+        }
+        return input[position++] & 0xFF;
+    }
+
+    private IllegalArgumentException malformed(String found, String expected) {
+        return new IllegalArgumentException(
+                "value at byte " + position + ": " + found + " (expected: " + expected + ")");
+    }
+}

@@ -1,0 +1,137 @@
+package io.ternmq.protocol.codec;
+
+import io.ternmq.protocol.message.HostAddress;
+import java.lang.reflect.Array;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import org.agrona.ExpandableArrayBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** Writes one value in the format of {@link RecordCodec}. */
+final class ValueWriter {
+    private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
+    private final Map<String, Integer> names = new HashMap<>();
+    private int length;
+
+    byte[] toBytes() {
+        return Arrays.copyOf(buffer.byteArray(), length);
+    }
+
+    void write(@Nullable Object original, int depth) {
+        if (depth > RecordCodec.DEPTH_MAX) {
+            throw new IllegalArgumentException(
+                    "depth: " + depth + " (expected: at most " + RecordCodec.DEPTH_MAX + ")");
+        }
+        Object value = simplify(original);
+        if (value == null) {
+            tag(RecordCodec.NULL);
+        } else if (value instanceof String text) {
+            tag(RecordCodec.STRING);
+            bytes(text.getBytes(StandardCharsets.UTF_8));
+        } else if (value instanceof Long
+                || value instanceof Integer
+                || value instanceof Short
+                || value instanceof Byte) {
+            tag(RecordCodec.INTEGER);
+            number(((Number) value).longValue());
+        } else if (value instanceof Double || value instanceof Float) {
+            tag(RecordCodec.DOUBLE);
+            number(Double.doubleToLongBits(((Number) value).doubleValue()));
+        } else if (value instanceof Boolean flag) {
+            tag(flag ? RecordCodec.TRUE : RecordCodec.FALSE);
+        } else if (value instanceof byte[] content) {
+            tag(RecordCodec.BYTES);
+            bytes(content);
+        } else {
+            writeComposite(value, depth + 1);
+        }
+    }
+
+    private static @Nullable Object simplify(@Nullable Object value) {
+        if (value instanceof Enum<?> constant) {
+            return constant.name();
+        } else if (value instanceof Instant || value instanceof Duration) {
+            return value.toString();
+        } else if (value instanceof Optional<?> optional) {
+            return simplify(optional.orElse(null));
+        } else if (value instanceof OptionalLong optional) {
+            return optional.isPresent() ? optional.getAsLong() : null;
+        } else if (value instanceof OptionalInt optional) {
+            return optional.isPresent() ? optional.getAsInt() : null;
+        } else if (value instanceof OptionalDouble optional) {
+            return optional.isPresent() ? optional.getAsDouble() : null;
+        } else if (value instanceof HostAddress address) {
+            var encoded = new ExpandableArrayBuffer(address.encodedLength());
+            return Arrays.copyOf(encoded.byteArray(), address.encode(encoded, 0));
+        }
+        return value;
+    }
+
+    private void writeComposite(Object value, int depth) {
+        if (value instanceof Record) {
+            RecordShape shape = RecordShape.of(value.getClass());
+            tag(RecordCodec.RECORD);
+            name(shape.name);
+            number(shape.names.size());
+            for (int i = 0; i < shape.names.size(); i++) {
+                name(shape.names.get(i));
+                write(shape.get(value, i), depth);
+            }
+        } else if (value instanceof Collection<?> elements) {
+            writeComposite(elements.toArray(), depth); // a snapshot, so that the count is right
+        } else if (value.getClass().isArray()) {
+            int count = Array.getLength(value);
+            tag(RecordCodec.LIST);
+            number(count);
+            for (int i = 0; i < count; i++) {
+                write(Array.get(value, i), depth);
+            }
+        } else if (value instanceof Map<?, ?> map) {
+            Map<?, ?> snapshot = new LinkedHashMap<>(map);
+            tag(RecordCodec.MAP);
+            number(snapshot.size());
+            snapshot.forEach((key, entry) -> {
+                write(key, depth);
+                write(entry, depth);
+            });
+        } else {
+            throw new IllegalArgumentException(value.getClass() + " (expected: a type that RecordCodec supports)");
+        }
+    }
+
+    private void name(String name) {
+        Integer index = names.putIfAbsent(name, names.size());
+        number(index == null ? -1 : index);
+        if (index == null) {
+            bytes(name.getBytes(StandardCharsets.UTF_8));
+        }
+    }
+
+    private void bytes(byte[] content) {
+        number(content.length);
+        buffer.putBytes(length, content);
+        length += content.length;
+    }
+
+    private void number(long value) {
+        long rest = (value << 1) ^ (value >> 63);
+        for (; (rest & ~0x7FL) != 0; rest >>>= 7) {
+            tag((int) rest | 0x80);
+        }
+        tag((int) rest);
+    }
+
+    private void tag(int value) {
+        buffer.putByte(length++, (byte) value);
+    }
+}
