@@ -1,0 +1,102 @@
+package io.ternmq.cluster.role;
+
+import io.ternmq.cluster.config.ClusterLayout;
+import io.ternmq.cluster.observer.RemoteShard;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The current {@link NodeRole} and the data that changes with it. A transition that the role does not allow throws
+ * {@link IllegalStateException}, except while stopping: a shutdown may overtake any other thread, whose transition is
+ * then ignored. Thread-safe; reads take no lock.
+ */
+public final class NodeState {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeState.class);
+
+    private record Current(
+            NodeRole role, ClusterLayout layout, @Nullable RemoteShard remote) {}
+
+    private volatile Current current;
+
+    /** @param configured applies until the node learns its cluster's layout */
+    public NodeState(ClusterLayout configured) {
+        this.current = new Current(NodeRole.UNATTACHED, configured, null);
+    }
+
+    public NodeRole role() {
+        return current.role();
+    }
+
+    public ClusterLayout layout() {
+        return current.layout();
+    }
+
+    public boolean isStopping() {
+        return role() == NodeRole.STOPPING;
+    }
+
+    /** Returns the shard's remote view: present on an observer, and until an observer's join has completed. */
+    public @Nullable RemoteShard remote() {
+        return current.remote();
+    }
+
+    public synchronized void toObserver(ClusterLayout layout, RemoteShard remote) {
+        transition(NodeRole.OBSERVER, layout, remote);
+    }
+
+    public synchronized void toJoining(ClusterLayout layout) {
+        require(role() == NodeRole.UNATTACHED || role() == NodeRole.OBSERVER, "begin a join");
+        transition(NodeRole.JOINING, layout, remote());
+    }
+
+    /** The node has bootstrapped the Raft group, or resumes a stored membership. */
+    public synchronized void toVoter(ClusterLayout layout) {
+        require(role() == NodeRole.UNATTACHED, "start as a voter");
+        transition(NodeRole.VOTER, layout, null);
+    }
+
+    /** The configuration that includes this node is committed. */
+    public synchronized void joined() {
+        require(role().isJoining(), "complete a join");
+        transition(role().isSuspended() ? NodeRole.SUSPENDED : NodeRole.VOTER, layout(), null);
+    }
+
+    /**
+     * Ratis has failed or is being stopped.
+     *
+     * @return false if the node was suspended already
+     */
+    public synchronized boolean suspend() {
+        if (role().isSuspended()) {
+            return false;
+        }
+        transition(role().isJoining() ? NodeRole.JOINING_SUSPENDED : NodeRole.SUSPENDED, layout(), remote());
+        return true;
+    }
+
+    /** Ratis is about to restart. No effect unless the node is suspended. */
+    public synchronized void resume() {
+        if (role().isSuspended()) {
+            transition(role().isJoining() ? NodeRole.JOINING : NodeRole.VOTER, layout(), remote());
+        }
+    }
+
+    public synchronized void stop() {
+        transition(NodeRole.STOPPING, layout(), remote());
+    }
+
+    private void transition(NodeRole next, ClusterLayout layout, @Nullable RemoteShard remote) {
+        if (!isStopping()) {
+            require(role().canTransitionTo(next), "become " + next);
+            LOG.debug("Role transition from {} to {}", role(), next);
+            current = new Current(next, layout, remote);
+        }
+    }
+
+    private void require(boolean isAllowed, String action) {
+        if (!isAllowed && !isStopping()) {
+            throw new IllegalStateException("a node in role " + role() + " cannot " + action);
+        }
+    }
+}

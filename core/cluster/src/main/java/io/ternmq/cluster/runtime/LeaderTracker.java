@@ -1,0 +1,74 @@
+package io.ternmq.cluster.runtime;
+
+import io.ternmq.cluster.config.ClusterSettings;
+import io.ternmq.cluster.leader.LeaderLocator;
+import io.ternmq.cluster.leader.LeaderMonitor;
+import io.ternmq.cluster.observer.RemoteShard;
+import io.ternmq.cluster.recovery.StallDetector;
+import io.ternmq.cluster.replica.Replica;
+import io.ternmq.cluster.role.NodeState;
+import io.ternmq.cluster.storage.AppliedIndex;
+import org.agrona.concurrent.EpochClock;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Tells the host which other node leads the shard, and makes a local leader with a hung disk step down. */
+public final class LeaderTracker implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(LeaderTracker.class);
+
+    private final LocalReplica local;
+    private final NodeState state;
+    private final Replica replica;
+    private final LeaderLocator locator;
+    private final LeaderMonitor monitor;
+    private final StallDetector diskStall;
+
+    public LeaderTracker(LocalReplica local, RaftLifecycle raft, EpochClock clock) {
+        this.local = local;
+        this.state = local.state();
+        this.replica = local.replica();
+        ClusterSettings settings = local.settings();
+        this.locator = new LeaderLocator(local.ratis(), clock, settings.identity());
+        this.diskStall = new StallDetector(clock, StallDetector.STALLED_TIMEOUTS_MAX * settings.electionTimeoutMs());
+        this.monitor = new LeaderMonitor(
+                this::findLeader, local.host()::servedBy, raft::onLeaderStatus, clock, settings.identity());
+    }
+
+    void start() {
+        monitor.start();
+    }
+
+    /** Runs on a thread that never blocks on the disk. */
+    private LeaderMonitor.@Nullable Leader findLeader() {
+        RemoteShard shard = state.remote();
+        if (shard != null) {
+            return shard.leader();
+        }
+        stepDownIfStalled();
+        return switch (state.role()) {
+            case UNATTACHED, OBSERVER -> null;
+            case JOINING, JOINING_SUSPENDED -> locator.search(local.membership().get());
+            case VOTER -> locator.find(true);
+            case SUSPENDED -> locator.find(false);
+            case STOPPING -> locator.find(local.ratis().isRunning());
+        };
+    }
+
+    private void stepDownIfStalled() {
+        AppliedIndex applied = local.appliedIndex().written();
+        long position = local.position();
+        boolean isIdle = !replica.isLeading() || (!replica.isCommitting() && position >= applied.position());
+        if (diskStall.isStalled(isIdle, applied.index() + position)
+                && local.disk().hasFreeSpace()) {
+            LOG.error("Writes are stalled, possibly on a hung disk; stepping down as leader");
+            local.ratis().stepDown();
+            replica.lost();
+        }
+    }
+
+    @Override
+    public void close() {
+        monitor.close();
+    }
+}

@@ -1,0 +1,59 @@
+package io.ternmq.cluster.runtime;
+
+import io.ternmq.cluster.config.ClusterSettings;
+import io.ternmq.cluster.config.FollowerView;
+import io.ternmq.cluster.leader.ClockMonitor;
+import io.ternmq.cluster.leader.DiskMonitor;
+import io.ternmq.cluster.membership.LocalMembership;
+import io.ternmq.cluster.raft.RatisNode;
+import io.ternmq.cluster.replica.Replica;
+import io.ternmq.cluster.replica.ShardHost;
+import io.ternmq.cluster.role.NodeState;
+import io.ternmq.cluster.storage.AppliedIndexTracker;
+import io.ternmq.cluster.storage.RaftStorageFiles;
+import io.ternmq.log.CommitLog;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The parts of one shard on this node that its startup, its replica thread and its responses to peers share.
+ */
+public record LocalReplica(
+        ClusterSettings settings,
+        ShardHost host,
+        NodeState state,
+        LocalMembership membership,
+        RatisNode ratis,
+        Replica replica,
+        AppliedIndexTracker appliedIndex,
+        DiskMonitor disk) {
+
+    /** Returns the committed position of the local log, or 0 while it is opening. */
+    public long position() {
+        CommitLog log = replica.log();
+        return log == null ? 0 : log.committedPosition();
+    }
+
+    public List<FollowerView> followers() {
+        return ratis.followers(replica::lagMs);
+    }
+
+    /** Returns the Raft group and this node's id; null while it is not a member. */
+    public ClockMonitor.@Nullable Nodes nodes() {
+        try {
+            return new ClockMonitor.Nodes(ratis.nodes(), ratis.division().getId());
+        } catch (IOException | IllegalStateException e) {
+            return null;
+        }
+    }
+
+    void fsyncVote() {
+        try {
+            new RaftStorageFiles(settings.directory()).fsyncMetadata();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,300 @@
+package io.ternmq.cluster.runtime;
+
+import io.ternmq.cluster.config.ClusterLayout;
+import io.ternmq.cluster.config.ClusterSettings;
+import io.ternmq.cluster.config.DifferentSettingsException;
+import io.ternmq.cluster.config.NodeMembership;
+import io.ternmq.cluster.membership.ClusterBootstrap;
+import io.ternmq.cluster.membership.LocalMembership;
+import io.ternmq.cluster.observer.RemoteShard;
+import io.ternmq.cluster.peer.Peers;
+import io.ternmq.cluster.raft.RatisNode;
+import io.ternmq.cluster.recovery.LogFetcher;
+import io.ternmq.cluster.recovery.ReplicaCopy;
+import io.ternmq.cluster.replica.Replica;
+import io.ternmq.cluster.role.NodeState;
+import io.ternmq.cluster.storage.AppliedIndex;
+import io.ternmq.cluster.storage.RaftStorageFiles;
+import io.ternmq.cluster.storage.ShardFiles;
+import io.ternmq.log.CommitLog;
+import io.ternmq.log.LogOpenException;
+import io.ternmq.shard.ShardLog;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.agrona.concurrent.EpochClock;
+import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes a node from {@code UNATTACHED} to its role: bootstraps a Raft group, joins one, observes one, or resumes the
+ * stored membership. Also turns an observer into a replica.
+ */
+public final class NodeStartup implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeStartup.class);
+
+    private final LocalReplica local;
+    private final RaftLifecycle raft;
+    private final ReplicaLoop loop;
+    private final LeaderTracker leaderTracker;
+    private final LogFetcher logFetcher;
+    private final Runnable onMember;
+    private final BooleanSupplier stopped;
+    private final EpochClock clock;
+    private final ClusterSettings settings;
+    private final NodeState state;
+    private final LocalMembership membership;
+    private final RatisNode ratis;
+    private final Replica replica;
+    private final ReplicaCopy copy;
+
+    /** Fingerprint of the local log, which the other nodes of a bootstrap ask for; see {@link ClusterBootstrap#summary}. */
+    private volatile String bootstrapData = "";
+
+    public NodeStartup(
+            LocalReplica local,
+            RaftLifecycle raft,
+            ReplicaLoop loop,
+            LeaderTracker leaderTracker,
+            LogFetcher logFetcher,
+            Runnable onMember,
+            BooleanSupplier stopped,
+            EpochClock clock) {
+        this.local = local;
+        this.raft = raft;
+        this.loop = loop;
+        this.leaderTracker = leaderTracker;
+        this.logFetcher = logFetcher;
+        this.onMember = onMember;
+        this.stopped = stopped;
+        this.clock = clock;
+        this.settings = local.settings();
+        this.state = local.state();
+        this.membership = local.membership();
+        this.ratis = local.ratis();
+        this.replica = local.replica();
+        this.copy = new ReplicaCopy(settings, new CopyActions());
+    }
+
+    /** Deletes the leftovers of a replica that has moved to other nodes, or of a join that never got an id. */
+    public static void deleteLeftovers(ClusterSettings settings, @Nullable NodeMembership known) throws IOException {
+        if (known == null) {
+            new RaftStorageFiles(settings.directory()).setAside();
+            Files.deleteIfExists(settings.directory().resolve("applied"));
+        } else if (!known.hasReplica()) {
+            ShardFiles.delete(settings);
+        }
+    }
+
+    /** Blocks while waiting for other nodes. */
+    public void run() throws IOException {
+        NodeMembership known = membership.find();
+        boolean hasReplica = known == null ? bootstrapOrJoin() : resume(known);
+        leaderTracker.start();
+        if (hasReplica) {
+            startReplication();
+        }
+    }
+
+    String bootstrapData() {
+        return bootstrapData;
+    }
+
+    /** Returns whether this node has a replica. */
+    private boolean resume(NodeMembership known) throws IOException {
+        if (!known.hasReplica()) {
+            observe(known);
+            return false;
+        }
+        membership.checkRaftState(local.appliedIndex().flushed().index());
+        if (membership.isJoining()) {
+            state.toJoining(known.layout());
+        } else {
+            state.toVoter(known.layout());
+        }
+        openOrRestore(known);
+        raft.serve();
+        return true;
+    }
+
+    /** Starts the replica thread, and completes a join. */
+    private void startReplication() throws IOException {
+        loop.start(); // before the join: the leader may request a catch-up, or Ratis may need a restart
+        if (membership.isJoining()) {
+            RaftGroup members = new ClusterBootstrap(settings, () -> stopped.getAsBoolean() || replica.isFailed())
+                    .join(membership.get(), this::voteIn);
+            if (stopped.getAsBoolean()) {
+                throw new IOException("stopped while joining the cluster");
+            }
+            membership.store(membership.get().with(members));
+            state.joined();
+        }
+        onMember.run();
+    }
+
+    /** An interrupted join can leave the others waiting for the vote of a node that never received the new configuration. */
+    private void voteIn(RaftGroup group) {
+        if (membership.adopt(group)) {
+            ratis.leave(); // the supervisor restarts it with that group
+        }
+    }
+
+    /** Returns whether this node has a replica. */
+    private boolean bootstrapOrJoin() throws IOException {
+        var clusterBootstrap = new ClusterBootstrap(settings, stopped);
+        RaftPeerId firstId = RaftPeerId.valueOf(NodeMembership.bootstrapId(settings.own()));
+        if (!settings.bootstrapNodes().isEmpty()) {
+            bootstrapData = settings.bootstrapNodes().size() == 1 ? "" : summarizeLog(clusterBootstrap.initialGroup());
+            ratis.listen(firstId); // so that peers see that this node is new too
+        }
+        RaftGroup running = clusterBootstrap.findRunning(bootstrapData);
+        RaftGroup nodes;
+        ClusterLayout layout = settings.shard().layout();
+        if (running == null) {
+            nodes = bootstrapData.isEmpty() ? clusterBootstrap.initialGroup() : clusterBootstrap.singleNodeGroup();
+        } else {
+            nodes = running;
+            layout = clusterBootstrap.layout(running);
+        }
+        if (layout.isSpread() && Peers.find(nodes, settings.own()) == null) {
+            requireNoMessages(nodes);
+            observe(new NodeMembership(firstId, nodes, layout, false));
+            return false;
+        }
+        if (running == null) {
+            state.toVoter(layout);
+            open(nodes);
+            membership.store(new NodeMembership(firstId, nodes, layout, true));
+            ratis.bootstrap(nodes);
+        } else {
+            ratis.close();
+            beginJoin(running, layout);
+        }
+        return true;
+    }
+
+    private String summarizeLog(RaftGroup cluster) throws IOException {
+        if (!Files.exists(settings.shardDirectory().resolve("log"))) {
+            return "";
+        }
+        try (ShardLog log = local.host().open(logId(cluster))) {
+            return ClusterBootstrap.summary(log.log());
+        } catch (LogOpenException e) {
+            return "a log that cannot be opened, in " + settings.shardDirectory(); // such as an interrupted copy
+        }
+    }
+
+    /** The data of a standalone server would be orphaned. */
+    private void requireNoMessages(RaftGroup nodes) throws DifferentSettingsException {
+        if (Files.exists(settings.shardDirectory().resolve("log"))) {
+            throw new DifferentSettingsException(settings.shardDirectory() + ": has messages, and the shard is on "
+                    + NodeMembership.addresses(nodes.getPeers())
+                    + " (expected: an empty directory; a server with messages must bootstrap a cluster alone)");
+        }
+    }
+
+    /**
+     * Starts as an observer without a replica. It listens on the same ports, so that callers can discover the
+     * replicas.
+     */
+    private void observe(NodeMembership remoteState) throws IOException {
+        if (!ratis.isStarted()) {
+            ratis.listen(remoteState.id());
+        }
+        membership.store(remoteState);
+        var shard = new RemoteShard(remoteState, settings, clock, copy::copiedBytes, this::addReplica);
+        state.toObserver(remoteState.layout(), shard);
+        shard.start();
+        if (settings.shard().number() == 0) {
+            shard.awaitCatalog(stopped);
+        }
+    }
+
+    /** Handles a request to add a replica on this node. Thread-safe. */
+    String addReplica() {
+        if (state.remote() == null) {
+            return "has it";
+        }
+        copy.begin();
+        return "copies it";
+    }
+
+    /** Callbacks for a replica that was assigned to this node. */
+    private final class CopyActions implements ReplicaCopy.Actions {
+        @Override
+        public void join() throws IOException {
+            RemoteShard remoteState = state.remote();
+            if (remoteState != null) {
+                beginJoin(remoteState.membership().group(), state.layout());
+                remoteState.stopStoringMembers();
+                startReplication();
+                remoteState.close();
+            }
+        }
+
+        @Override
+        public void giveUp(Exception cause) {
+            // Once the node has an id, the group may depend on it: only a restart, which resumes the join, is safe.
+            if (!stopped.getAsBoolean() && (membership.isJoining() || !ratis.isStarted())) {
+                local.host()
+                        .failed("it could not join shard " + settings.shard().number(), cause);
+            }
+        }
+    }
+
+    /** Copies the log first, so that the cluster does not wait for this node; {@link #startReplication} completes the join. */
+    private void beginJoin(RaftGroup running, ClusterLayout layout) throws IOException {
+        try (var peers = new Peers(running, settings.identity())) {
+            AppliedIndex unused = logFetcher.run(Peers.without(running, settings.own()), peers);
+        }
+        ratis.close();
+        membership.beginJoin(running, layout);
+        state.toJoining(layout);
+        open(running);
+        raft.serve();
+    }
+
+    /** Opens the log; if it is corrupt, restores it from another replica. */
+    private void openOrRestore(NodeMembership known) throws IOException {
+        List<RaftPeer> others = Peers.without(known.group(), settings.own());
+        String problem;
+        try {
+            open(known.group());
+            CommitLog log = replica.log();
+            problem = log == null ? null : log.readOnlyReason();
+        } catch (LogOpenException e) {
+            if (others.isEmpty()) {
+                throw e;
+            }
+            problem = e.getMessage();
+        }
+        if (problem == null || others.isEmpty()) {
+            return;
+        }
+        LOG.error("The log is corrupt; copying it from another replica: {}", problem);
+        replica.closeLog();
+        try (var peers = new Peers(known.group(), settings.identity())) {
+            AppliedIndex unused = logFetcher.run(others, peers);
+        }
+        open(known.group());
+    }
+
+    private void open(RaftGroup cluster) throws IOException {
+        replica.open(raft, logId(cluster));
+    }
+
+    private static long logId(RaftGroup cluster) {
+        return cluster.getGroupId().getUuid().getLeastSignificantBits();
+    }
+
+    /** Waits for a copy in progress; the node must be stopping. */
+    @Override
+    public void close() throws IOException {
+        copy.close();
+    }
+}

@@ -1,0 +1,200 @@
+package io.ternmq.cluster.runtime;
+
+import io.ternmq.cluster.config.ClusterSettings;
+import io.ternmq.cluster.config.NodeMembership;
+import io.ternmq.cluster.leader.LeaderLog;
+import io.ternmq.cluster.leader.LeadershipTransfer;
+import io.ternmq.cluster.membership.LocalMembership;
+import io.ternmq.cluster.membership.Reconfiguration;
+import io.ternmq.cluster.peer.NodeStatus;
+import io.ternmq.cluster.raft.LogStateMachine;
+import io.ternmq.cluster.raft.RatisNode;
+import io.ternmq.cluster.raft.RatisSupervisor;
+import io.ternmq.cluster.recovery.CatchUp;
+import io.ternmq.cluster.recovery.LogFetcher;
+import io.ternmq.cluster.replica.Consensus;
+import io.ternmq.cluster.replica.Replica;
+import io.ternmq.cluster.role.NodeState;
+import io.ternmq.cluster.storage.AppliedIndex;
+import io.ternmq.cluster.storage.RaftStorageFiles;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import org.agrona.concurrent.EpochClock;
+import org.agrona.concurrent.NanoClock;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Starts Ratis for the replica, suspends it after a failure and restarts it. */
+public final class RaftLifecycle implements Consensus, LogStateMachine.Events {
+    private static final Logger LOG = LoggerFactory.getLogger(RaftLifecycle.class);
+
+    private final LocalReplica local;
+    private final LeaderLog leaderLog;
+    private final LeadershipTransfer transfer;
+    private final BooleanSupplier isClockSkewed;
+    private final ClusterSettings settings;
+    private final NodeState state;
+    private final LocalMembership membership;
+    private final RatisNode ratis;
+    private final Replica replica;
+    private final CatchUp catchUp;
+    private final RatisSupervisor supervisor;
+
+    public RaftLifecycle(
+            LocalReplica local,
+            LeaderLog leaderLog,
+            LeadershipTransfer transfer,
+            BooleanSupplier isClockSkewed,
+            LogFetcher logFetcher,
+            EpochClock clock,
+            NanoClock nanoClock) {
+        this.local = local;
+        this.leaderLog = leaderLog;
+        this.transfer = transfer;
+        this.isClockSkewed = isClockSkewed;
+        this.settings = local.settings();
+        this.state = local.state();
+        this.membership = local.membership();
+        this.ratis = local.ratis();
+        this.replica = local.replica();
+        this.catchUp = new CatchUp(
+                settings, ratis, membership, replica, local.appliedIndex(), logFetcher, this::restartRaft, clock);
+        this.supervisor = new RatisSupervisor(nanoClock, new SupervisedRatis());
+    }
+
+    void serve() throws IOException {
+        NodeMembership known = membership.get();
+        new RaftStorageFiles(settings.directory())
+                .deleteOutdated(local.appliedIndex().flushed().index());
+        ratis.serve(known.id(), known.group());
+    }
+
+    private void restartRaft() throws IOException {
+        if (!replica.isFailed()) {
+            ratis.close();
+            state.resume(); // before the restart, which may fail again immediately
+            serve();
+        }
+    }
+
+    /** Restarts Ratis if it has stopped. Replica thread. */
+    void supervise() {
+        supervisor.check();
+    }
+
+    void onLeaderStatus(NodeStatus leader) {
+        catchUp.check(
+                leader,
+                state.remote() == null
+                        && !state.role().isSuspended()
+                        && local.disk().hasFreeSpace());
+    }
+
+    @Override
+    public void propose(byte[] frame) {
+        ratis.propose(frame, replica::lost);
+    }
+
+    @Override
+    public void stepDown() {
+        ratis.stepDown();
+    }
+
+    @Override
+    public void leave() {
+        boolean unused = state.suspend();
+        ratis.leave();
+    }
+
+    @Override
+    public boolean declinesLeadership() {
+        local.fsyncVote(); // persists the vote for itself before writing anything in this term
+        boolean isSkewed = isClockSkewed.getAsBoolean();
+        if (isSkewed) {
+            transfer.beforeServing();
+        }
+        return isSkewed;
+    }
+
+    @Override
+    public void leaderChanged(RaftPeerId leader) {
+        try {
+            RaftServer.Division division = ratis.division();
+            leaderLog.changed(leader, division.getId(), division.getInfo().getCurrentTerm());
+        } catch (IOException | IllegalStateException e) {
+            LOG.debug("The leader is now {}", leader, e); // during startup or shutdown
+        }
+    }
+
+    @Override
+    public void failed(Throwable cause) {
+        if (state.suspend()) {
+            LOG.error("Cannot write the Raft log; replication is paused until writes succeed", cause);
+            ratis.leave(); // after a failed write Ratis stops writing, but keeps buffering entries in memory
+            replica.lost();
+        }
+    }
+
+    @Override
+    public CompletableFuture<AppliedIndex> installSnapshot() {
+        var installed = new CompletableFuture<AppliedIndex>();
+        replica.execute(() -> {
+            try {
+                installed.complete(catchUp.copy(null));
+                replica.reopen();
+            } catch (IOException e) {
+                installed.completeExceptionally(e);
+                throw new UncheckedIOException(e);
+            }
+        });
+        return installed;
+    }
+
+    /** Called on the replica thread. */
+    private final class SupervisedRatis implements RatisSupervisor.Actions {
+        @Override
+        public boolean isRunning() {
+            return !state.role().isSuspended() && ratis.isRunning();
+        }
+
+        /** Where replicas can move, removal is routine and is handled by {@code MembershipMonitor}. */
+        @Override
+        public boolean isWaiting() {
+            return !local.disk().hasFreeSpace() || (state.layout().isSpread() && lacksThisNode());
+        }
+
+        @Override
+        public boolean isRemoved() {
+            return !state.layout().isSpread() && lacksThisNode();
+        }
+
+        private boolean lacksThisNode() {
+            NodeMembership known = membership.get();
+            try {
+                return !state.role().isJoining()
+                        && new Reconfiguration(settings.identity())
+                                        .leader(known.group())
+                                        .group()
+                                        .getPeer(known.id())
+                                == null;
+            } catch (Reconfiguration.NoLeaderException e) {
+                return false;
+            }
+        }
+
+        @Override
+        public void restart() throws IOException {
+            replica.lost();
+            restartRaft();
+        }
+
+        @Override
+        public void fail(String reason) {
+            replica.fail(reason, new IllegalStateException("Ratis is not running"));
+        }
+    }
+}

@@ -1,0 +1,158 @@
+package io.ternmq.cluster.runtime;
+
+import io.ternmq.cluster.config.ClusterSettings;
+import io.ternmq.cluster.config.NodeAddress;
+import io.ternmq.cluster.leader.DiskMonitor;
+import io.ternmq.cluster.leader.LeaderBalance;
+import io.ternmq.cluster.leader.LeadershipTransfer;
+import io.ternmq.cluster.peer.Peers;
+import io.ternmq.cluster.raft.RatisNode;
+import io.ternmq.cluster.recovery.CorruptRanges;
+import io.ternmq.cluster.recovery.LogRepair;
+import io.ternmq.cluster.replica.Replica;
+import io.ternmq.cluster.role.NodeState;
+import io.ternmq.log.CommitLog;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.agrona.concurrent.EpochClock;
+import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The replica thread: applies Raft events and, between them, runs the periodic checks that need the replica. */
+public final class ReplicaLoop {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaLoop.class);
+    private static final long ROUND_MS = 100;
+
+    private final LocalReplica local;
+    private final RaftLifecycle raft;
+    private final LeadershipTransfer transfer;
+    private final BooleanSupplier isClockSkewed;
+    private final CorruptRanges corruptRanges;
+    private final ClusterSettings settings;
+    private final NodeState state;
+    private final RatisNode ratis;
+    private final Replica replica;
+    private final LeaderBalance balance;
+    private final Thread thread = new Thread(this::run, "tern-replica");
+
+    public ReplicaLoop(
+            LocalReplica local,
+            RaftLifecycle raft,
+            LeadershipTransfer transfer,
+            BooleanSupplier isClockSkewed,
+            CorruptRanges corruptRanges,
+            EpochClock clock) {
+        this.local = local;
+        this.raft = raft;
+        this.transfer = transfer;
+        this.isClockSkewed = isClockSkewed;
+        this.corruptRanges = corruptRanges;
+        this.settings = local.settings();
+        this.state = local.state();
+        this.ratis = local.ratis();
+        this.replica = local.replica();
+        this.balance = new LeaderBalance(
+                settings.shard(), local.host()::placement, settings.own(), settings.electionTimeoutMs(), clock);
+    }
+
+    void start() {
+        thread.start();
+    }
+
+    /**
+     * Waits for the thread, which ends once the node is stopping.
+     *
+     * @return false if it was not running
+     */
+    public boolean awaitEnd() throws InterruptedException {
+        boolean wasRunning = thread.isAlive();
+        thread.join();
+        return wasRunning;
+    }
+
+    private void run() {
+        try {
+            while (!state.isStopping()) {
+                replica.doWork(ROUND_MS);
+                transferIfClockSkewed();
+                balanceLeaders();
+                local.disk().check(replica.isLeading());
+                repairLog();
+                if (!replica.isFailed()) {
+                    raft.supervise();
+                    storeMembers();
+                }
+            }
+            transfer.to(null);
+            replica.close();
+        } catch (IOException | RuntimeException | Error e) {
+            if (state.isStopping()) {
+                LOG.error("The log could not be closed cleanly; the next start recovers it", e);
+            } else {
+                local.host().failed("its replica thread ended", e);
+                raft.leave(); // otherwise it could remain leader without a running shard
+            }
+        }
+    }
+
+    private void storeMembers() {
+        try {
+            local.membership().update(ratis.nodes());
+        } catch (IOException | IllegalStateException e) {
+            LOG.debug(
+                    "Failed to persist the membership, retrying later", e); // Ratis is restarting, or the disk is full
+        }
+    }
+
+    private void repairLog() {
+        CommitLog log = replica.log();
+        if (log == null || !corruptRanges.isDue()) {
+            return;
+        }
+        try {
+            RaftServer.Division division = ratis.division();
+            List<RaftPeer> others = Peers.others(division.getGroup(), division.getId());
+            try (var peers = new Peers(division.getGroup(), settings.identity())) {
+                corruptRanges.repair((position, bytes) -> LogRepair.run(log, position, bytes, others, peers));
+            }
+        } catch (IOException | IllegalStateException e) {
+            LOG.debug("Log repair skipped: this node is currently not in the Raft group", e);
+        }
+    }
+
+    /** The clock may have been changed after this node became leader. */
+    private void transferIfClockSkewed() throws IOException {
+        if (isClockSkewed.getAsBoolean() && replica.isLeading()) {
+            transfer.to(null);
+        }
+    }
+
+    private void balanceLeaders() throws IOException {
+        if (state.layout().shards() == 1 || !balance.isDue()) {
+            return;
+        }
+        NodeAddress successor = balance.successor(local.followers());
+        if (successor != null && hasFreeSpace(successor)) {
+            LOG.info(
+                    "Rebalancing leaders: {} is the preferred leader of shard {}",
+                    successor,
+                    settings.shard().number());
+            RaftPeerId id = Peers.find(ratis.nodes(), successor);
+            transfer.to(id);
+        }
+    }
+
+    /** A new leader without free space would transfer leadership straight back. */
+    private boolean hasFreeSpace(NodeAddress node) throws IOException {
+        RaftGroup group = ratis.nodes();
+        try (var peers = new Peers(group, settings.identity())) {
+            RaftPeerId id = Peers.find(group, node);
+            return id != null && peers.hasFreeSpace(id, DiskMonitor.MARGIN_BYTES);
+        }
+    }
+}
