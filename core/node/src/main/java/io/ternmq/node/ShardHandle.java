@@ -58,6 +58,10 @@ public final class ShardHandle {
         return replicaCatalog == null ? lastCatalog : replicaCatalog.get();
     }
 
+    public boolean isReplicated() {
+        return replicaCatalog != null;
+    }
+
     public State state() {
         if (local.get() != null) {
             return State.LOCAL;

@@ -1,6 +1,5 @@
 package io.ternmq.broker.admin;
 
-import io.ternmq.admin.AuditAdmin;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.PartitionView;
 import io.ternmq.admin.TopicAdmin;
@@ -14,10 +13,10 @@ import io.ternmq.shard.catalog.CleanupPolicy;
 import io.ternmq.shard.catalog.MessageType;
 import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.catalog.Permission;
-import io.ternmq.shard.catalog.SettingKey;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.command.StateCommands;
+import io.ternmq.shard.state.Settings;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -44,13 +43,13 @@ public final class Topics implements TopicAdmin {
     }
 
     static Purpose purpose(String topic) {
-        if (Names.isSystemTopic(topic) || topic.equals(AuditAdmin.TOPIC) || topic.startsWith(SettingKey.MQTT)) {
-            return Purpose.SYSTEM;
+        if (Names.isShardedTopic(topic)) {
+            return Purpose.NORMAL;
         }
         if (topic.startsWith(Names.DEAD_LETTER_PREFIX)) {
             return Purpose.DEAD_LETTERS;
         }
-        return Names.isRetryTopic(topic) ? Purpose.RETRY : Purpose.NORMAL;
+        return Names.isRetryTopic(topic) ? Purpose.RETRY : Purpose.SYSTEM;
     }
 
     @Override

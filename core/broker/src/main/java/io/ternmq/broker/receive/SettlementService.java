@@ -4,6 +4,7 @@ import io.ternmq.broker.request.Callback;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.LoopCallback;
 import io.ternmq.shard.command.Command;
+import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.lease.ChangedLease;
@@ -109,7 +110,7 @@ public final class SettlementService {
 
                 @Override
                 public void onUnknown(String detail) {
-                    ended(new Settled(LeaseStatus.UNKNOWN, RejectedException.busy()));
+                    ended(new Settled(LeaseStatus.UNKNOWN, new RejectedException(ErrorCode.OUTCOME_UNKNOWN, detail)));
                 }
 
                 private void ended(Settled one) {

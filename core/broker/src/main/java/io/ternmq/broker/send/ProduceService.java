@@ -78,7 +78,9 @@ public final class ProduceService {
             client.principal().requireSend(produceRequest.topic());
             Topic topic = topic(produceRequest.topic());
             if (topic == null) {
-                createTopicAndSend(newTopic(produceRequest), client, produceRequest, answer);
+                TopicConfig config =
+                        newTopic(produceRequest.topic(), produceRequest.template(), produceRequest.templateQueues());
+                createTopicAndSend(config, client, produceRequest, answer);
             } else if (produceRequest.count() == 1) {
                 sendOne(client, produceRequest, topic, answer);
             } else {
@@ -88,6 +90,23 @@ public final class ProduceService {
             answer.onRejected(e);
         } catch (MalformedMessageException e) {
             answer.onRejected(new RejectedException(ErrorCode.BAD_MESSAGE, String.valueOf(e.getMessage())));
+        }
+    }
+
+    /**
+     * Returns the topic that a send would go to, auto-creating it as that send would.
+     *
+     * @throws RejectedException if the send would be rejected for its topic
+     */
+    public void findOrCreateTopic(
+            Client client, String name, @Nullable String template, int queues, Callback<Topic> callback) {
+        client.principal().requireSend(name);
+        Topic topic = topic(name);
+        if (topic != null) {
+            callback.onSuccess(topic);
+        } else if (!client.submit(StateCommands.putTopicIfAbsent(
+                newTopic(name, template, queues), new LoopCallback<>(client, callback)))) {
+            throw RejectedException.busy();
         }
     }
 
@@ -126,15 +145,13 @@ public final class ProduceService {
         return topic;
     }
 
-    private TopicConfig newTopic(ProduceRequest produceRequest) {
-        String name = produceRequest.topic();
-        String template = produceRequest.template();
+    private TopicConfig newTopic(String name, @Nullable String template, int queues) {
         TopicConfig config = null;
         try {
             if (template != null && Names.isRetryTopic(name)) {
                 config = TopicTemplate.retryTopic(group(Names.groupOfRetryTopic(name)));
             } else if (template != null && (options.autoCreateTopics() || !template.equals(Names.TEMPLATE_TOPIC))) {
-                config = TopicTemplate.derive(shard.catalog(), name, template, produceRequest.templateQueues());
+                config = TopicTemplate.derive(shard.catalog(), name, template, queues);
             }
         } catch (IllegalArgumentException e) {
             throw new RejectedException(ErrorCode.ILLEGAL, String.valueOf(e.getMessage()));

@@ -1,6 +1,7 @@
 package io.ternmq.broker.send;
 
 import io.ternmq.shard.command.EncodedMessage;
+import io.ternmq.shard.timer.RecallHandle;
 import io.ternmq.shard.timer.TimerKey;
 import org.jspecify.annotations.Nullable;
 
@@ -37,4 +38,10 @@ public interface StoredMessages {
     /** Returns the key by which a timed message can be recalled; null for other messages. */
     @Nullable
     TimerKey timer();
+
+    /** Returns the handle with which a client recalls a timed message of this broker; null for other messages. */
+    default @Nullable String recallHandle(String brokerName) {
+        TimerKey timer = timer();
+        return timer == null ? null : new RecallHandle(brokerName, timer).encode();
+    }
 }

@@ -34,6 +34,7 @@ public final class Names {
     public static final String TOOLS_GROUP = "TOOLS_CONSUMER";
 
     private static final String INTERNAL_PREFIX = "TERN_";
+    private static final String AUDIT_TOPIC = INTERNAL_PREFIX + "AUDIT";
 
     private static final int GROUP_CHARS_MAX = 255;
     private static final Set<String> SYSTEM_GROUPS = Set.of(
@@ -87,6 +88,15 @@ public final class Names {
     /** Returns whether the server created the topic for internal use, including topics that operators may change. */
     public static boolean isInternalTopic(String topic) {
         return isSystemTopic(topic) || topic.startsWith(INTERNAL_PREFIX);
+    }
+
+    /** Returns whether every shard gets the topic from the metadata shard; otherwise each has its own, or none. */
+    public static boolean isShardedTopic(String topic) {
+        return !isSystemTopic(topic)
+                && !isRetryTopic(topic)
+                && !isDeadLetterTopic(topic)
+                && !topic.equals(AUDIT_TOPIC)
+                && !topic.startsWith(SettingKey.MQTT);
     }
 
     /** Returns whether RocketMQ's tools assume that the group exists. */

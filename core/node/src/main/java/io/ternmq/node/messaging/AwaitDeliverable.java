@@ -1,0 +1,27 @@
+package io.ternmq.node.messaging;
+
+import io.ternmq.broker.receive.ReceiveOutcome;
+import io.ternmq.broker.request.Callback;
+import io.ternmq.broker.request.Client;
+import io.ternmq.node.LocalShard;
+import io.ternmq.node.ShardRequest;
+import io.ternmq.shard.command.RejectedException;
+
+/** Waits until a shard has a message for the group, without leasing it. The result is whether it has one. */
+record AwaitDeliverable(LeaseQuery query, long waitMs) implements ShardRequest<Boolean> {
+    @Override
+    public void execute(LocalShard shard, Client client, Callback<Boolean> callback) {
+        Receive receive = query.admit(shard, client, waitMs);
+        ShardMessaging.of(shard).session(client).awaitAvailable(receive, callback.after(kind -> {
+            if (kind == ReceiveOutcome.Kind.TOO_MANY_WAIT) {
+                throw RejectedException.busy();
+            }
+            callback.onSuccess(kind == ReceiveOutcome.Kind.FOUND);
+        }));
+    }
+
+    @Override
+    public boolean isIdempotent() {
+        return true;
+    }
+}

@@ -1,0 +1,18 @@
+package io.ternmq.node.messaging;
+
+import io.ternmq.protocol.message.MessageRecord;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * A leased message.
+ *
+ * @param untilMs when it becomes visible again, unless its lease is extended or renewed
+ * @param attempt the delivery count, including this delivery
+ * @param record the message as stored; must not be modified
+ */
+@SuppressWarnings("ArrayRecordComponent") // never compared
+public record Delivery(Lease lease, long untilMs, int attempt, byte[] record) {
+    public MessageRecord view() {
+        return new MessageRecord().wrap(new UnsafeBuffer(record), 0, record.length);
+    }
+}

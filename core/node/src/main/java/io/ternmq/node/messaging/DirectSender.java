@@ -1,0 +1,104 @@
+package io.ternmq.node.messaging;
+
+import io.ternmq.broker.request.Callback;
+import io.ternmq.broker.send.ProduceCallback;
+import io.ternmq.broker.send.ProduceRequest;
+import io.ternmq.node.Caller;
+import io.ternmq.node.LocalShard;
+import io.ternmq.node.ShardHandle;
+import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.shard.command.RejectedException;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends one caller's messages that have neither ordering key nor id, one at a time. A message whose turn falls to a
+ * local shard goes there without a copy. Confined to the caller's event loop.
+ */
+public final class DirectSender {
+    private final Messaging messaging;
+    private final Caller caller;
+    private final Profile profile;
+    private @Nullable ShardSession[] sessions = new ShardSession[0];
+    private ShardHandle shard;
+
+    DirectSender(Messaging messaging, Caller caller, Profile profile) {
+        this.messaging = messaging;
+        this.caller = caller;
+        this.profile = profile;
+
+        this.shard = messaging.router.metadata();
+    }
+
+    /** Chooses the message's shard. If that is not local, returns false, and the message is for {@link #forward}. */
+    public boolean trySend(ProduceRequest request, ProduceCallback callback) {
+        shard = messaging.chooser.inTurn(request.topic());
+        LocalShard local = shard.local();
+        if (local == null || local.broker().catalog().topic(request.topic()) == null) {
+            return false;
+        }
+        if (shard.number() >= sessions.length) {
+            sessions = Arrays.copyOf(sessions, shard.number() + 1);
+        }
+        ShardSession session = sessions[shard.number()];
+        if (session == null || !session.isOf(local)) {
+            session = ShardMessaging.of(local).session(caller);
+            sessions[shard.number()] = session;
+        }
+        session.send(request, callback);
+        return true;
+    }
+
+    /** Returns the broker name of the shard that was chosen last. */
+    public String brokerName() {
+        return shard.brokerName();
+    }
+
+    public void forward(String topic, Outgoing message, Callback<Sent> callback) {
+        messaging
+                .route(caller, Send.of(profile, topic, List.of(message)), callback)
+                .startAt(shard);
+    }
+
+    /**
+     * Continues a direct send that was rejected, at the shard's next leader or at another shard.
+     *
+     * @param record as the send encoded it; read only during this call
+     */
+    public void afterRejection(MessageRecord record, RejectedException rejection, Callback<Sent> callback) {
+        boolean mayRecover =
+                RoutedSend.isOfOneShard(rejection.errorCode()) && (messaging.shardCount() > 1 || shard.isReplicated());
+        if (mayRecover) {
+            forward(record.topic(), Outgoing.of(record), callback);
+        } else {
+            callback.onRejected(rejection);
+        }
+    }
+
+    /** Repeats a direct send whose outcome is unknown at the same shard, which stores the message once. */
+    public void afterUnknown(MessageRecord record, String detail, Callback<Sent> callback) {
+        if (!shard.isReplicated()) {
+            callback.onUnknown(detail);
+            return;
+        }
+        Send send =
+                new Send(profile, record.topic(), shard.brokerName(), Send.ANY_PARTITION, List.of(Outgoing.of(record)));
+        messaging.send(caller, send, new Callback<>() {
+            @Override
+            public void onSuccess(Sent sent) {
+                callback.onSuccess(sent);
+            }
+
+            @Override
+            public void onRejected(RejectedException rejection) {
+                callback.onUnknown(detail); // the first attempt may still have been stored
+            }
+
+            @Override
+            public void onUnknown(String again) {
+                callback.onUnknown(again);
+            }
+        });
+    }
+}

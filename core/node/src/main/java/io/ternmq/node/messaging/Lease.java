@@ -1,0 +1,21 @@
+package io.ternmq.node.messaging;
+
+import io.ternmq.shard.lease.LeaseHandle;
+import io.ternmq.shard.lease.QueueRef;
+
+/**
+ * Identifies the lease of one message.
+ *
+ * @param topic the topic that stores the message, which may be the group's retry topic
+ * @param popTimeMs when the message was delivered or its lease last extended
+ */
+public record Lease(int shard, String group, String topic, int partition, long offset, long popTimeMs) {
+    /** Returns the lease that replaces this one after an extension. */
+    public Lease withPopTime(long newPopTimeMs) {
+        return new Lease(shard, group, topic, partition, offset, newPopTimeMs);
+    }
+
+    LeaseHandle handle() {
+        return new LeaseHandle(new QueueRef(group, topic, partition), new long[] {offset}, popTimeMs);
+    }
+}

@@ -1,0 +1,118 @@
+package io.ternmq.node.messaging;
+
+import io.ternmq.broker.core.IgnoredOutcome;
+import io.ternmq.broker.receive.ReceiveCollector;
+import io.ternmq.broker.receive.ReceiveOutcome;
+import io.ternmq.broker.request.Callback;
+import io.ternmq.broker.request.Client;
+import io.ternmq.broker.request.MemoryLimit;
+import io.ternmq.node.LocalShard;
+import io.ternmq.node.ShardRequest;
+import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.lease.LeasedMessageSink;
+import io.ternmq.shard.lease.Leases;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Leases messages of one shard and copies them. */
+record LeaseMessages(LeaseQuery query, long waitMs) implements ShardRequest<Received> {
+    @Override
+    public void execute(LocalShard shard, Client client, Callback<Received> callback) {
+        Receive receive = query.admit(shard, client, waitMs);
+        ShardMessaging.of(shard)
+                .session(client)
+                .receive(receive, new Copier(shard.number(), client.memory(), callback));
+    }
+
+    @Override
+    public boolean needsDelivery(Received result) {
+        return !result.deliveries().isEmpty();
+    }
+
+    @Override
+    public void onUndelivered(LocalShard shard, Client client, Received result) {
+        Leases leases = shard.broker().shard().leases();
+        for (Delivery delivery : result.deliveries()) {
+            // if the shard is busy, the lease expires
+            boolean unused =
+                    client.submit(leases.revertDelivery(delivery.lease().handle(), 0, new IgnoredOutcome<>()));
+        }
+    }
+
+    private final class Copier implements ReceiveCollector {
+        private final int shard;
+        private final MemoryLimit.Share memory;
+        private final Callback<Received> callback;
+        private List<Delivery> deliveries = new ArrayList<>();
+        private long popTimeMs;
+        private long bytes;
+
+        Copier(int shard, MemoryLimit.Share memory, Callback<Received> callback) {
+            this.shard = shard;
+            this.memory = memory;
+            this.callback = callback;
+        }
+
+        @Override
+        public void setPopTime(long newPopTimeMs) {
+            popTimeMs = newPopTimeMs;
+        }
+
+        @Override
+        public LeasedMessageSink begin(int bytesExpected, boolean onEventLoop) {
+            discard();
+            return this::copy;
+        }
+
+        private LeasedMessageSink.Result copy(MessageRecord record, LeasedMessageSink.Entry entry) {
+            if (deliveries.isEmpty() ? !memory.hasCapacity() : bytes + entry.length() > query.profile().leaseBytesMax) {
+                return LeasedMessageSink.Result.FULL;
+            }
+            memory.hold(entry.length());
+            bytes += entry.length();
+            byte[] copy = new byte[entry.length()];
+            record.buffer().getBytes(entry.index(), copy);
+            Lease lease = new Lease(
+                    shard, query.group(), entry.from().topic(), entry.from().queueId(), entry.offset(), popTimeMs);
+            deliveries.add(new Delivery(lease, popTimeMs + query.leaseMs(), entry.reconsumeTimes() + 1, copy));
+            return LeasedMessageSink.Result.TAKEN;
+        }
+
+        @Override
+        public long bytes() {
+            return bytes;
+        }
+
+        @Override
+        public void discard() {
+            deliveries = new ArrayList<>();
+            memory.release(bytes);
+            bytes = 0;
+        }
+
+        @Override
+        public void onSuccess(ReceiveOutcome outcome) {
+            if (outcome.kind() == ReceiveOutcome.Kind.TOO_MANY_WAIT) {
+                callback.onRejected(RejectedException.busy());
+                return;
+            }
+            try {
+                callback.onSuccess(new Received(deliveries, List.of()));
+            } finally {
+                discard();
+            }
+        }
+
+        @Override
+        public void onRejected(RejectedException rejection) {
+            callback.onRejected(rejection);
+        }
+
+        @Override
+        public void onUnknown(String detail) {
+            callback.onRejected(new RejectedException(ErrorCode.FAILED, detail)); // its leases were released
+        }
+    }
+}

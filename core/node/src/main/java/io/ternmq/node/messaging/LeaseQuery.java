@@ -1,0 +1,43 @@
+package io.ternmq.node.messaging;
+
+import io.ternmq.broker.member.TopicSubscription;
+import io.ternmq.broker.request.Client;
+import io.ternmq.node.LocalShard;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
+import org.jspecify.annotations.Nullable;
+
+/** A {@link Receive} in the form that travels to a shard's leader. */
+record LeaseQuery(
+        Profile profile,
+        String group,
+        String topic,
+        String filterType,
+        String filter,
+        int count,
+        long leaseMs,
+        boolean renewsWhileOpen,
+        @Nullable PollingMember member) {
+
+    /** Authorizes the client before it is listed as a member. */
+    Receive admit(LocalShard shard, Client client, long waitMs) {
+        ShardMessaging.of(shard).session(client).check(group, topic, Receive.ANY_PARTITION);
+        if (member != null) {
+            member.seen(shard, group, waitMs);
+        }
+        Receive receive = Receive.of(profile, group, subscription())
+                .count(count)
+                .leaseMs(leaseMs)
+                .waitMs(waitMs);
+        return renewsWhileOpen ? receive.renewWhile(client::isOpen) : receive;
+    }
+
+    private TopicSubscription subscription() {
+        TopicSubscription subscription = TopicSubscription.parse(topic, filterType, filter, 0);
+        String problem = subscription.problem();
+        if (problem != null) {
+            throw new RejectedException(ErrorCode.ILLEGAL, problem);
+        }
+        return subscription;
+    }
+}

@@ -1,0 +1,126 @@
+package io.ternmq.node.messaging;
+
+import io.ternmq.broker.receive.Settlement;
+import io.ternmq.broker.request.Callback;
+import io.ternmq.broker.send.RoundRobin;
+import io.ternmq.node.Caller;
+import io.ternmq.node.Node;
+import io.ternmq.node.ShardHandle;
+import io.ternmq.node.ShardRouter;
+import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.lease.ChangedLease;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends, receives and settles across all shards. One instance per node; thread-safe. Call each method on the caller's
+ * event loop, where its callback then runs once, possibly before the method returns.
+ */
+public final class Messaging {
+    final ShardRouter router;
+    final ShardChooser chooser;
+    private final Node node;
+    private final RoundRobin receiveTurns = new RoundRobin();
+
+    /** Also makes the node serve the messaging requests of other nodes. */
+    public Messaging(Node node) {
+        this.node = node;
+        this.router = node.router();
+        this.chooser = new ShardChooser(router);
+        node.provide(ShardMessaging.class, shard -> new ShardMessaging(this, shard));
+        node.register(
+                StoreMessages.class,
+                TopicLayout.FindTopicLayout.class,
+                LeaseMessages.class,
+                AwaitDeliverable.class,
+                SettleLease.class,
+                RemovePoller.class);
+    }
+
+    public int shardCount() {
+        return router.count();
+    }
+
+    public String brokerName(int shard) {
+        return router.shard(shard).brokerName();
+    }
+
+    /**
+     * Stores the messages in one shard: the named one, that of their ordering key, that of their id, or else the next
+     * in turn that accepts them.
+     */
+    public void send(Caller caller, Send send, Callback<Sent> callback) {
+        try {
+            caller.principal().requireSend(send.topic());
+            route(caller, send, callback).start(send.property(PropertyNames.UNIQUE_KEY));
+        } catch (RejectedException rejection) {
+            callback.onRejected(rejection);
+        }
+    }
+
+    RoutedSend route(Caller caller, Send send, Callback<Sent> callback) {
+        Send named = router.metadata().isReplicated() ? send.withIds(node.timeMs()) : send;
+        return new RoutedSend(router, chooser, caller, named, callback);
+    }
+
+    /** Call once per connection. */
+    public DirectSender directSender(Caller caller, Profile profile) {
+        return new DirectSender(this, caller, profile);
+    }
+
+    /**
+     * Leases messages of the first shard that has any. A shard that lacks the topic or a leader is asked again during
+     * the wait. The request is rejected if every shard rejects it, or any as invalid or forbidden.
+     *
+     * @return cancels the receive; the callback does not run afterwards, and messages leased meanwhile are released
+     */
+    public Runnable receive(Caller caller, Receive receive, Callback<Received> callback) {
+        List<ShardHandle> shards = new ArrayList<>(router.shards());
+        shards.removeIf(shard -> !receive.includes(shard.number()));
+        if (shards.isEmpty()) {
+            throw new IllegalArgumentException("shards: none (expected: at least one of " + router.count() + ")");
+        }
+        if (shards.size() > 1) {
+            // a hash, because the names are not validated yet
+            String source = Integer.toString(Objects.hash(receive.group(), receive.topic()));
+            Collections.rotate(
+                    shards, -Math.floorMod(receiveTurns.counter(source).getAndIncrement(), shards.size()));
+        }
+        ShardedReceive pending = new ShardedReceive(caller, receive, shards, node::timeMs, callback);
+        pending.start();
+        return pending::cancel;
+    }
+
+    public void settle(Caller caller, Lease lease, Settlement settlement, Callback<ChangedLease> callback) {
+        settle(caller, lease, settlement, null, callback);
+    }
+
+    /** @param member stays listed in the lease's group for another minute; may be null */
+    public void settle(
+            Caller caller,
+            Lease lease,
+            Settlement settlement,
+            @Nullable PollingMember member,
+            Callback<ChangedLease> callback) {
+        if (lease.shard() < 0 || lease.shard() >= router.count()) {
+            callback.onRejected(new RejectedException(
+                    ErrorCode.ILLEGAL,
+                    "lease: of shard " + lease.shard() + " (expected: 0.." + (router.count() - 1) + ")"));
+        } else {
+            var unused = router.shard(lease.shard()).call(caller, new SettleLease(lease, settlement, member), callback);
+        }
+    }
+
+    /** Removes a {@link PollingMember} from the group's member lists. Its leases stay valid. */
+    public void leave(Caller caller, String group, String clientId) {
+        RemovePoller request = new RemovePoller(group, clientId);
+        for (ShardHandle shard : router.shards()) {
+            var unused = shard.call(caller, request, request);
+        }
+    }
+}

@@ -1,0 +1,30 @@
+package io.ternmq.node.messaging;
+
+import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.message.PropertyNames;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * A message to be sent.
+ *
+ * @param body must not be modified
+ * @param properties keyed by their protocol names
+ * @param sysFlag says how the body is compressed
+ * @param bornMs the creation time
+ */
+@SuppressWarnings("ArrayRecordComponent") // never compared
+public record Outgoing(byte[] body, Map<String, String> properties, int sysFlag, long bornMs) {
+    static Outgoing of(MessageRecord record) {
+        Map<String, String> properties = new LinkedHashMap<>();
+        record.forEachProperty(properties::put);
+        return new Outgoing(record.body(), properties, 0, record.bornTimestamp());
+    }
+
+    Outgoing withIdIfAbsent(String id) {
+        Map<String, String> named = new LinkedHashMap<>(properties);
+        return named.putIfAbsent(PropertyNames.UNIQUE_KEY, id) == null
+                ? new Outgoing(body, named, sysFlag, bornMs)
+                : this;
+    }
+}

@@ -1,0 +1,18 @@
+package io.ternmq.node.messaging;
+
+import io.ternmq.broker.member.Pollers;
+import io.ternmq.node.LocalShard;
+
+/**
+ * A consumer that has no lasting connection to the shards, as the member lists show it.
+ *
+ * @param clientId identifies it within its group
+ */
+public record PollingMember(Profile profile, String clientId, String address) {
+    void seen(LocalShard shard, String group, long waitMs) {
+        shard.broker()
+                .membership()
+                .pollers()
+                .seen(new Pollers.Poller(group, clientId, address, profile.protocol()), waitMs);
+    }
+}

@@ -1,0 +1,102 @@
+package io.ternmq.node.messaging;
+
+import java.util.Locale;
+
+/** The deliberate differences between the protocols. Everything else about a send or a receive is the same for all. */
+public enum Profile {
+    //  ordered by, tags, new group starts, lease: count, bytes, read: count, bytes, wait ms
+    REMOTING(Order.REQUEST, Tags.HASH, Start.REQUEST, 256, 256 << 10, 1_024, 512 << 10, 60_000),
+    GRPC(Order.GROUP, Tags.EXACT, Start.LATEST, 256, 256 << 10, 256, 256 << 10, 60_000),
+    HTTP(Order.GROUP, Tags.EXACT, Start.EARLIEST, 32, 4 << 20, 0, 0, 60_000),
+    MQTT(Order.GROUP, Tags.EXACT, Start.EARLIEST, 32, 1 << 20, 0, 0, 60_000),
+    EMBEDDED(
+            Order.REQUEST,
+            Tags.EXACT,
+            Start.EARLIEST,
+            Integer.MAX_VALUE,
+            4 << 20,
+            Integer.MAX_VALUE,
+            4 << 20,
+            Long.MAX_VALUE);
+
+    /** The partitions per shard of a topic that a send creates without asking for a number. */
+    public static final int NEW_TOPIC_PARTITIONS = 8;
+
+    /** Who decides whether messages with one ordering key are delivered one after another. */
+    enum Order {
+        REQUEST,
+        GROUP
+    }
+
+    /** RocketMQ's remoting clients compare tags themselves, so the server compares only their hashes. */
+    enum Tags {
+        HASH,
+        EXACT
+    }
+
+    /** Where a group without offsets starts once a partition's first message is deleted or old. */
+    enum Start {
+        REQUEST,
+        LATEST,
+        EARLIEST
+    }
+
+    final Order order;
+    final Tags tags;
+    final Start start;
+    final int leaseCountMax;
+    final int leaseBytesMax;
+    final int readCountMax;
+    final int readBytesMax;
+    private final long waitMsMax;
+
+    Profile(
+            Order order,
+            Tags tags,
+            Start start,
+            int leaseCountMax,
+            int leaseBytesMax,
+            int readCountMax,
+            int readBytesMax,
+            long waitMsMax) {
+        this.order = order;
+        this.tags = tags;
+        this.start = start;
+        this.leaseCountMax = leaseCountMax;
+        this.leaseBytesMax = leaseBytesMax;
+        this.readCountMax = readCountMax;
+        this.readBytesMax = readBytesMax;
+        this.waitMsMax = waitMsMax;
+    }
+
+    public int leaseCountMax() {
+        return leaseCountMax;
+    }
+
+    public long waitMsMax() {
+        return waitMsMax;
+    }
+
+    long cappedWaitMs(long requestedMs) {
+        return Math.max(0, Math.min(requestedMs, waitMsMax));
+    }
+
+    /** Remoting's push consumers may pull their group's retry topic themselves; all others get retries with the rest. */
+    boolean mayPullRetries() {
+        return this == REMOTING;
+    }
+
+    /** Only gRPC clients know the message type that a topic declares. */
+    public boolean enforcesMessageType() {
+        return this == GRPC;
+    }
+
+    /** gRPC clients look up a topic's route first, and the embedded engine creates topics itself. */
+    boolean createsTopics() {
+        return this != GRPC && this != EMBEDDED;
+    }
+
+    String protocol() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,183 @@
+package io.ternmq.node.messaging;
+
+import io.ternmq.broker.member.TopicSubscription;
+import io.ternmq.broker.receive.LeaseRequest;
+import io.ternmq.shard.catalog.GroupConfig;
+import io.ternmq.shard.lease.LaneMember;
+import io.ternmq.shard.lease.Renewal;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a client asks for when it receives by lease. Its {@link Profile} and its group's settings decide the rest. Do
+ * not change it after passing it on.
+ */
+public final class Receive {
+    public static final int ANY_PARTITION = LeaseRequest.ANY_QUEUE;
+    public static final long LEASE_MS_DEFAULT = 60_000;
+    public static final long LEASE_MS_MAX = 12 * 3_600_000L;
+    public static final int LANE_CHARS_MAX = LaneMember.LANE_CHARS_MAX;
+
+    private final Profile profile;
+    private final String group;
+    private final TopicSubscription subscription;
+    private int count = 1;
+    private long waitMs;
+    private long leaseMs = LEASE_MS_DEFAULT;
+
+    // for a ShardSession only
+    private int partition = ANY_PARTITION;
+    private boolean ordered;
+    private boolean fromLatest;
+    private LaneMember lane = LaneMember.BASE;
+    private @Nullable Renewal renewal;
+    private @Nullable String attemptId;
+
+    // for Messaging only
+    private boolean renewsWhileOpen;
+    private @Nullable PollingMember member;
+    private IntPredicate shards = shard -> true;
+
+    private Receive(Profile profile, String group, TopicSubscription subscription) {
+        this.profile = profile;
+        this.group = group;
+        this.subscription = subscription;
+    }
+
+    /** Asks for one message, without waiting. */
+    public static Receive of(Profile profile, String group, TopicSubscription subscription) {
+        return new Receive(profile, group, subscription);
+    }
+
+    public Receive count(int requested) {
+        count = Math.max(1, Math.min(requested, profile.leaseCountMax));
+        return this;
+    }
+
+    public Receive waitMs(long requested) {
+        waitMs = profile.cappedWaitMs(requested);
+        return this;
+    }
+
+    public Receive leaseMs(long requested) {
+        leaseMs = Math.max(1, requested);
+        return this;
+    }
+
+    public Receive partition(int id) {
+        partition = id;
+        return this;
+    }
+
+    /** Has no effect where the profile takes the order from the group's settings. */
+    public Receive ordered(boolean requested) {
+        ordered = requested;
+        return this;
+    }
+
+    /** Has no effect where the profile fixes the start. */
+    public Receive fromLatest(boolean requested) {
+        fromLatest = requested;
+        return this;
+    }
+
+    /**
+     * @param name empty for the base lane
+     * @param memberName unique within the group
+     */
+    public Receive lane(String name, String memberName) {
+        lane = name.isEmpty() ? LaneMember.BASE : new LaneMember(name, memberName);
+        return this;
+    }
+
+    /** Renews the leases until they are settled, while the condition holds. It is tested on the shard's thread. */
+    public Receive renewWhile(BooleanSupplier condition) {
+        renewal = condition::getAsBoolean;
+        return this;
+    }
+
+    /** Makes a repeated request with this id get the same messages. */
+    public Receive attemptId(@Nullable String id) {
+        attemptId = id;
+        return this;
+    }
+
+    /** Renews the leases until they are settled, while the caller is open and its node reaches the shard's leader. */
+    public Receive renewWhileOpen() {
+        renewsWhileOpen = true;
+        return this;
+    }
+
+    /** Lists the caller as a member of the group for the wait and a minute more. */
+    public Receive member(PollingMember identity) {
+        member = identity;
+        return this;
+    }
+
+    /** Receives only from the shards with these numbers. */
+    public Receive shards(IntPredicate numbers) {
+        shards = numbers;
+        return this;
+    }
+
+    public String group() {
+        return group;
+    }
+
+    public String topic() {
+        return subscription.topic();
+    }
+
+    public long waitMs() {
+        return waitMs;
+    }
+
+    public long leaseMs() {
+        return leaseMs;
+    }
+
+    public boolean isOrdered() {
+        return ordered;
+    }
+
+    Profile profile() {
+        return profile;
+    }
+
+    boolean includes(int shard) {
+        return shards.test(shard);
+    }
+
+    LeaseQuery toQuery() {
+        return new LeaseQuery(
+                profile,
+                group,
+                topic(),
+                subscription.expressionType(),
+                subscription.expression(),
+                count,
+                leaseMs,
+                renewsWhileOpen,
+                member);
+    }
+
+    LeaseRequest toRequest(GroupConfig settings, boolean withRetries) {
+        return new LeaseRequest(
+                group,
+                topic(),
+                partition,
+                subscription,
+                profile.tags == Profile.Tags.EXACT,
+                profile.order == Profile.Order.GROUP ? settings.ordered() : ordered,
+                withRetries,
+                profile.start == Profile.Start.REQUEST ? fromLatest : profile.start == Profile.Start.LATEST,
+                count,
+                profile.leaseBytesMax,
+                leaseMs,
+                waitMs,
+                lane,
+                renewal,
+                attemptId);
+    }
+}

@@ -1,0 +1,138 @@
+package io.ternmq.node.messaging;
+
+import io.ternmq.broker.request.Callback;
+import io.ternmq.node.Caller;
+import io.ternmq.node.ShardHandle;
+import io.ternmq.node.ShardRouter;
+import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.shard.catalog.Names;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
+import java.util.Iterator;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One send on its way to a shard. It moves to another shard only after a rejection, which guarantees that nothing was
+ * stored. After an unknown outcome the shard's handle repeats it there, with the same message ids. Confined to the
+ * caller's event loop.
+ */
+final class RoutedSend implements Callback<Sent> {
+    /** How long a shard may take to replicate a new topic from the metadata shard. */
+    private static final long REPLICATION_MS_MAX = 3_000;
+
+    private static final long RETRY_MS = 25;
+
+    private final ShardRouter router;
+    private final ShardChooser chooser;
+    private final Caller caller;
+    private final Send send;
+    private final Callback<Sent> callback;
+    private ShardHandle shard;
+    private boolean isKeyed;
+    private boolean mayFailOver;
+    private @Nullable Iterator<ShardHandle> alternatives;
+    private long waitedMs;
+
+    /** @param send with message ids */
+    RoutedSend(ShardRouter router, ShardChooser chooser, Caller caller, Send send, Callback<Sent> callback) {
+        this.router = router;
+        this.chooser = chooser;
+        this.caller = caller;
+        this.send = send;
+        this.callback = callback;
+        this.shard = router.metadata();
+    }
+
+    /** @param clientsId the first message's id if the client chose it; the client's retry must reach the same shard */
+    void start(@Nullable String clientsId) {
+        String broker = send.broker();
+        String orderingKey = send.property(PropertyNames.SHARDING_KEY);
+        if (broker != null) {
+            storeIn(named(broker));
+        } else if (router.count() == 1
+                || send.partition() != Send.ANY_PARTITION
+                || !Names.isShardedTopic(send.topic())) {
+            storeIn(router.metadata());
+        } else if (orderingKey != null) {
+            storeByKey(layout -> chooser.byOrderingKey(layout, orderingKey));
+        } else if (clientsId != null) {
+            storeByKey(layout -> chooser.byId(layout, clientsId));
+        } else {
+            startAt(chooser.inTurn(send.topic()));
+        }
+    }
+
+    /** Starts with this shard, and tries the others if it rejects the messages. */
+    void startAt(ShardHandle first) {
+        mayFailOver = true;
+        storeIn(first);
+    }
+
+    private ShardHandle named(String broker) {
+        ShardHandle named = router.byBrokerName(broker);
+        if (named == null) {
+            String known = router.shards().stream().map(ShardHandle::brokerName).collect(Collectors.joining(", "));
+            throw new RejectedException(ErrorCode.ILLEGAL, "broker: " + broker + " (expected: one of " + known + ")");
+        }
+        return named;
+    }
+
+    /** The topic is created first, because even a key's first message must reach the key's shard. */
+    private void storeByKey(Function<TopicLayout, ShardHandle> choose) {
+        isKeyed = true;
+        TopicLayout layout = chooser.layout(send.topic());
+        if (layout != null) {
+            storeIn(choose.apply(layout));
+            return;
+        }
+        var request =
+                new TopicLayout.FindTopicLayout(send.topic(), send.profile().createsTopics());
+        var unused = router.metadata().call(caller, request, callback.after(found -> storeIn(choose.apply(found))));
+    }
+
+    private void storeIn(ShardHandle target) {
+        shard = target;
+        // Another shard would create the topic with settings that differ from the metadata shard's.
+        boolean mayCreate = send.profile().createsTopics() && (target.number() == 0 || send.broker() != null);
+        var unused = target.call(caller, new StoreMessages(send, mayCreate), this);
+    }
+
+    @Override
+    public void onSuccess(Sent sent) {
+        callback.onSuccess(sent);
+    }
+
+    @Override
+    public void onRejected(RejectedException rejection) {
+        ErrorCode code = rejection.errorCode();
+        if (code == ErrorCode.OUTCOME_UNKNOWN) {
+            callback.onUnknown(rejection.detail());
+        } else if (isKeyed && code == ErrorCode.UNKNOWN_TOPIC && shard.number() != 0 && waitedMs < REPLICATION_MS_MAX) {
+            waitedMs += RETRY_MS;
+            caller.callerLoop().later(RETRY_MS, () -> storeIn(shard));
+        } else if (mayFailOver && isOfOneShard(code) && alternatives().hasNext()) {
+            storeIn(alternatives().next());
+        } else {
+            callback.onRejected(rejection);
+        }
+    }
+
+    private Iterator<ShardHandle> alternatives() {
+        if (alternatives == null) {
+            alternatives = chooser.after(shard, send.topic()).iterator();
+        }
+        return alternatives;
+    }
+
+    /** Returns whether another shard may accept a request that one has rejected with this code. */
+    static boolean isOfOneShard(ErrorCode code) {
+        return code.kind() != ErrorCode.Kind.INVALID && code.kind() != ErrorCode.Kind.FORBIDDEN;
+    }
+
+    @Override
+    public void onUnknown(String detail) {
+        callback.onUnknown(detail);
+    }
+}

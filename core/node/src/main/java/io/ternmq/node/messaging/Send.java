@@ -1,0 +1,40 @@
+package io.ternmq.node.messaging;
+
+import io.ternmq.broker.send.ProduceRequest;
+import io.ternmq.broker.send.UniqueKeys;
+import io.ternmq.protocol.message.PropertyNames;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Messages to be stored atomically in one partition, which the first of them chooses.
+ *
+ * @param broker the shard's broker name; null for any
+ * @param partition a partition of that shard or else of the metadata shard, or {@link #ANY_PARTITION}
+ * @param messages at least one
+ */
+public record Send(Profile profile, String topic, @Nullable String broker, int partition, List<Outgoing> messages) {
+    public static final int ANY_PARTITION = ProduceRequest.ANY_QUEUE;
+
+    public static Send of(Profile profile, String topic, List<Outgoing> messages) {
+        return new Send(profile, topic, null, ANY_PARTITION, messages);
+    }
+
+    @Nullable
+    String property(String name) {
+        return messages.get(0).properties().get(name);
+    }
+
+    /** Returns a copy in which every message has an id, by which a shard recognizes a retry. */
+    Send withIds(long nowMs) {
+        if (messages.stream().allMatch(message -> message.properties().containsKey(PropertyNames.UNIQUE_KEY))) {
+            return this;
+        }
+        String prefix = UniqueKeys.newPrefix(nowMs);
+        List<Outgoing> named = IntStream.range(0, messages.size())
+                .mapToObj(i -> messages.get(i).withIdIfAbsent(UniqueKeys.of(prefix, i)))
+                .toList();
+        return new Send(profile, topic, broker, partition, named);
+    }
+}

@@ -1,0 +1,30 @@
+package io.ternmq.node.messaging;
+
+import io.ternmq.broker.receive.Settlement;
+import io.ternmq.broker.request.Callback;
+import io.ternmq.broker.request.Client;
+import io.ternmq.node.LocalShard;
+import io.ternmq.node.ShardRequest;
+import io.ternmq.shard.lease.ChangedLease;
+import io.ternmq.shard.lease.LeaseStatus;
+import org.jspecify.annotations.Nullable;
+
+/** @param member stays listed in the lease's group for another minute; may be null */
+record SettleLease(
+        Lease lease, Settlement settlement, @Nullable PollingMember member) implements ShardRequest<ChangedLease> {
+    @Override
+    public void execute(LocalShard shard, Client client, Callback<ChangedLease> callback) {
+        ShardMessaging.of(shard).session(client).settle(lease.handle(), settlement, callback.after(changed -> {
+            if (member != null && changed.status() == LeaseStatus.DONE) {
+                member.seen(shard, lease.group(), 0);
+            }
+            callback.onSuccess(changed);
+        }));
+    }
+
+    /** Any other settlement invalidates the lease, so that its repetition would be reported as too late. */
+    @Override
+    public boolean isIdempotent() {
+        return settlement instanceof Settlement.Acknowledged;
+    }
+}

@@ -1,0 +1,107 @@
+package io.ternmq.node.messaging;
+
+import io.ternmq.broker.request.Callback;
+import io.ternmq.broker.request.Client;
+import io.ternmq.broker.send.ProduceCallback;
+import io.ternmq.broker.send.ProduceRequest;
+import io.ternmq.broker.send.StoredMessages;
+import io.ternmq.node.LocalShard;
+import io.ternmq.node.ShardRequest;
+import io.ternmq.protocol.message.MessageFields;
+import io.ternmq.protocol.message.MessageProperties;
+import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.shard.catalog.Names;
+import io.ternmq.shard.command.RejectedException;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** @param mayCreate whether a missing topic is auto-created, if the server allows that */
+record StoreMessages(Send send, boolean mayCreate) implements ShardRequest<Sent> {
+    @Override
+    public void execute(LocalShard shard, Client client, Callback<Sent> callback) {
+        ShardMessaging.of(shard).session(client).send(new Cursor(), new ProduceCallback() {
+            @Override
+            public void onSuccess(StoredMessages stored) {
+                callback.onSuccess(Sent.of(shard.identity().brokerName(), stored));
+            }
+
+            @Override
+            public void onRejected(RejectedException rejection) {
+                callback.onRejected(rejection);
+            }
+
+            @Override
+            public void onUnknown(String detail) {
+                callback.onUnknown(detail);
+            }
+        });
+    }
+
+    /** A replicated shard recognizes a retry by its message ids, except that it always stores redriven messages. */
+    @Override
+    public boolean isIdempotent() {
+        return send.messages().stream()
+                .allMatch(message -> message.properties().containsKey(PropertyNames.UNIQUE_KEY)
+                        && !message.properties().containsKey(PropertyNames.REDRIVEN_FROM));
+    }
+
+    private final class Cursor implements ProduceRequest {
+        private int next;
+
+        @Override
+        public String topic() {
+            return send.topic();
+        }
+
+        @Override
+        public int queueId() {
+            return send.partition();
+        }
+
+        @Override
+        public int count() {
+            return send.messages().size();
+        }
+
+        @Override
+        public long contentBytes() {
+            return send.messages().stream()
+                    .mapToLong(message -> message.body().length)
+                    .sum();
+        }
+
+        @Override
+        public void next(MessageFields fields) {
+            Outgoing message = send.messages().get(next++);
+            fields.sysFlag(message.sysFlag())
+                    .bornTimestamp(message.bornMs())
+                    .body(new UnsafeBuffer(message.body()), 0, message.body().length)
+                    .properties(MessageProperties.format(message.properties()));
+        }
+
+        @Override
+        public String producerGroup() {
+            return "";
+        }
+
+        @Override
+        public @Nullable String template() {
+            return mayCreate ? Names.TEMPLATE_TOPIC : null;
+        }
+
+        @Override
+        public int templateQueues() {
+            return Profile.NEW_TOPIC_PARTITIONS;
+        }
+
+        @Override
+        public boolean enforcesMessageType() {
+            return send.profile().enforcesMessageType();
+        }
+
+        @Override
+        public ProduceRequest retain() {
+            return new Cursor();
+        }
+    }
+}

@@ -1,0 +1,39 @@
+package io.ternmq.node.messaging;
+
+import io.ternmq.broker.request.Callback;
+import io.ternmq.broker.request.Client;
+import io.ternmq.node.LocalShard;
+import io.ternmq.node.ShardRequest;
+import io.ternmq.shard.catalog.Catalog;
+import io.ternmq.shard.catalog.Names;
+import io.ternmq.shard.catalog.Partitioner;
+import io.ternmq.shard.catalog.Topic;
+
+/** What decides a keyed message's shard. */
+record TopicLayout(int writeQueues, boolean isUnified, boolean isCompacted) {
+    static TopicLayout of(Catalog catalog, Topic topic) {
+        return new TopicLayout(
+                topic.config().writeQueues(), Partitioner.isUnified(catalog, topic), topic.isCompacted());
+    }
+
+    /** Asks the metadata shard's leader for the layout of a topic that this node does not know yet. */
+    record FindTopicLayout(String topic, boolean mayCreate) implements ShardRequest<TopicLayout> {
+        @Override
+        public void execute(LocalShard shard, Client client, Callback<TopicLayout> callback) {
+            ShardMessaging.of(shard)
+                    .produce
+                    .findOrCreateTopic(
+                            client,
+                            topic,
+                            mayCreate ? Names.TEMPLATE_TOPIC : null,
+                            Profile.NEW_TOPIC_PARTITIONS,
+                            callback.after(found ->
+                                    callback.onSuccess(of(shard.broker().catalog(), found))));
+        }
+
+        @Override
+        public boolean isIdempotent() {
+            return true;
+        }
+    }
+}
