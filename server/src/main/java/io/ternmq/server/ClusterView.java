@@ -1,6 +1,5 @@
 package io.ternmq.server;
 
-import io.ternmq.broker.account.SecretKeys;
 import io.ternmq.broker.admin.MetadataShardView;
 import io.ternmq.broker.core.Cluster;
 import io.ternmq.broker.core.PeerShard;
@@ -20,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  * @param first the metadata shard; null if this is the metadata shard
  * @param operations cluster administration
  * @param shards the HTTP addresses of all shards
- * @param keys the cluster-wide key for user secrets; null without a cluster
  * @param freePorts releases the ports from the proxy; called just before the server binds them
  */
 record ClusterView(
@@ -30,9 +28,8 @@ record ClusterView(
         @Nullable MetadataShardView first,
         Cluster operations,
         ClusterShards shards,
-        @Nullable SecretKeys keys,
         Runnable freePorts) {
     /** The view of a standalone server. */
-    static final ClusterView NONE = new ClusterView(
-            () -> Replicas.NONE, List::of, List.of(), null, Cluster.NONE, ClusterShards.NONE, null, () -> {});
+    static final ClusterView NONE =
+            new ClusterView(() -> Replicas.NONE, List::of, List.of(), null, Cluster.NONE, ClusterShards.NONE, () -> {});
 }

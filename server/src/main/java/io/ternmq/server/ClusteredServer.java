@@ -3,7 +3,12 @@ package io.ternmq.server;
 import io.ternmq.cluster.ClusterNode;
 import io.ternmq.cluster.config.ClusterLayout;
 import io.ternmq.cluster.config.ShardSpec;
+import io.ternmq.node.ShardHandle;
+import io.ternmq.node.ShardRouter;
 import io.ternmq.registry.RegistryRegistration;
+import io.ternmq.shard.catalog.Catalog;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.agrona.concurrent.NanoClock;
@@ -27,7 +33,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClusteredServer implements AutoCloseable {
     private static final long LEADERS_NS_MAX = TimeUnit.SECONDS.toNanos(5);
+    private static final Catalog NO_TOPICS = new Catalog();
 
+    private final ShardRouter router = new ShardRouter(List.of());
+    private final NodeRuntime runtime;
+    private final ClusterKeys keys;
+    private final AtomicBoolean isClosed = new AtomicBoolean();
     private final NodeConfig config;
     private final BooleanSupplier stopped;
     private final List<NodeShard> shards = new CopyOnWriteArrayList<>();
@@ -37,6 +48,26 @@ public final class ClusteredServer implements AutoCloseable {
     private ClusteredServer(NodeConfig config, BooleanSupplier stopped) {
         this.config = config;
         this.stopped = stopped;
+        this.keys = new ClusterKeys(
+                EngineSettings.secretKeys(config.settings()),
+                config.cluster().identity() != null,
+                new KeyHolders(config.cluster().own(), shards));
+        router.resize(config.cluster().shard().count(), this::newHandle);
+        this.runtime =
+                new NodeRuntime(config.settings(), router, keys, SystemEpochClock.INSTANCE, SystemNanoClock.INSTANCE);
+    }
+
+    private ShardHandle newHandle(int number) {
+        String name = SettingsByShard.brokerName(config.settings().get(ServerSetting.BROKER_NAME), number);
+        return ShardHandle.replicated(number, name, () -> catalog(number));
+    }
+
+    private Catalog catalog(int number) {
+        ClusterNode node = number < shards.size() ? shards.get(number).node() : null;
+        if (node == null && number == 0) { // an empty catalog would mean that no login is required
+            throw new RejectedException(ErrorCode.STOPPED, "this node is starting; try again shortly");
+        }
+        return node == null ? NO_TOPICS : node.catalog();
     }
 
     /**
@@ -74,6 +105,7 @@ public final class ClusteredServer implements AutoCloseable {
             int count = layout.shards();
             SettingsByShard.check(serverConfig, count);
             SettingsByShard.checkDirectory(config.settings(), count);
+            server.router.resize(count, server::newHandle);
             for (int number = 1; number < count; number++) {
                 ServerConfig shardSettings = SettingsByShard.of(config.settings(), number);
                 NodeShard unused = server.add(NodeConfig.of(shardSettings, shard(serverConfig, number, layout)));
@@ -107,8 +139,8 @@ public final class ClusteredServer implements AutoCloseable {
                 shards,
                 () -> failure.isDone() || stopped.getAsBoolean(),
                 failure::complete,
-                SystemEpochClock.INSTANCE,
-                SystemNanoClock.INSTANCE);
+                runtime,
+                keys);
         shards.add(shard);
         shard.start();
         return shard;
@@ -169,6 +201,9 @@ public final class ClusteredServer implements AutoCloseable {
     /** Transfers leadership, flushes the logs, and releases ports and directories. */
     @Override
     public void close() {
+        if (isClosed.getAndSet(true)) {
+            return;
+        }
         RegistryRegistration registered = registryRegistration;
         if (registered != null) {
             registered.close();
@@ -176,5 +211,6 @@ public final class ClusteredServer implements AutoCloseable {
         for (int i = shards.size() - 1; i >= 0; i--) {
             shards.get(i).close();
         }
+        runtime.close();
     }
 }

@@ -21,7 +21,6 @@ import io.ternmq.shard.Shard;
 import io.ternmq.shard.ShardLog;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.dedup.RecentSends;
-import io.ternmq.shard.memory.MemoryBudget;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -55,16 +54,15 @@ final class NodeShard implements ShardHost, MetadataShardView, AutoCloseable {
     private final Consumer<String> failure;
     private final EpochClock clock;
     private final NanoClock nanoClock;
-    private final MemoryBudget memory;
+    private final NodeRuntime runtime;
+    private final ShardServer.Plan plan;
     private final RecentSends recentSends = RecentSends.forHeap(
             Math.min(Runtime.getRuntime().maxMemory(), Long.getLong("tern.preallocateForBytes", Long.MAX_VALUE)));
     private volatile @Nullable ClusterNode node;
     private CommittedReplies replies = new CommittedReplies();
-    private volatile @Nullable TernServer serving;
+    private volatile @Nullable ShardServer serving;
     private final RelayedPorts ports;
     private final LeaderClusterAdmin operations;
-
-    /** One per node: all shards share the instance of shard 0. */
     private final ClusterKeys keys;
 
     private final PeerRecovery peerRecovery = new PeerRecovery();
@@ -80,22 +78,18 @@ final class NodeShard implements ShardHost, MetadataShardView, AutoCloseable {
             List<NodeShard> all,
             BooleanSupplier stopped,
             Consumer<String> failure,
-            EpochClock clock,
-            NanoClock nanoClock) {
+            NodeRuntime runtime,
+            ClusterKeys keys) {
         this.serverConfig = config.settings();
         this.config = config;
         this.all = all;
-        this.memory = all.isEmpty() ? EngineSettings.memory(serverConfig) : all.get(0).memory;
+        this.runtime = runtime;
+        this.plan = ShardServer.Plan.of(number(), serverConfig);
         this.stopped = stopped;
         this.failure = failure;
-        this.clock = clock;
-        this.nanoClock = nanoClock;
-        this.keys = all.isEmpty()
-                ? new ClusterKeys(
-                        EngineSettings.secretKeys(serverConfig),
-                        config.cluster().identity() != null,
-                        new KeyHolders())
-                : all.get(0).keys;
+        this.clock = runtime.clock();
+        this.nanoClock = runtime.nanoClock();
+        this.keys = keys;
         this.operations = new LeaderClusterAdmin(config.cluster());
         this.ports = new RelayedPorts(config, this::fallback, clock, nanoClock);
     }
@@ -155,7 +149,7 @@ final class NodeShard implements ShardHost, MetadataShardView, AutoCloseable {
 
     /** Returns whether clients are served on this shard's ports, directly or by proxy. */
     boolean isReady() {
-        TernServer served = serving;
+        ShardServer served = serving;
         return served == null ? ports.leader() != null : served.isReady();
     }
 
@@ -167,7 +161,7 @@ final class NodeShard implements ShardHost, MetadataShardView, AutoCloseable {
         return startedNode().layout();
     }
 
-    private List<NodeAddress> members() {
+    List<NodeAddress> members() {
         ClusterNode current = node;
         return current == null ? List.of() : current.members();
     }
@@ -252,7 +246,7 @@ final class NodeShard implements ShardHost, MetadataShardView, AutoCloseable {
     @Override
     public ShardLog open(long newLogId) throws IOException {
         replies = new CommittedReplies();
-        var shardSettings = EngineSettings.shard(serverConfig, newLogId).withMemory(memory);
+        var shardSettings = EngineSettings.shard(serverConfig, newLogId).withMemory(runtime.budget());
         var directory = DiskDirectory.open(DataDirectory.shard(Path.of(serverConfig.get(ServerSetting.DATA_DIR))));
         return ShardLog.open(shardSettings, directory, clock, events(), recentSends);
     }
@@ -270,8 +264,9 @@ final class NodeShard implements ShardHost, MetadataShardView, AutoCloseable {
             throw e;
         }
         MetadataShardView first = number() == 0 ? null : all.get(0);
-        serving = TernServer.serve(
-                serverConfig,
+        serving = ShardServer.start(
+                runtime,
+                plan,
                 shard,
                 replies,
                 new ClusterView(
@@ -281,7 +276,6 @@ final class NodeShard implements ShardHost, MetadataShardView, AutoCloseable {
                         first,
                         operations,
                         new ClusterShards(number(), all.get(0)::addresses),
-                        keys,
                         ports::release));
         ports.servedHere();
         LOG.info("This node leads {}and serves clients", name());
@@ -310,7 +304,7 @@ final class NodeShard implements ShardHost, MetadataShardView, AutoCloseable {
 
         @Override
         public void onLeaderChange() {
-            TernServer served = serving;
+            ShardServer served = serving;
             if (served != null) {
                 served.closeClientConnections();
             }
@@ -340,40 +334,6 @@ final class NodeShard implements ShardHost, MetadataShardView, AutoCloseable {
         return keys.respond(request);
     }
 
-    /** Any node with a replica of any shard may have to check a login. */
-    private final class KeyHolders implements ClusterKeys.Nodes {
-        @Override
-        public NodeAddress self() {
-            return config.cluster().own();
-        }
-
-        @Override
-        public @Nullable List<NodeAddress> others() {
-            return members().isEmpty()
-                    ? null
-                    : all.stream()
-                            .flatMap(shard -> shard.members().stream())
-                            .distinct()
-                            .filter(node -> !node.equals(self()))
-                            .toList();
-        }
-
-        @Override
-        public @Nullable String request(NodeAddress other, String request) throws IOException {
-            return startedNode().requestKeyExchange(other, request);
-        }
-
-        @Override
-        public Catalog catalog() {
-            return NodeShard.this.catalog();
-        }
-
-        @Override
-        public boolean isMetadataLeader() {
-            return isServedHere();
-        }
-    }
-
     private Replicas replicas() {
         ClusterNode current = node;
         if (current == null) {
@@ -395,7 +355,7 @@ final class NodeShard implements ShardHost, MetadataShardView, AutoCloseable {
 
     @Override
     public void resign(boolean isReplaced) {
-        TernServer served = serving;
+        ShardServer served = serving;
         if (served != null) {
             if (isReplaced) {
                 served.closeClientConnections();

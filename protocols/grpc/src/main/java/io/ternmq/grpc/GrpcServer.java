@@ -8,7 +8,6 @@ import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
-import io.netty.util.concurrent.EventExecutor;
 import io.ternmq.broker.account.Authentication;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.CannotListenException;
@@ -21,6 +20,8 @@ import io.ternmq.grpc.call.GrpcConnection;
 import io.ternmq.grpc.call.InboundBytes;
 import io.ternmq.grpc.tls.TlsContexts;
 import io.ternmq.grpc.tls.TlsOrPlain;
+import io.ternmq.node.LocalShard;
+import io.ternmq.protocol.net.EventLoops;
 import io.ternmq.shard.memory.Charge;
 import io.ternmq.shard.memory.MemoryAccount;
 import io.ternmq.shard.memory.MemoryUse;
@@ -35,7 +36,7 @@ import org.agrona.concurrent.EpochClock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Serves RocketMQ v5 gRPC clients on at most two event loops and no other threads. */
+/** Serves RocketMQ v5 gRPC clients of one shard, on the node's event loops and no other threads. */
 public final class GrpcServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GrpcServer.class);
 
@@ -55,7 +56,7 @@ public final class GrpcServer implements AutoCloseable {
             DecompressorRegistry.emptyInstance().with(Codec.Identity.NONE, false);
 
     private final ClientErrorLogFilter clientErrorLogFilter;
-    private final GrpcTransport grpcTransport;
+    private final EventLoops eventLoops;
     private final Map<EventLoop, CallLoop> loops = new ConcurrentHashMap<>();
     private final Map<GrpcConnection, Boolean> connections = new ConcurrentHashMap<>();
     private final AtomicInteger connectionCount = new AtomicInteger();
@@ -68,7 +69,8 @@ public final class GrpcServer implements AutoCloseable {
     private final TlsOrPlain negotiator;
     private final Server server;
 
-    private GrpcServer(GrpcSettings settings, Broker broker) {
+    private GrpcServer(GrpcSettings settings, LocalShard shard, EventLoops eventLoops) {
+        Broker broker = shard.broker();
         this.settings = settings;
         this.memory = new MemoryLimit(
                 settings.limits().outboundBytesMax(), settings.limits().outboundBytesMax(), broker.memory());
@@ -77,9 +79,8 @@ public final class GrpcServer implements AutoCloseable {
         this.authentication = broker.authentication();
         RateLimitedLog warnings = new RateLimitedLog(LOG, broker::timeMs);
         this.clientErrorLogFilter = ClientErrorLogFilter.install(line -> warnings.warn("garbage", line));
-        this.grpcTransport = GrpcTransport.open(Runtime.getRuntime().availableProcessors());
-        for (EventExecutor executor : grpcTransport.group()) {
-            EventLoop loop = (EventLoop) executor;
+        this.eventLoops = eventLoops;
+        for (EventLoop loop : eventLoops.loops()) {
             loops.put(
                     loop,
                     new CallLoop(
@@ -96,9 +97,9 @@ public final class GrpcServer implements AutoCloseable {
         InboundBytes inbound = new InboundBytes(limits.inboundBytesMax(), limits.busyBytesMax(), account);
         CallLimiter calls = new CallLimiter(limits.callsMax(), account);
         this.server = NettyServerBuilder.forAddress(new InetSocketAddress(settings.host(), settings.port()))
-                .bossEventLoopGroup(grpcTransport.group())
-                .workerEventLoopGroup(grpcTransport.group())
-                .channelType(grpcTransport.channelType())
+                .bossEventLoopGroup(eventLoops.group())
+                .workerEventLoopGroup(eventLoops.group())
+                .channelFactory(eventLoops.serverChannels())
                 .withOption(ChannelOption.SO_BACKLOG, BACKLOG)
                 .withChildOption(ChannelOption.TCP_NODELAY, true)
                 .directExecutor()
@@ -124,8 +125,8 @@ public final class GrpcServer implements AutoCloseable {
      *
      * @throws CannotListenException if the port is in use or the address is not local
      */
-    public static GrpcServer start(GrpcSettings settings, Broker broker) {
-        GrpcServer started = new GrpcServer(settings, broker);
+    public static GrpcServer start(GrpcSettings settings, LocalShard shard, EventLoops eventLoops) {
+        GrpcServer started = new GrpcServer(settings, shard, eventLoops);
         try {
             started.server.start();
             return started;
@@ -155,10 +156,13 @@ public final class GrpcServer implements AutoCloseable {
         server.shutdown();
         disconnectClients();
         server.shutdownNow();
-        grpcTransport
-                .group()
-                .shutdownGracefully(0, CLOSE_MS_MAX, TimeUnit.MILLISECONDS)
-                .awaitUninterruptibly();
+        try {
+            boolean unused = server.awaitTermination(CLOSE_MS_MAX, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        loops.values().forEach(CallLoop::close);
+        eventLoops.awaitPoll();
         clientErrorLogFilter.close();
     }
 

@@ -15,6 +15,9 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.member.Membership;
 import io.ternmq.broker.request.CommittedReplies;
@@ -22,6 +25,9 @@ import io.ternmq.log.LogSettings;
 import io.ternmq.log.TurnedClock;
 import io.ternmq.log.storage.DiskDirectory;
 import io.ternmq.log.storage.LogDirectory;
+import io.ternmq.node.Node;
+import io.ternmq.node.ShardIdentity;
+import io.ternmq.protocol.net.EventLoops;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.ShardListener;
 import io.ternmq.shard.ShardSettings;
@@ -55,6 +61,9 @@ final class GrpcFixture implements AutoCloseable {
     final Membership membership = new Membership(clock);
     private final Shard shard;
     private final Broker broker;
+    private final Node node;
+    private final EventLoops loops =
+            EventLoops.of(new MultiThreadIoEventLoopGroup(2, NioIoHandler.newFactory()), NioServerSocketChannel::new);
     private final GrpcServer server;
     private final List<ManagedChannel> channels = new ArrayList<>();
 
@@ -85,7 +94,11 @@ final class GrpcFixture implements AutoCloseable {
         }
         shard.start();
         broker = new Broker(shard, membership, replies, clock);
-        server = GrpcServer.start(settings, broker);
+        node = Node.standalone(
+                broker,
+                ShardIdentity.of(
+                        "", settings.brokerName(), settings.advertisedHost(), settings.port(), settings.creation()));
+        server = GrpcServer.start(settings, node.router().metadata().local(), loops);
         topic(TOPIC, Permission.READ | Permission.WRITE, Map.of());
         group(GROUP, false);
     }
@@ -238,6 +251,8 @@ final class GrpcFixture implements AutoCloseable {
             }
         }
         server.close();
+        node.close();
+        loops.close();
         broker.close();
         shard.close();
     }

@@ -25,6 +25,7 @@ import io.ternmq.mqtt.connection.MqttConnections;
 import io.ternmq.mqtt.connection.PacketReader;
 import io.ternmq.mqtt.context.MqttContext;
 import io.ternmq.mqtt.session.MqttSessions;
+import io.ternmq.node.LocalShard;
 import io.ternmq.shard.catalog.SettingKey;
 import io.ternmq.tls.TlsDetector;
 import java.net.InetSocketAddress;
@@ -76,8 +77,8 @@ public final class MqttServer implements AutoCloseable {
      *
      * @throws CannotListenException if a port is in use and has no fallback, or the address is not local
      */
-    public static MqttServer start(MqttSettings settings, Broker broker) {
-        MqttServer server = new MqttServer(settings, broker);
+    public static MqttServer start(MqttSettings settings, LocalShard shard) {
+        MqttServer server = new MqttServer(settings, shard.broker());
         try {
             if (server.hasSessions()) {
                 server.loop.submit(server::connections).syncUninterruptibly();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ternmq.broker.core.Broker;
+import io.ternmq.broker.core.CreationRules;
 import io.ternmq.broker.core.PeerShardReader;
 import io.ternmq.broker.member.Membership;
 import io.ternmq.broker.request.CommittedReplies;
@@ -14,6 +15,8 @@ import io.ternmq.log.TurnedClock;
 import io.ternmq.log.storage.DiskDirectory;
 import io.ternmq.mqtt.connection.MqttConnectionLimits;
 import io.ternmq.mqtt.session.SessionLimits;
+import io.ternmq.node.Node;
+import io.ternmq.node.ShardIdentity;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.ShardListener;
@@ -151,7 +154,12 @@ final class MqttFixture implements AutoCloseable {
                         new ServerTls(Optional.empty(), false),
                         connections,
                         limits),
-                broker);
+                Node.standalone(
+                                broker,
+                                ShardIdentity.of("", "broker-a", "127.0.0.1", 10_911, new CreationRules(true, true)))
+                        .router()
+                        .metadata()
+                        .local());
     }
 
     int port() {

@@ -1,16 +1,12 @@
 package io.ternmq.remoting;
 
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoop;
-import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
 import io.ternmq.broker.admin.AdminExecutor;
 import io.ternmq.broker.core.Broker;
-import io.ternmq.broker.core.CannotListenException;
 import io.ternmq.broker.core.RateLimitedLog;
-import io.ternmq.broker.member.Membership;
-import io.ternmq.protocol.message.HostAddress;
+import io.ternmq.node.LocalShard;
+import io.ternmq.node.ShardIdentity;
 import io.ternmq.protocol.remoting.NameCache;
 import io.ternmq.protocol.remoting.RemotingFrameDecoder;
 import io.ternmq.remoting.admin.RemotingConsumerSender;
@@ -33,35 +29,35 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves RocketMQ remoting clients on at most two event loops. Every port handles both name server and broker
+ * Serves RocketMQ remoting clients of one shard. Every port handles both name server and broker
  * requests.
  */
 public final class RemotingServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RemotingServer.class);
     private static final long IDLE_CHECK_MS = 10_000;
-    private static final long CLOSE_MS_MAX = 2_000;
 
-    private final RemotingTransport remotingTransport;
-    private final TlsDetector tls;
-    private final Listeners listeners;
+    private final RemotingListeners listeners;
+    private final Future<?> idleCheck;
     private final AdminExecutor adminExecutor;
     private final Map<EventLoop, LoopContext> contexts = new ConcurrentHashMap<>();
 
-    private RemotingServer(RemotingSettings settings, Broker broker) {
+    private RemotingServer(RemotingListeners listeners, LocalShard shard) {
+        this.listeners = listeners;
+        RemotingSettings settings = listeners.settings();
+        Broker broker = shard.broker();
         RateLimitedLog warnings = new RateLimitedLog(LOG, broker::timeMs);
-        remotingTransport = RemotingTransport.open(Runtime.getRuntime().availableProcessors());
-        tls = new TlsDetector(
-                settings.tls(), broker::timeMs, broker.readers()::offload, line -> warnings.warn("plain text", line));
-        listeners = listen(settings, broker.membership(), warnings);
-        RemotingContext access =
-                RemotingContext.of(broker, identity(settings, listeners.brokerPort()), settings.creation());
+        ShardIdentity identity = shard.identity();
+        RemotingContext access = RemotingContext.of(
+                broker,
+                new BrokerIdentity(
+                        identity.clusterName(), identity.brokerName(), identity.address(), identity.storeHost()),
+                settings.creation());
         adminExecutor = access.management();
         broker.transactionChecks().register(new RemotingTransactionCheckSender(settings.brokerName()));
         broker.consumerInspector().register(new RemotingConsumerSender(settings.brokerName()));
         AdmissionControl admissionControl = new AdmissionControl(settings.limits(), broker.memory());
         NameCache names = new NameCache();
-        for (EventExecutor executor : remotingTransport.group()) {
-            EventLoop loop = (EventLoop) executor;
+        for (EventLoop loop : listeners.loops().loops()) {
             LoopContext context = new LoopContext(
                     loop,
                     admissionControl,
@@ -72,18 +68,9 @@ public final class RemotingServer implements AutoCloseable {
                             warnings),
                     flush -> broker.clientLoop(loop, flush));
             contexts.put(loop, context);
-            context.start();
         }
-    }
-
-    /**
-     * Starts the server.
-     *
-     * @throws CannotListenException if a port is in use or the address is not local
-     */
-    public static RemotingServer start(RemotingSettings settings, Broker broker) {
-        RemotingServer server = new RemotingServer(settings, broker);
-        Future<?> unused = server.remotingTransport
+        idleCheck = listeners
+                .loops()
                 .group()
                 .scheduleWithFixedDelay(
                         () -> {
@@ -93,8 +80,22 @@ public final class RemotingServer implements AutoCloseable {
                         IDLE_CHECK_MS,
                         IDLE_CHECK_MS,
                         TimeUnit.MILLISECONDS);
-        server.listeners.accept();
-        return server;
+        var tls = new TlsDetector(
+                settings.tls(), broker::timeMs, broker.readers()::offload, line -> warnings.warn("plain text", line));
+        listeners.accept(channel -> {
+            LoopContext context = Objects.requireNonNull(contexts.get(channel.eventLoop()));
+            var decoder = new RemotingFrameDecoder(settings.limits().wire(), RemotingLimits.FRAME_BYTES_READ_MAX);
+            channel.pipeline()
+                    .addLast(
+                            tls.newHandler(),
+                            decoder,
+                            new RemotingConnectionHandler(context, decoder, broker.membership(), warnings));
+        });
+    }
+
+    /** Serves the shard on the listeners, and closes them when it is closed. */
+    public static RemotingServer start(RemotingListeners listeners, LocalShard shard) {
+        return new RemotingServer(listeners, shard);
     }
 
     public int brokerPort() {
@@ -122,51 +123,7 @@ public final class RemotingServer implements AutoCloseable {
     public void close() {
         listeners.close();
         adminExecutor.close();
-        // Close explicitly: an event loop that stops immediately may leave connections open, with clients waiting for
-        // responses.
-        contexts.values().forEach(LoopContext::closeConnections);
-        stopThreads();
-    }
-
-    private void stopThreads() {
-        remotingTransport
-                .group()
-                .shutdownGracefully(0, CLOSE_MS_MAX, TimeUnit.MILLISECONDS)
-                .awaitUninterruptibly();
-    }
-
-    private Listeners listen(RemotingSettings settings, Membership membership, RateLimitedLog warnings) {
-        ChannelInitializer<Channel> connections = new ChannelInitializer<>() {
-            @Override
-            protected void initChannel(Channel channel) {
-                LoopContext context = Objects.requireNonNull(contexts.get(channel.eventLoop()));
-                RemotingFrameDecoder decoder =
-                        new RemotingFrameDecoder(settings.limits().wire(), RemotingLimits.FRAME_BYTES_READ_MAX);
-                channel.pipeline()
-                        .addLast(
-                                tls.newHandler(),
-                                decoder,
-                                new RemotingConnectionHandler(context, decoder, membership, warnings));
-            }
-        };
-        try {
-            return Listeners.bind(remotingTransport, settings, connections);
-        } catch (CannotListenException e) {
-            stopThreads();
-            throw e;
-        }
-    }
-
-    private static BrokerIdentity identity(RemotingSettings settings, int brokerPort) {
-        InetSocketAddress address = new InetSocketAddress(settings.advertisedHost(), brokerPort);
-        if (address.isUnresolved()) {
-            throw new IllegalArgumentException(
-                    "advertisedHost: " + settings.advertisedHost() + " (expected: an address or a name that resolves)");
-        }
-        return new BrokerIdentity(
-                settings.clusterName(),
-                settings.brokerName(),
-                settings.advertisedHost() + ":" + brokerPort,
-                HostAddress.of(address));
+        idleCheck.cancel(false);
+        contexts.values().forEach(LoopContext::close);
     }
 }

@@ -1,5 +1,8 @@
 package io.ternmq.remoting;
 
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.member.Membership;
 import io.ternmq.broker.request.CommittedReplies;
@@ -7,7 +10,9 @@ import io.ternmq.log.LogSettings;
 import io.ternmq.log.TurnedClock;
 import io.ternmq.log.storage.DiskDirectory;
 import io.ternmq.log.storage.LogDirectory;
+import io.ternmq.node.Node;
 import io.ternmq.protocol.message.MessageProperties;
+import io.ternmq.protocol.net.EventLoops;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.shard.Shard;
@@ -34,6 +39,9 @@ final class BrokerFixture implements AutoCloseable {
     private final List<TestClient> clients = new ArrayList<>();
     private final Shard shard;
     private final Broker broker;
+    private final Node node;
+    private final EventLoops loops =
+            EventLoops.of(new MultiThreadIoEventLoopGroup(2, NioIoHandler.newFactory()), NioServerSocketChannel::new);
     private final RemotingServer server;
 
     BrokerFixture(Path folder) {
@@ -63,7 +71,9 @@ final class BrokerFixture implements AutoCloseable {
         }
         shard.start();
         broker = new Broker(shard, membership, replies, clock);
-        server = RemotingServer.start(settings, broker);
+        RemotingListeners listeners = RemotingListeners.bind(settings, loops);
+        node = Node.standalone(broker, listeners.identity());
+        server = RemotingServer.start(listeners, node.router().metadata().local());
     }
 
     private static LogDirectory open(Path folder) {
@@ -135,6 +145,8 @@ final class BrokerFixture implements AutoCloseable {
     public void close() {
         clients.forEach(TestClient::close);
         server.close();
+        node.close();
+        loops.close();
         broker.close();
         shard.close();
     }

@@ -71,6 +71,14 @@ class TernServerTest {
     }
 
     @Test
+    void anUnresolvableAdvertisedHostLeavesNoPortOpen() throws IOException {
+        int port = NodePorts.find(1).get(0);
+        assertThatThrownBy(() -> ServerFixture.start(folder, "broker.port=" + port, "server.advertise=::1::2"))
+                .hasMessageContaining("::1::2");
+        ServerFixture.start(folder, "broker.port=" + port).close();
+    }
+
+    @Test
     void wantsBothHalvesOfAnIdentityAndFilesThatAreOne() throws IOException {
         String nonsense =
                 Files.writeString(folder.resolve("nonsense.pem"), "nonsense").toString();

@@ -38,7 +38,7 @@ public final class Authentication {
     private static final String SIGNATURE = "HmacSHA1"; // the algorithm that RocketMQ clients use
     private static final Logger LOG = LoggerFactory.getLogger(Authentication.class);
 
-    private volatile Supplier<Catalog> catalog;
+    private final Supplier<Catalog> catalog;
     private final EpochClock clock;
     private final LoginThrottle loginThrottle;
     private final Authorizer authorizer = new Authorizer(this);
@@ -52,7 +52,12 @@ public final class Authentication {
      * @param clock used for token expiry
      */
     public Authentication(Catalog catalog, EpochClock clock) {
-        this.catalog = () -> catalog;
+        this(() -> catalog, clock);
+    }
+
+    /** @param catalog supplies the current catalog of the metadata shard */
+    public Authentication(Supplier<Catalog> catalog, EpochClock clock) {
+        this.catalog = catalog;
         this.clock = clock;
         this.loginThrottle = new LoginThrottle(clock);
     }
@@ -71,11 +76,6 @@ public final class Authentication {
         hashing = newHashing;
         mode = newMode;
         keys = newKeys;
-    }
-
-    /** Reads users from another shard's catalog. Call before the ports are opened. */
-    public void setUserCatalog(Supplier<Catalog> other) {
-        catalog = other;
     }
 
     /**

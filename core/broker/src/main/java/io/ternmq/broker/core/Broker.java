@@ -69,6 +69,17 @@ public final class Broker implements AutoCloseable {
 
     /** Creates the broker with the given reader threads, which perform reads that may hit the disk. */
     public Broker(Shard shard, Membership membership, CommittedReplies replies, EpochClock clock, Readers readers) {
+        this(shard, membership, replies, clock, readers, new Authentication(shard.catalog(), clock));
+    }
+
+    /** Creates the broker of one of several shards, which share their users. */
+    public Broker(
+            Shard shard,
+            Membership membership,
+            CommittedReplies replies,
+            EpochClock clock,
+            Readers readers,
+            Authentication authentication) {
         this.readers = readers;
         this.shard = shard;
         this.membership = membership;
@@ -77,7 +88,7 @@ public final class Broker implements AutoCloseable {
         this.clock = clock;
         this.pageCache = new PageCache(shard.reader()::endPosition, readers);
         shard.leases().setRecencyTest(pageCache::mayHold);
-        this.authentication = new Authentication(shard.catalog(), clock);
+        this.authentication = authentication;
         this.traffic = new Traffic(shard::timeMs);
         this.throttles = new GroupThrottles(shard::timeMs);
         this.transactionChecks = new TransactionCheckRouter(

@@ -19,7 +19,11 @@ public final class ReaderPool implements Readers {
     private volatile boolean closed;
 
     public ReaderPool() {
-        for (int i = 0; i < THREADS; i++) {
+        this(THREADS);
+    }
+
+    public ReaderPool(int threadCount) {
+        for (int i = 0; i < threadCount; i++) {
             Thread thread = new Thread(this::work, "tern-reader-" + i);
             thread.setDaemon(true);
             threads.add(thread);

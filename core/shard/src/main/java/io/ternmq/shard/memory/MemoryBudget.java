@@ -3,6 +3,7 @@ package io.ternmq.shard.memory;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.agrona.concurrent.EpochClock;
+import org.jspecify.annotations.Nullable;
 
 public final class MemoryBudget {
     public static final String SETTING = "memory.budget-size";
@@ -20,6 +21,7 @@ public final class MemoryBudget {
     private final long sizeBytes;
     private final long directBytes;
     private final List<MemoryAccount> accounts = new CopyOnWriteArrayList<>();
+    private volatile @Nullable MemoryAccount nodeAccount;
 
     public MemoryBudget(long sizeBytes) {
         this(sizeBytes, Runtime.getRuntime().maxMemory());
@@ -47,12 +49,19 @@ public final class MemoryBudget {
      * Returns how many partitions a shard may create in its lifetime. Their index rows get half of the direct memory.
      */
     long createdPartitionsMax() {
-        return directBytes / 2 / INDEX_ROW_BYTES / Math.max(1, accounts.size());
+        return directBytes / 2 / INDEX_ROW_BYTES / Math.max(1, accounts.size() - (nodeAccount == null ? 0 : 1));
     }
 
     public MemoryAccount open(EpochClock clock) {
         MemoryAccount account = new MemoryAccount(this, clock);
         accounts.add(account);
+        return account;
+    }
+
+    /** Opens the one account that belongs to no shard, and so needs no share of the direct memory. */
+    public MemoryAccount openForNode(EpochClock clock) {
+        MemoryAccount account = open(clock);
+        nodeAccount = account;
         return account;
     }
 

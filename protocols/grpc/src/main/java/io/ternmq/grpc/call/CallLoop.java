@@ -16,6 +16,7 @@ public final class CallLoop {
 
     private final EventLoop loop;
     private final ClientLoop shard;
+    private final Future<?> sweeper;
     private final Set<UnreadResponse> trackUnread = new LinkedHashSet<>();
 
     /**
@@ -27,8 +28,12 @@ public final class CallLoop {
     public CallLoop(EventLoop loop, ClientLoop shard, long stalledMs) {
         this.loop = loop;
         this.shard = shard;
-        Future<?> unused =
-                loop.scheduleWithFixedDelay(() -> sweep(stalledMs), SWEEP_MS, SWEEP_MS, TimeUnit.MILLISECONDS);
+        this.sweeper = loop.scheduleWithFixedDelay(() -> sweep(stalledMs), SWEEP_MS, SWEEP_MS, TimeUnit.MILLISECONDS);
+    }
+
+    /** Callable from any thread. */
+    public void close() {
+        sweeper.cancel(false);
     }
 
     /** Returns the queue through which other threads reach this loop. */

@@ -29,6 +29,7 @@ public final class LoopContext {
     private final RemotingFrameEncoder encoder = new RemotingFrameEncoder();
     private final Set<RemotingConnection> connections = new LinkedHashSet<>();
     private final Queue<RemotingConnection> unflushed = new ArrayDeque<>();
+    private final Future<?> sweeper;
     private boolean isClosing;
 
     /**
@@ -48,15 +49,12 @@ public final class LoopContext {
         this.admissionControl = admissionControl;
         this.dispatcher = dispatcher;
         this.shard = shard.apply(this::flush);
-    }
-
-    /** Starts the periodic check for idle and stalled connections. */
-    public void start() {
-        Future<?> unused = loop.scheduleWithFixedDelay(this::sweep, SWEEP_MS, SWEEP_MS, TimeUnit.MILLISECONDS);
+        this.sweeper = loop.scheduleWithFixedDelay(this::sweep, SWEEP_MS, SWEEP_MS, TimeUnit.MILLISECONDS);
     }
 
     /** Like {@link #disconnectClients}, but blocks until the connections are closed. Must not be called on the event loop. */
-    public void closeConnections() {
+    public void close() {
+        sweeper.cancel(false);
         loop.submit(this::closeAll).awaitUninterruptibly();
     }
 

@@ -1,0 +1,63 @@
+package io.ternmq.protocol.net;
+
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.channel.ChannelFactory;
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.ServerChannel;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The event loops of a node, shared by its protocols and shards. Only their creator closes them.
+ *
+ * @param serverChannels creates listening channels for this group
+ * @param allocator the allocator for connection buffers
+ */
+public record EventLoops(
+        EventLoopGroup group, ChannelFactory<? extends ServerChannel> serverChannels, ByteBufAllocator allocator)
+        implements AutoCloseable {
+    private static final int PAGE_BYTES = 8 * 1024;
+    /** Gives 1 MiB chunks, because the process has little memory and larger buffers are rare. */
+    private static final int CHUNK_ORDER = 7;
+
+    private static final int SMALL_CACHE = 256;
+    private static final int NORMAL_CACHE = 64;
+    private static final long CLOSE_MS_MAX = 2_000;
+
+    public static EventLoops of(EventLoopGroup group, ChannelFactory<? extends ServerChannel> serverChannels) {
+        int arenas = loops(group).size() + 1;
+        return new EventLoops(
+                group,
+                serverChannels,
+                new PooledByteBufAllocator(true, 0, arenas, PAGE_BYTES, CHUNK_ORDER, SMALL_CACHE, NORMAL_CACHE, true));
+    }
+
+    public List<EventLoop> loops() {
+        return loops(group);
+    }
+
+    private static List<EventLoop> loops(EventLoopGroup group) {
+        List<EventLoop> loops = new ArrayList<>();
+        group.forEach(loop -> loops.add((EventLoop) loop));
+        return loops;
+    }
+
+    /**
+     * Waits until every loop has polled its connections once more. Only then has NIO released a closed port. Do not
+     * call it on a loop.
+     */
+    public void awaitPoll() {
+        loops().stream()
+                .map(loop -> loop.schedule(() -> {}, 1, TimeUnit.MILLISECONDS))
+                .toList()
+                .forEach(polled -> polled.awaitUninterruptibly(CLOSE_MS_MAX));
+    }
+
+    @Override
+    public void close() {
+        group.shutdownGracefully(0, CLOSE_MS_MAX, TimeUnit.MILLISECONDS).awaitUninterruptibly();
+    }
+}

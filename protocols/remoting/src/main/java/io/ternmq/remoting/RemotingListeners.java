@@ -1,0 +1,151 @@
+package io.ternmq.remoting;
+
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.WriteBufferWaterMark;
+import io.ternmq.broker.core.CannotListenException;
+import io.ternmq.node.ShardIdentity;
+import io.ternmq.protocol.net.EventLoops;
+import io.ternmq.remoting.connection.RemotingLimits;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The listening sockets of one shard. They accept no connection until a {@link RemotingServer} takes them over. */
+public final class RemotingListeners implements AutoCloseable {
+    private static final int BACKLOG = 1024;
+    /** Older clients and admin tools use the VIP channel, whose port is the broker port minus this value. */
+    private static final int VIP_PORT_OFFSET = 2;
+
+    private static final int FREE_PORT_TRIES = 20;
+
+    private final RemotingSettings settings;
+    private final EventLoops loops;
+    private final List<Channel> channels = new ArrayList<>();
+    private int brokerPort;
+    private int nameServerPort;
+    private volatile @Nullable Consumer<Channel> connections;
+
+    private RemotingListeners(RemotingSettings settings, EventLoops loops) {
+        this.settings = settings;
+        this.loops = loops;
+    }
+
+    /**
+     * Binds all ports, or none if one fails.
+     *
+     * @throws CannotListenException if a port is in use or the address is not local
+     * @throws IllegalArgumentException if the advertised host does not resolve
+     */
+    public static RemotingListeners bind(RemotingSettings settings, EventLoops loops) {
+        int tries = settings.brokerPort() == 0 ? FREE_PORT_TRIES : 1;
+        for (int i = 1; ; i++) {
+            var listeners = new RemotingListeners(settings, loops);
+            ShardIdentity unused = listeners.identity(); // fails before there is anything to close
+            try {
+                listeners.bindAll();
+                return listeners;
+            } catch (CannotListenException e) {
+                listeners.close();
+                if (i == tries) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private void bindAll() {
+        ServerBootstrap bootstrap = bootstrap();
+        brokerPort = bind(bootstrap, settings.brokerPort());
+        bind(bootstrap, brokerPort - VIP_PORT_OFFSET);
+        nameServerPort = settings.nameServerPort() == 0 ? brokerPort : settings.nameServerPort();
+        if (nameServerPort != brokerPort && nameServerPort != brokerPort - VIP_PORT_OFFSET) {
+            bind(bootstrap, nameServerPort);
+        }
+    }
+
+    /** Returns how the shard behind these ports appears to clients. */
+    public ShardIdentity identity() {
+        return ShardIdentity.of(
+                settings.clusterName(),
+                settings.brokerName(),
+                settings.advertisedHost(),
+                brokerPort,
+                settings.creation());
+    }
+
+    RemotingSettings settings() {
+        return settings;
+    }
+
+    EventLoops loops() {
+        return loops;
+    }
+
+    /** @param initializer builds the pipeline of each connection */
+    void accept(Consumer<Channel> initializer) {
+        connections = initializer;
+        channels.forEach(channel -> channel.config().setAutoRead(true));
+    }
+
+    @Override
+    public void close() {
+        channels.forEach(channel -> channel.close().syncUninterruptibly());
+        channels.clear();
+        loops.awaitPoll();
+    }
+
+    int brokerPort() {
+        return brokerPort;
+    }
+
+    int nameServerPort() {
+        return nameServerPort;
+    }
+
+    List<InetSocketAddress> addresses() {
+        return channels.stream()
+                .map(channel -> (InetSocketAddress) channel.localAddress())
+                .toList();
+    }
+
+    private ServerBootstrap bootstrap() {
+        RemotingLimits limits = settings.limits();
+        return new ServerBootstrap()
+                .group(loops.group())
+                .channelFactory(loops.serverChannels())
+                .option(ChannelOption.SO_BACKLOG, BACKLOG)
+                .option(ChannelOption.SO_REUSEADDR, true)
+                .option(ChannelOption.AUTO_READ, false)
+                .childOption(ChannelOption.TCP_NODELAY, true)
+                .childOption(ChannelOption.SO_KEEPALIVE, true)
+                .childOption(ChannelOption.ALLOCATOR, loops.allocator())
+                .childOption(
+                        ChannelOption.WRITE_BUFFER_WATER_MARK,
+                        new WriteBufferWaterMark(limits.writeLowBytes(), limits.writeHighBytes()))
+                .childHandler(new ChannelInitializer<>() {
+                    @Override
+                    protected void initChannel(Channel channel) {
+                        Objects.requireNonNull(connections).accept(channel);
+                    }
+                });
+    }
+
+    /** Returns the bound port, which is ephemeral if {@code port} is 0. */
+    private int bind(ServerBootstrap bootstrap, int port) {
+        String host = settings.host();
+        ChannelFuture binding =
+                bootstrap.bind(new InetSocketAddress(host, port)).awaitUninterruptibly();
+        if (!binding.isSuccess()) {
+            throw new CannotListenException(host, port, binding.cause());
+        }
+        channels.add(binding.channel());
+        return ((InetSocketAddress) binding.channel().localAddress()).getPort();
+    }
+}

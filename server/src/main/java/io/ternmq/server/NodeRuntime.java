@@ -1,0 +1,103 @@
+package io.ternmq.server;
+
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollServerSocketChannel;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.ternmq.broker.account.Authentication;
+import io.ternmq.broker.account.SecretKeys;
+import io.ternmq.broker.core.Broker;
+import io.ternmq.broker.core.ReaderPool;
+import io.ternmq.broker.core.ShardReaders;
+import io.ternmq.broker.member.MemberMemory;
+import io.ternmq.broker.member.Membership;
+import io.ternmq.broker.request.CommittedReplies;
+import io.ternmq.node.Node;
+import io.ternmq.node.ShardRouter;
+import io.ternmq.protocol.net.EventLoops;
+import io.ternmq.shard.Shard;
+import io.ternmq.shard.memory.MemoryBudget;
+import org.agrona.concurrent.EpochClock;
+import org.agrona.concurrent.NanoClock;
+
+/** The threads, memory and services that the shards of a node share. */
+final class NodeRuntime implements AutoCloseable {
+    /** Each loop has an arena of direct memory. */
+    private static final int LOOPS_MAX = 16;
+
+    private final EpochClock clock;
+    private final NanoClock nanoClock;
+    private final MemoryBudget budget;
+    private final ReaderPool readers;
+    private final EventLoops loops;
+    private final NodeServices services;
+
+    NodeRuntime(ServerConfig config, ShardRouter router, SecretKeys keys, EpochClock clock, NanoClock nanoClock) {
+        this.clock = clock;
+        this.nanoClock = nanoClock;
+        this.budget = EngineSettings.memory(config);
+        var authentication = new Authentication(() -> router.metadata().catalog(), clock);
+        authentication.configure(config.get(ServerSetting.ACCESS), keys, new Bcrypt());
+        int loopCount = loopCount(Runtime.getRuntime().availableProcessors());
+        this.readers = new ReaderPool(Math.max(2, loopCount / 2));
+        this.loops = openLoops(loopCount);
+        this.services = new NodeServices(new Node(router, authentication, budget.openForNode(clock), readers, clock));
+    }
+
+    /** Leaves half of a larger machine to the shard threads, the readers and the garbage collector. */
+    static int loopCount(int cores) {
+        return cores <= 2 ? cores : Math.min(LOOPS_MAX, Math.max(2, cores / 2));
+    }
+
+    private static EventLoops openLoops(int count) {
+        var threads = new DefaultThreadFactory("tern-io");
+        return Epoll.isAvailable()
+                ? EventLoops.of(
+                        new MultiThreadIoEventLoopGroup(count, threads, EpollIoHandler.newFactory()),
+                        EpollServerSocketChannel::new)
+                : EventLoops.of(
+                        new MultiThreadIoEventLoopGroup(count, threads, NioIoHandler.newFactory()),
+                        NioServerSocketChannel::new);
+    }
+
+    Node node() {
+        return services.node();
+    }
+
+    NodeServices services() {
+        return services;
+    }
+
+    EventLoops loops() {
+        return loops;
+    }
+
+    MemoryBudget budget() {
+        return budget;
+    }
+
+    EpochClock clock() {
+        return clock;
+    }
+
+    NanoClock nanoClock() {
+        return nanoClock;
+    }
+
+    Broker newBroker(ServerConfig config, Shard shard, CommittedReplies replies) {
+        var membership = new Membership(nanoClock, config.get(ServerSetting.ORDER_LOCK_TIME), MemberMemory.DEFAULT);
+        return new Broker(shard, membership, replies, clock, new ShardReaders(readers), node().authentication());
+    }
+
+    /** Close the shards first. */
+    @Override
+    public void close() {
+        services.close();
+        loops.close();
+        readers.close();
+        node().memory().close();
+    }
+}

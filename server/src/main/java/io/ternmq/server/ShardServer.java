@@ -1,0 +1,295 @@
+package io.ternmq.server;
+
+import io.ternmq.broker.admin.FailedLogins;
+import io.ternmq.broker.admin.MetadataReplicator;
+import io.ternmq.broker.admin.MetadataShardView;
+import io.ternmq.broker.core.Broker;
+import io.ternmq.broker.request.CommittedReplies;
+import io.ternmq.grpc.GrpcServer;
+import io.ternmq.grpc.GrpcSettings;
+import io.ternmq.http.BackgroundServices;
+import io.ternmq.http.HttpServer;
+import io.ternmq.http.api.InitialDefinitions;
+import io.ternmq.http.shards.ClusterShards;
+import io.ternmq.mqtt.MqttServer;
+import io.ternmq.node.LocalShard;
+import io.ternmq.protocol.net.EventLoops;
+import io.ternmq.remoting.RemotingListeners;
+import io.ternmq.remoting.RemotingServer;
+import io.ternmq.remoting.RemotingSettings;
+import io.ternmq.shard.Shard;
+import io.ternmq.tls.ServerTls;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The broker, background services and protocol adapters of one shard, for as long as this node leads it. */
+final class ShardServer implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ShardServer.class);
+
+    private final Broker broker;
+    private final LocalShard local;
+    private final RemotingServer remoting;
+    private final @Nullable GrpcServer grpc;
+    private final @Nullable HttpServer http;
+    private final @Nullable MqttServer mqtt;
+    /** Closes what was opened, last first. */
+    private final Deque<Runnable> closers;
+
+    /** A shard's settings, checked before anything is opened. */
+    record Plan(int number, ServerConfig config, RemotingSettings remoting, GrpcSettings grpc) {
+        /** @throws SettingException if a setting names something missing or unusable */
+        static Plan of(int number, ServerConfig config) {
+            return new Plan(number, config, EngineSettings.remoting(config), EngineSettings.grpc(config));
+        }
+    }
+
+    /**
+     * Starts a shard that is not running yet, and opens its ports.
+     *
+     * @param shard owned by the server from now on; closed if this method throws
+     * @param replies the responses that the shard's listener releases
+     * @param cluster the other nodes and shards
+     */
+    static ShardServer start(
+            NodeRuntime runtime, Plan plan, Shard shard, CommittedReplies replies, ClusterView cluster) {
+        Deque<Runnable> closers = new ArrayDeque<>();
+        closers.push(shard::close);
+        try {
+            if (plan.config().get(ServerSetting.ACCEPT_DAMAGE)) {
+                shard.acceptCorruption();
+            }
+            shard.start();
+            Broker broker = runtime.newBroker(plan.config(), shard, replies);
+            closers.push(broker::close);
+            broker.setReplicas(cluster.replicas());
+            broker.setPeerShards(cluster.otherShards());
+            broker.setLocalReplicas(cluster.copies());
+            broker.setClusterAdmin(cluster.operations());
+            return new ShardServer(runtime, plan, broker, cluster, closers);
+        } catch (RuntimeException | Error startFailure) {
+            closers.forEach(Runnable::run); // also releases the data directory, so that the start can be retried
+            throw startFailure;
+        }
+    }
+
+    private ShardServer(NodeRuntime runtime, Plan plan, Broker broker, ClusterView cluster, Deque<Runnable> closers) {
+        this.broker = broker;
+        this.closers = closers;
+        ServerConfig serverConfig = plan.config();
+        ServerTls tls = plan.remoting().tls();
+        cluster.freePorts().run();
+        RemotingListeners listeners = RemotingListeners.bind(plan.remoting(), runtime.loops());
+        closers.push(listeners::close);
+        local = runtime.node().lead(plan.number(), broker, listeners.identity());
+        closers.push(local::close);
+        remoting = RemotingServer.start(listeners, local);
+        closers.push(remoting::close);
+        BackgroundServices backgroundServices = BackgroundServices.of(
+                broker,
+                local.identity().produceOptions(),
+                serverConfig.get(ServerSetting.BROKER_NAME),
+                Path.of(serverConfig.get(ServerSetting.DATA_DIR)));
+        closers.push(backgroundServices::close);
+        FutureTask<@Nullable HttpServer> openingHttp =
+                openHttp(serverConfig, tls, broker, backgroundServices, remoting.brokerPort(), cluster.shards());
+        closers.push(() -> closeHttp(openingHttp));
+        initializeMetadata(serverConfig, backgroundServices, cluster);
+        grpc = serverConfig.get(ServerSetting.GRPC_ENABLED) ? openGrpc(plan.grpc(), local, runtime.loops()) : null;
+        if (grpc != null) {
+            closers.push(grpc::close);
+        }
+        mqtt = serverConfig.get(ServerSetting.MQTT_ENABLED)
+                ? MqttServer.start(EngineSettings.mqtt(serverConfig, tls, remoting.brokerPort()), local)
+                : null;
+        if (mqtt != null) {
+            closers.push(mqtt::close);
+        }
+        http = awaitHttp(openingHttp);
+        if (cluster.first() == null) {
+            backgroundServices.start(broker);
+        }
+        backgroundServices.management().schedulePeriodic(FailedLogins.EVERY_MS, FailedLogins::report);
+        logAccessWarnings(serverConfig, broker);
+    }
+
+    /** Creates a new server's initial metadata on the metadata shard; other shards replicate it from there. */
+    private static void initializeMetadata(
+            ServerConfig serverConfig, BackgroundServices backgroundServices, ClusterView cluster) {
+        MetadataShardView first = cluster.first();
+        if (first != null) {
+            backgroundServices
+                    .management()
+                    .schedulePeriodic(MetadataReplicator.EVERY_MS, new MetadataReplicator(first)::work);
+            return;
+        }
+        if (cluster.shards().all().get().size() > 1) {
+            boolean unused = backgroundServices.management().callBlocking(adminService -> {
+                adminService.createShardSecret();
+                return true;
+            });
+        }
+        FirstAdministrator.createIfAbsent(
+                serverConfig.get(ServerSetting.ACCESS),
+                backgroundServices.management(),
+                DataDirectory.firstAdministrator(Path.of(serverConfig.get(ServerSetting.DATA_DIR))));
+        readDefinitions(serverConfig.get(ServerSetting.DEFINITIONS), backgroundServices);
+    }
+
+    private static void logAccessWarnings(ServerConfig serverConfig, Broker broker) {
+        String keyProblem = broker.authentication().keyProblem();
+        if (keyProblem != null) {
+            LOG.error("No client that signs its requests can log in: {}", keyProblem);
+        }
+        boolean isExposed =
+                !ListenAddress.of(serverConfig.get(ServerSetting.HOST)).isLoopbackAddress();
+        if (isExposed && !broker.authentication().isRequired()) {
+            LOG.warn("Anyone who can reach a RocketMQ port of this server has full access, because it has no "
+                    + "users. To require authentication, run: tern user create admin --role admin --save "
+                    + "admin.credentials");
+        }
+    }
+
+    private static void readDefinitions(String file, BackgroundServices backgroundServices) {
+        try {
+            if (!file.isEmpty()
+                    && InitialDefinitions.importIfEmpty(
+                            Path.of(file),
+                            backgroundServices.management(),
+                            backgroundServices.schedules(),
+                            backgroundServices.alerts())) {
+                LOG.info("Imported the definitions from {}", file);
+            }
+        } catch (IllegalArgumentException invalid) {
+            throw new SettingException(ServerSetting.DEFINITIONS.key() + ": " + invalid.getMessage());
+        }
+    }
+
+    /**
+     * Starts HTTP in parallel on a separate thread, because it loads as many classes as all other listeners together.
+     */
+    private static FutureTask<@Nullable HttpServer> openHttp(
+            ServerConfig serverConfig,
+            ServerTls tls,
+            Broker broker,
+            BackgroundServices backgroundServices,
+            int brokerPort,
+            ClusterShards shards) {
+        FutureTask<@Nullable HttpServer> opening = new FutureTask<>(() -> serverConfig.get(ServerSetting.HTTP_ENABLED)
+                ? HttpServer.start(
+                        EngineSettings.http(
+                                serverConfig, tls, brokerPort, broker.clock().time(), shards),
+                        broker,
+                        backgroundServices)
+                : null);
+        new Thread(opening, "tern-http-start").start();
+        return opening;
+    }
+
+    private static @Nullable HttpServer awaitHttp(FutureTask<@Nullable HttpServer> opening) {
+        try {
+            return opening.get();
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof RuntimeException startFailure) {
+                throw startFailure;
+            }
+            throw new IllegalStateException("Failed to start the HTTP server", e.getCause());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("interrupted while starting the HTTP server", e);
+        }
+    }
+
+    /** If another listener failed to start, that failure is the one reported. */
+    private static void closeHttp(FutureTask<@Nullable HttpServer> opening) {
+        try {
+            HttpServer http = awaitHttp(opening);
+            if (http != null) {
+                http.close();
+            }
+        } catch (RuntimeException alsoFailed) {
+            LOG.debug("The HTTP server also failed to start", alsoFailed);
+        }
+    }
+
+    private static GrpcServer openGrpc(GrpcSettings settings, LocalShard shard, EventLoops loops) {
+        try {
+            return GrpcServer.start(settings, shard, loops);
+        } catch (IllegalArgumentException unusable) {
+            throw new SettingException(ServerSetting.GRPC_CERTIFICATE.key() + ", " + ServerSetting.GRPC_KEY.key() + ": "
+                    + unusable.getMessage());
+        }
+    }
+
+    Broker broker() {
+        return broker;
+    }
+
+    int nameServerPort() {
+        return remoting.nameServerPort();
+    }
+
+    int brokerPort() {
+        return remoting.brokerPort();
+    }
+
+    /** Returns the gRPC port, or 0 if gRPC is disabled. */
+    int grpcPort() {
+        return grpc == null ? 0 : grpc.port();
+    }
+
+    /** Returns the HTTP ports in the configured order; empty if HTTP is disabled. */
+    List<Integer> httpPorts() {
+        return http == null ? List.of() : http.ports();
+    }
+
+    /** Returns the MQTT ports in the configured order; empty if MQTT is disabled. */
+    List<Integer> mqttPorts() {
+        return mqtt == null ? List.of() : mqtt.ports();
+    }
+
+    /** Returns all addresses that the server listens on. */
+    List<InetSocketAddress> addresses() {
+        List<InetSocketAddress> addresses = new ArrayList<>(remoting.addresses());
+        if (grpc != null) {
+            addresses.add(new InetSocketAddress(addresses.get(0).getAddress(), grpc.port()));
+        }
+        Stream.concat(httpPorts().stream(), mqttPorts().stream())
+                .forEach(port ->
+                        addresses.add(new InetSocketAddress(addresses.get(0).getAddress(), port)));
+        return addresses;
+    }
+
+    /** Returns whether requests are accepted, like {@code /health/ready}. False after a disk failure, for example. */
+    boolean isReady() {
+        return broker.stats().stoppedReason() == null;
+    }
+
+    /**
+     * Closes client connections after a leader change. RocketMQ clients treat an error response as final, but retry on
+     * the new leader when their connection is closed. Thread-safe.
+     */
+    void closeClientConnections() {
+        local.node().router().shard(local.number()).resign(local);
+        remoting.disconnectClients();
+        if (grpc != null) {
+            grpc.disconnectClients();
+        }
+    }
+
+    /** Stops accepting clients, flushes accepted writes, and releases the ports and the data directory. */
+    @Override
+    public void close() {
+        broker.stopDelivery();
+        closers.forEach(Runnable::run);
+    }
+}
