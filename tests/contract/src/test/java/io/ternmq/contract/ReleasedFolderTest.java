@@ -16,20 +16,15 @@ import io.ternmq.server.ServerSetting;
 import io.ternmq.server.SettingsReader;
 import io.ternmq.server.TernServer;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.IntStream;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipInputStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -37,8 +32,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The data folder of a released server opens whole. It was stopped once and killed later, so both its checkpoint and what came behind that count. A release that
- * changes a format adds a folder of its own, filled in the same way, and keeps this one.
+ * The data directory of the first release opens whole. Its server was stopped once and killed later, so both the checkpoint
+ * and the log tail count. {@link ReleasedDataTest} covers later releases.
  */
 class ReleasedFolderTest {
 
@@ -57,7 +52,7 @@ class ReleasedFolderTest {
             "order 23",
             "order 28");
 
-    /** Is due in June 2036, and so waits there. */
+    /** Due in June 2036. */
     private static final SendReceipt REMINDER = new SendReceipt(
             "79CC0B1EE153FC7BB350742489060000",
             new Partition("reminders", "broker-a", 3),
@@ -73,16 +68,14 @@ class ReleasedFolderTest {
 
     @BeforeEach
     void open() throws IOException {
-        try (InputStream zipped = ReleasedFolderTest.class.getResourceAsStream("/released/data-folder.zip")) {
-            unpack(new ZipInputStream(Objects.requireNonNull(zipped)));
-        }
+        ReleasedServer.unzip(ReleasedServer.FIXTURES.resolve("data-folder.zip"), folder);
         server = TernServer.start(new SettingsReader()
                 .value(ServerSetting.DATA_DIR, folder.toString(), "test")
                 .value(ServerSetting.NAME_SERVER_PORT, "0", "test")
                 .value(ServerSetting.BROKER_PORT, "0", "test")
                 .value(ServerSetting.GRPC_PORT, "0", "test")
                 .value(ServerSetting.RETENTION_TIME, "3650d", "test")
-                // Who prepared the half message is away for good; others are asked an interval later.
+                // The producer of the half message is gone; its group is checked one interval later.
                 .value(ServerSetting.TRANSACTION_CHECK_INTERVAL, "1s", "test")
                 .settings());
         mq = TernMQ.at("tern://127.0.0.1:" + server.nameServerPort())
@@ -171,14 +164,5 @@ class ReleasedFolderTest {
             });
         }
         return read;
-    }
-
-    private void unpack(ZipInputStream zip) throws IOException {
-        ZipEntry entry;
-        while ((entry = zip.getNextEntry()) != null) {
-            Path file = folder.resolve(entry.getName());
-            Files.createDirectories(file.getParent());
-            Files.copy(zip, file);
-        }
     }
 }

@@ -1,0 +1,191 @@
+package io.ternmq.contract;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ternmq.Credentials;
+import io.ternmq.Message;
+import io.ternmq.TernMQ;
+import io.ternmq.TernMQException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.assertj.core.api.SoftAssertions;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * The data directory of a release opens whole, and REST, the command line and the metrics report on it what the release
+ * reported. They may report more. The script {@code write-released} makes the fixtures.
+ */
+class ReleasedDataTest {
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    /** Fields whose value depends on when the test runs. They only have to be present. */
+    private static final Set<String> TIME_DEPENDENT =
+            Set.of("lagSeconds", "sentPerSecond", "givenPerSecond", "sentLastHour", "checks", "nextCheck");
+
+    private static final Pattern LABEL_VALUE = Pattern.compile("=\"(?:[^\"\\\\]|\\\\.)*+\"");
+
+    private final SoftAssertions softly = new SoftAssertions();
+
+    @ParameterizedTest
+    @ValueSource(strings = {"83decbb4-server", "83decbb4-cluster"})
+    void opensWhole(String fixture, @TempDir Path directory) throws Exception {
+        List<String> recorded = Files.readAllLines(ReleasedServer.FIXTURES.resolve(fixture + ".txt"));
+        try (ReleasedServer server = new ReleasedServer(fixture, directory)) {
+            server.logIn();
+            responsesAreAsRecorded(server, recorded);
+            groupsResumeAtTheirOffsets(server);
+            orderingKeysKeepTheirPartition(server);
+            secretsAndGrantsApply();
+            mqttSessionsAndRetainedMessagesSurvive(server);
+            metricsKeepTheirNamesAndLabels(server, recorded);
+            pendingMessagesCanBeDelivered(server);
+        } catch (AssertionError failure) {
+            softly.collectAssertionError(failure);
+        }
+        softly.assertAll();
+    }
+
+    private void responsesAreAsRecorded(ReleasedServer server, List<String> recorded) throws Exception {
+        for (String line : recorded) {
+            String[] parts = line.split("\t", 2);
+            String[] request = parts[0].split(" ", 2);
+            if (request.length == 2) {
+                String response = request[0].equals("tern")
+                        ? server.runTern(request[1] + " --json")
+                        : server.request(request[0], request[1], "");
+                softly.assertThat(differences("", values(parts[1]), values(response)))
+                        .as(parts[0])
+                        .isEmpty();
+            }
+        }
+    }
+
+    private static void groupsResumeAtTheirOffsets(ReleasedServer server) throws Exception {
+        assertThat(consume(server, "billing", "orders", 6))
+                .containsExactlyInAnyOrderElementsOf(
+                        IntStream.range(6, 12).mapToObj(i -> "order " + i).toList());
+    }
+
+    private static void orderingKeysKeepTheirPartition(ReleasedServer server) throws Exception {
+        for (JsonNode old : items(server, "GET", "topics/orders/messages")) {
+            String key = old.at("/properties/__SHARDINGKEY").asText();
+            JsonNode receipt = JSON.readTree(
+                    server.request("POST", "topics/orders/messages?ordering-key=" + key, "{\"body\": \"later\"}"));
+            assertThat(List.of(receipt.path("broker"), receipt.path("partition")))
+                    .as(key)
+                    .containsExactly(old.path("broker"), old.path("partition"));
+        }
+    }
+
+    private static void secretsAndGrantsApply() {
+        try (TernMQ shop = TernMQ.at("tern://" + ReleasedServer.ADDRESS)
+                .credentials(new Credentials("shop", "secret-of-shop"))
+                .set("request.timeout", "30s")
+                .open()) {
+            assertThat(shop.send(Message.to("orders").body("granted")).id()).isNotEmpty();
+            assertThatThrownBy(() -> shop.send(Message.to("payments").body("not granted")))
+                    .isInstanceOf(TernMQException.class)
+                    .hasMessageContaining("shop");
+        }
+    }
+
+    private static void mqttSessionsAndRetainedMessagesSurvive(ReleasedServer server) throws Exception {
+        assertThat(server.runMosquittoSub("-i display -c -t unrelated -C 2").lines())
+                .containsExactlyInAnyOrder("21.5", "19.0");
+        assertThat(server.runMosquittoSub("-t sensors/+/name -C 2").lines())
+                .containsExactlyInAnyOrder("kitchen", "cellar");
+    }
+
+    private static void pendingMessagesCanBeDelivered(ReleasedServer server) throws Exception {
+        JsonNode half = items(server, "GET", "transactions").get(0);
+        String shard = half.has("broker") ? "?broker=" + half.get("broker").asText() : "";
+        server.request("POST", "transactions/" + half.get("id").asText() + "/commit" + shard, "");
+        assertThat(consume(server, "auditors", "receipts", 1)).containsExactly("paid");
+
+        String handle = items(server, "GET", "timed-messages").at("/0/handle").asText();
+        server.request("POST", "timed-messages/" + handle + "/move", "{}");
+        server.request("POST", "schedules/report/run", "");
+        assertThat(consume(server, "auditors", "reminders", 2)).containsExactlyInAnyOrder("in ten years", "report");
+
+        server.request("POST", "groups/ledger/dead-letters/redrive", "{}");
+        assertThat(consume(server, "ledger", "payments", 2)).containsExactlyInAnyOrder("unreadable", "garbled");
+    }
+
+    private static void metricsKeepTheirNamesAndLabels(ReleasedServer server, List<String> recorded) {
+        List<Set<String>> released = recorded.stream()
+                .filter(line -> line.startsWith("metric\t"))
+                .map(line -> nameAndLabels(line.substring("metric\t".length())))
+                .toList();
+        Awaitility.await().atMost(ReleasedServer.TIMEOUT).untilAsserted(() -> {
+            Set<Set<String>> missing = new HashSet<>(released);
+            server.request("GET", "/metrics", "").lines().forEach(line -> missing.remove(nameAndLabels(line)));
+            assertThat(missing).as("missing series").isEmpty();
+        });
+    }
+
+    private static Set<String> nameAndLabels(String series) {
+        String bare = LABEL_VALUE.matcher(series).replaceAll("").split(" ", 2)[0];
+        return Set.copyOf(List.of(bare.split("[{},]")));
+    }
+
+    /** Takes and acknowledges at least {@code count} messages, and returns their bodies. */
+    private static List<String> consume(ReleasedServer server, String group, String topic, int count) {
+        List<String> bodies = new ArrayList<>();
+        Awaitility.await(count + " messages of " + topic)
+                .atMost(ReleasedServer.TIMEOUT)
+                .until(() -> {
+                    for (JsonNode taken : items(server, "POST", "groups/" + group + "/take?count=32&topic=" + topic)) {
+                        bodies.add(taken.at("/message/body").asText());
+                        server.request("POST", "leases/" + taken.get("lease").asText() + "/acknowledge", "");
+                    }
+                    return bodies.size() >= count;
+                });
+        return bodies;
+    }
+
+    private static JsonNode items(ReleasedServer server, String method, String path) throws Exception {
+        return JSON.readTree(server.request(method, path, "")).get("items");
+    }
+
+    /** Commands print one JSON value, or one for each message. */
+    private static JsonNode values(String text) throws IOException {
+        return JSON.createArrayNode()
+                .addAll(JSON.readerFor(JsonNode.class)
+                        .<JsonNode>readValues(text)
+                        .readAll());
+    }
+
+    /** Lists where {@code actual} lacks or contradicts a part of {@code expected}. */
+    private static List<String> differences(String path, JsonNode expected, JsonNode actual) {
+        List<String> found = new ArrayList<>();
+        if (expected.isObject() && actual.isObject()) {
+            for (Map.Entry<String, JsonNode> field : expected.properties()) {
+                if (!TIME_DEPENDENT.contains(field.getKey()) || !actual.has(field.getKey())) {
+                    found.addAll(
+                            differences(path + "/" + field.getKey(), field.getValue(), actual.path(field.getKey())));
+                }
+            }
+        } else if (expected.isArray() && actual.isArray() && expected.size() == actual.size()) {
+            for (int i = 0; i < expected.size(); i++) {
+                found.addAll(differences(path + "/" + i, expected.get(i), actual.get(i)));
+            }
+        } else if (!expected.equals(actual)) {
+            found.add(path + ": expected " + expected + " but was " + (actual.isMissingNode() ? "missing" : actual));
+        }
+        return found;
+    }
+}
