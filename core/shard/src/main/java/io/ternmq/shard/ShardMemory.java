@@ -37,6 +37,7 @@ final class ShardMemory {
         return opened.memory();
     }
 
+    /** Called after each command, so that the next one is admitted against current totals. */
     void update() {
         opened.chargeState();
         pendingOffsets.resize(progress.growthBytes());

@@ -29,6 +29,7 @@ public record ShardSettings(
         long queueLockMs,
         int openMessagesMax,
         MemoryBudget memory) {
+    /** When a message counts as stored. */
     public enum Flush {
         /** After fsync: survives a power failure. */
         SYNC,

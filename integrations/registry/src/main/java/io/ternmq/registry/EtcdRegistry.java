@@ -152,6 +152,10 @@ final class EtcdRegistry implements Registry {
                 .body());
     }
 
+    /**
+     * Logs in if necessary, and once more after any rejection: etcd reports an expired token, and a JWT that predates a
+     * change of users or roles, with different statuses and texts from version to version.
+     */
     private Response send(String target, String body, Duration timeout, int linesMax)
             throws IOException, InterruptedException {
         boolean isNewLogin = !credentials.isEmpty() && token.isEmpty();

@@ -36,6 +36,7 @@ final class RegistryTls {
     private static final List<String> KEY_KINDS = List.of("EC", "RSA", "Ed25519");
     private static final char[] NO_PASSWORD = new char[0];
 
+    /** Up to the end of the file if the block is truncated, so that it is reported and not skipped. */
     private static final Pattern CERTIFICATE =
             Pattern.compile("-----BEGIN CERTIFICATE-----.*?(-----END CERTIFICATE-----|\\z)", Pattern.DOTALL);
 
@@ -113,6 +114,7 @@ final class RegistryTls {
         }
     }
 
+    /** Opens the file's certificates without what surrounds them, such as a private key or a byte order mark. */
     private static InputStream certificateBlocks(Path file) throws IOException {
         String blocks = CERTIFICATE
                 .matcher(ascii(file))
@@ -124,6 +126,7 @@ final class RegistryTls {
                 : new ByteArrayInputStream(blocks.getBytes(StandardCharsets.ISO_8859_1));
     }
 
+    /** PEM blocks are ASCII, so dropping NUL bytes decodes them from UTF-16 too. */
     private static String ascii(Path file) throws IOException {
         return Files.readString(file, StandardCharsets.ISO_8859_1).replace("\0", "");
     }

@@ -27,6 +27,7 @@ public final class AccountRecords {
     /** The maximum number of users, and separately of tokens. */
     public static final int COUNT_MAX = 10_000;
 
+    /** Users can be disabled, and their secrets replaced, even when the memory budget is overdrawn. */
     private static final int UNCHECKED_GROWTH_BYTES = 512;
 
     private final SecretKeys keys;
@@ -84,6 +85,12 @@ public final class AccountRecords {
                 box == null ? null : box.fingerprint());
     }
 
+    /**
+     * Encrypts a secret that is not a user's, with the same key. Creates the key if there is none yet.
+     *
+     * @param context names what the secret belongs to, and contains a {@code /} so that it is no user name
+     * @throws RejectedException if this node lacks the key of the users' secrets or, while there are none, another node lacks it
+     */
     public String seal(String context, String secret) {
         return box().seal(context, secret);
     }

@@ -97,6 +97,7 @@ public final class Authentication {
         return keys.problemOfOtherNodes();
     }
 
+    /** The key file may be copied to a node while it runs. */
     private void retryUnreadableSecret(String name) {
         CachedUser user = cache.get(name);
         if (user != null && user.secret.length == 0 && user.account.sealedSecret() != null && keyProblem() == null) {
@@ -218,6 +219,7 @@ public final class Authentication {
         return user == null ? Principal.UNAUTHENTICATED : user.principal();
     }
 
+    /** Implements {@link Authorizer#current}. */
     Principal refresh(Principal login) {
         if (login.name().isEmpty()) {
             return login == Principal.ANONYMOUS ? anonymous() : login;

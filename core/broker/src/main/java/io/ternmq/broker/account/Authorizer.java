@@ -1,5 +1,7 @@
 package io.ternmq.broker.account;
 
+import io.ternmq.shard.command.RejectedException;
+
 /**
  * Authorizes outgoing messages at delivery time.
  *
@@ -15,10 +17,21 @@ public final class Authorizer {
         this.authentication = authentication;
     }
 
+    /**
+     * Returns the same login with its current rights.
+     *
+     * @return {@link Principal#STRANGER} if the user was disabled or deleted (even if the name is in use again), if the login's
+     *     token was deleted or has expired, or if the login was anonymous and the server now requires one
+     */
     public Principal current(Principal login) {
         return authentication.refresh(login);
     }
 
+    /**
+     * Returns the current principal of a stored session.
+     *
+     * @param identity a {@link Principal#identity()}, or a bare user name, which matches whichever user has that name
+     */
     public Principal restore(String identity) {
         if (identity.isEmpty()) {
             return authentication.anonymous();
@@ -27,6 +40,7 @@ public final class Authorizer {
         return user == Principal.ANONYMOUS || user.hasIdentity(identity) ? user : Principal.UNAUTHENTICATED;
     }
 
+    /** Returns whether the user of a stored identity was deleted, as opposed to disabled. Its name may be in use again. */
     public boolean isDeleted(String identity) {
         String name = Principal.nameOf(identity);
         return !restore(identity).isAuthenticated()
@@ -34,23 +48,32 @@ public final class Authorizer {
                         || authentication.currentPrincipal(name).isAuthenticated());
     }
 
+    /** Returns whether a message of the topic may be delivered to a subscriber that has no consumer group. */
     public boolean mayDeliver(Principal login, String topic) {
         return current(login).mayReceiveWithoutGroup(topic);
     }
 
+    /** Returns whether a message of the topic may be delivered to a member of the group. */
     public boolean mayDeliver(Principal login, String topic, String group) {
         Principal now = current(login);
         return now.mayReceive(group) && now.mayReceiveWithoutGroup(topic);
     }
 
+    /**
+     * Checks that a message of the topic may be delivered to a consumer of the group.
+     *
+     * @throws RejectedException naming the missing right
+     */
     public void requireDeliver(Principal login, String topic, String group) {
         current(login).requireReceive(topic, group);
     }
 
+    /** Returns whether a producer may get a transaction check, which contains the whole message, for the topic. */
     public boolean mayDeliverTransactionCheck(Principal login, String topic) {
         return current(login).maySend(topic);
     }
 
+    /** Returns whether a producer may get a reply. A reply does not name its request's topic, so any right to send will do. */
     public boolean mayDeliverReply(Principal login) {
         return current(login).maySendAnywhere();
     }

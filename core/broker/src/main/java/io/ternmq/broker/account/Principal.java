@@ -18,8 +18,10 @@ import org.jspecify.annotations.Nullable;
  * permissions on the group. Effectively immutable and thread-safe.
  */
 public final class Principal {
+    /** May do everything, and is never revoked: the application that embeds the broker, and the server's internal clients. */
     public static final Principal OWNER = new Principal("", 0, Role.ADMIN, List.of());
 
+    /** Any network client while no login is required. May do everything until one is; see {@link Authorizer#current}. */
     public static final Principal ANONYMOUS = new Principal("", 0, Role.ADMIN, List.of());
 
     /** An unauthenticated client while authentication is required. Has no permissions. */
@@ -28,6 +30,7 @@ public final class Principal {
     /** Permissions are cached for up to this many names, and computed on each call beyond that. */
     private static final int CACHED_MAX = 4_096;
 
+    /** Cannot occur in a user name. */
     private static final char IDENTITY_SEPARATOR = '/';
 
     private final String name;
@@ -39,6 +42,7 @@ public final class Principal {
     private final Map<String, Integer> topicRights;
     private final Map<String, Integer> groupRights;
 
+    /** The catalog key and the expiry of the token that a principal logged in with. */
     record TokenLogin(SettingKey key, long expiresMs) {}
 
     Principal(String name, long createdMs, Role role, List<Grant> grants) {
@@ -63,6 +67,7 @@ public final class Principal {
         this.grants = user.grants;
     }
 
+    /** Returns this user, valid only as long as the token is. */
     Principal with(TokenLogin login) {
         return new Principal(this, login);
     }
@@ -72,14 +77,20 @@ public final class Principal {
         return token;
     }
 
+    /** Returns whether both were derived from the same version of an account. */
     boolean hasSameVersion(Principal other) {
         return topicRights == other.topicRights;
     }
 
+    /**
+     * Returns the text to store with state that belongs to this user, such as a persistent session. It differs between a
+     * deleted user and a later one of the same name, and is empty if there is no user.
+     */
     public String identity() {
         return identity;
     }
 
+    /** Returns whether this is the user of a stored {@link #identity()}, or of a bare user name. */
     public boolean hasIdentity(String stored) {
         return identity.equals(stored) || name.equals(stored);
     }
@@ -108,6 +119,8 @@ public final class Principal {
         return mayUseAll;
     }
 
+    // ---- messages
+
     public void requireSend(String topic) {
         if (!maySend(topic)) {
             throw denied("send to the topic", topic);
@@ -120,6 +133,7 @@ public final class Principal {
                 || mayUse(Right.SEND, topic);
     }
 
+    /** Returns whether the role or any grant allows sending. */
     boolean maySendAnywhere() {
         if (mayUseAll) {
             return true;
@@ -172,6 +186,8 @@ public final class Principal {
         }
         return has(right, topicRights(topic));
     }
+
+    // ---- topics and groups
 
     /** Requires any right on the topic, or the reader role. */
     public void requireViewTopic(String topic) {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param sysFlag the compression flags
  * @param bornMs the original creation time
  */
-@SuppressWarnings("ArrayRecordComponent")
+@SuppressWarnings("ArrayRecordComponent") // sent, never compared
 record ResendRequest(String topic, Map<String, String> properties, byte[] body, int flag, int sysFlag, long bornMs)
         implements ProduceRequest {
 

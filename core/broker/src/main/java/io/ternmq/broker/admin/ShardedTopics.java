@@ -26,6 +26,7 @@ public final class ShardedTopics {
         this.broker = broker;
     }
 
+    /** Runs a step later, on the calling thread's event loop. */
     public interface Scheduler {
         void later(long delayMs, Completion step);
     }

@@ -267,6 +267,7 @@ public final class Broker implements AutoCloseable {
         return authentication;
     }
 
+    /** Returns the check that every outgoing message must pass. */
     public Authorizer authorizer() {
         return authentication.authorizer();
     }

@@ -16,6 +16,11 @@ public record Replicas(String leader, long term, List<Follower> followers) {
     /** The value for a standalone server. */
     public static final Replicas NONE = new Replicas("", 0, List.of());
 
+    /**
+     * Chooses the node through which clients reach the leader when its own address fails. The choice is stable while followers respond.
+     *
+     * @return HOST:PORT of a follower, or of the leader when there is none; empty without a cluster
+     */
     public String proxy() {
         return followers.stream()
                 .min(Comparator.<Follower>comparingLong(node -> Math.max(node.silentMs(), RESPONSIVE_MS))

@@ -26,6 +26,7 @@ public record ConsumerKind(Fetch fetch, Sharing sharing, Start start) {
 
     /** The start position of a group without a committed offset. */
     public enum Start {
+        /** Messages sent from now on. */
         LAST,
         /** The oldest retained message. */
         FIRST,

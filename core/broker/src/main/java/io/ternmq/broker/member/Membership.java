@@ -68,6 +68,7 @@ public final class Membership {
         return pollers;
     }
 
+    /** Charges members and their subscriptions to the memory budget. Call it before the first member joins. */
     public void chargeTo(MemoryAccount newAccount) {
         synchronized (lock) {
             account = newAccount;
@@ -349,6 +350,7 @@ public final class Membership {
         return before;
     }
 
+    /** Replies are addressed by client id, so another user cannot claim an id while its producer is connected. */
     private static Member replyTarget(Member present, Member joining) {
         String owner = present.principal().name();
         boolean isTakeover = present.connection() != joining.connection()

@@ -7,9 +7,16 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.NanoClock;
 
+/**
+ * Tracks consumers that poll by lease without joining their group, such as HTTP clients and MQTT shared subscribers.
+ * Views, metrics and alerts count them as members. They are kept apart from {@link Membership}'s groups because a
+ * rebalance would assign them partitions that they never read by offset. Thread-safe.
+ */
 public final class Pollers {
+    /** A poller remains a member for this long after its last request ended, in milliseconds. */
     public static final long TIMEOUT_MS = 60_000;
 
+    /** Beyond this count the least recently seen poller is no longer listed; it can still consume. */
     static final int COUNT_MAX = 4_096;
 
     private static final int CLIENT_ID_CHARS_MAX = 255;
@@ -29,6 +36,7 @@ public final class Pollers {
      * @param protocol such as {@code http} or {@code mqtt}
      */
     public record Poller(String group, String clientId, String address, String protocol) {
+        /** Truncates the client id, which bounds the memory of an entry. */
         public Poller {
             clientId = truncated(clientId);
         }
@@ -45,10 +53,16 @@ public final class Pollers {
 
     private record Presence(Poller poller, long sinceMs, long untilMs) {}
 
+    /** @param clock monotonic time */
     public Pollers(NanoClock clock) {
         this.clock = clock;
     }
 
+    /**
+     * Records an authorized request of a consumer.
+     *
+     * @param waitMs how long the request may wait for messages, in milliseconds
+     */
     public synchronized void seen(Poller poller, long waitMs) {
         long nowMs = nowMs();
         long untilMs = nowMs + waitMs + TIMEOUT_MS;
@@ -65,6 +79,7 @@ public final class Pollers {
         }
     }
 
+    /** Removes a consumer that is known to have left; does nothing for an unknown one. */
     public synchronized void remove(String group, String clientId) {
         Key key = new Key(group, truncated(clientId));
         if (present.remove(key) != null) {

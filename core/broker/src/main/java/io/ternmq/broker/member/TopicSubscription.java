@@ -13,10 +13,13 @@ import org.jspecify.annotations.Nullable;
 
 /** A group's subscription to a topic, with its filter. Immutable. */
 public final class TopicSubscription {
+    /** The expression that matches every message. */
     public static final String EVERYTHING = "*";
 
+    /** Expressions of this type are tags, separated by {@code ||}. */
     public static final String TYPE_TAG = "TAG";
 
+    /** Expressions of this type are written in SQL92, over the properties of messages. */
     public static final String TYPE_SQL = "SQL92";
 
     /**
@@ -59,7 +62,7 @@ public final class TopicSubscription {
     }
 
     /** A compiled expression: tag hashes, a filter, or a parse error. */
-    @SuppressWarnings("ArrayRecordComponent")
+    @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Compiled(
             int[] tagHashes,
             @Nullable SqlFilter filter,

@@ -43,6 +43,7 @@ final class ReadJob {
 
     private final ConsumeService consumeService;
     private final Client client;
+    /** Captured with the request: the next request on the connection may be signed by another user. */
     private final Principal principal;
 
     private final OffsetReadRequest request;

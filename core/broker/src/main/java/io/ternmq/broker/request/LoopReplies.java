@@ -39,6 +39,7 @@ public final class LoopReplies {
         execute(List.of(completion));
     }
 
+    /** Shard thread only. */
     void flush() {
         List<Completion> finished = collected;
         collected = new ArrayList<>(finished.size());

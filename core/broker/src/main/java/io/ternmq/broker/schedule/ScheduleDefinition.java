@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
  * @param topic the target topic, which is created if it does not exist
  * @param properties the message properties, including keys and tags
  */
-@SuppressWarnings("ArrayRecordComponent")
+@SuppressWarnings("ArrayRecordComponent") // compared as text
 public record ScheduleDefinition(
         String name,
         Timing timing,

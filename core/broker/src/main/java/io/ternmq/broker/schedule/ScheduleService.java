@@ -123,6 +123,11 @@ public final class ScheduleService implements AutoCloseable {
         return put(scheduleDefinition, false);
     }
 
+    /**
+     * Like {@link #put(Schedule)}.
+     *
+     * @param mayResume whether the caller has set {@link ScheduleDefinition#paused} explicitly, so that false resumes
+     */
     public CompletableFuture<ScheduleView> put(ScheduleDefinition scheduleDefinition, boolean mayResume) {
         return submit(() -> {
             long nowMs = clock.time();

@@ -20,6 +20,7 @@ public sealed interface Timing {
         private static final long EVERY_MS_MIN = 1_000;
         private static final long EVERY_MS_MAX = TimeUnit.DAYS.toMillis(366);
 
+        /** Throws {@link RejectedException} for an interval that is too short or too long. */
         public Interval {
             if (everyMs < EVERY_MS_MIN || everyMs > EVERY_MS_MAX || startMs < 0) {
                 throw new RejectedException(

@@ -73,6 +73,7 @@ public final class AtomicBatch implements AppendRule {
         });
     }
 
+    /** Creates a group with default settings, unless it exists. */
     public AtomicBatch createGroup(String name) {
         return change(RECORD_BYTES + name.length(), decision -> {
             if (decision.state().groups().get(name) == null) {
@@ -81,6 +82,7 @@ public final class AtomicBatch implements AppendRule {
         });
     }
 
+    /** Starts a group at the current end of each partition of the topic in which it has no offset yet. */
     public AtomicBatch startAtEnd(String group, String topicName) {
         return change(RECORD_BYTES, decision -> {
             Topic topic = decision.state().topics().get(topicName);

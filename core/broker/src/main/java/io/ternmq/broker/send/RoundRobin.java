@@ -5,7 +5,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 
+/**
+ * One round-robin counter per name. With a single shared counter, a client that alternates between two topics would
+ * reach only every second partition of each. Thread-safe; takes no lock for a known name.
+ */
 public final class RoundRobin {
+    /** Beyond this many names all counters are dropped. */
     static final int NAMES_MAX = 4_096;
 
     private final Map<String, AtomicInteger> counters = new ConcurrentHashMap<>();
@@ -21,6 +26,7 @@ public final class RoundRobin {
             hasOverflowed = true;
             counters.clear();
         }
+        // Restarting at 0 after every overflow would favour the first partitions.
         int start = hasOverflowed ? ThreadLocalRandom.current().nextInt() : 0;
         return counters.computeIfAbsent(name, missing -> new AtomicInteger(start));
     }

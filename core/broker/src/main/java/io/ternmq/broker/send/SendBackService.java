@@ -70,6 +70,7 @@ public final class SendBackService {
                 request.position(),
                 (buffer, index, length, offset) -> {
                     MessageRecord record = new MessageRecord().wrap(buffer, index, length);
+                    // The copy is readable by the whole group, and a position can name a message of any topic.
                     if (broker.authorizer().mayDeliver(principal, record.topic(), request.group())) {
                         copy[0] = new SendBackCopier().copy(record, group, request.wish(), shard.timeMs());
                     }

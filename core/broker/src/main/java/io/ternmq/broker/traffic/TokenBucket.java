@@ -11,6 +11,7 @@ final class TokenBucket {
     private double level;
     private long filledMs;
 
+    /** @param perSecond at least 1 */
     TokenBucket(long perSecond, long nowMs) {
         this.perSecond = perSecond;
         this.level = perSecond;

@@ -38,7 +38,9 @@ public final class Traffic {
     private record TypeKey(String topic, MessageType kind) {}
 
     public enum Direction {
+        /** From producers into a topic. */
         SENT,
+        /** From a topic to a group. */
         GIVEN,
         /** Sent back by a group for redelivery. */
         HANDED_BACK
@@ -159,6 +161,7 @@ public final class Traffic {
     /** Receives the totals of one stream since its meter was created. */
     @FunctionalInterface
     public interface TotalSink {
+        /** @param group empty for {@link Direction#SENT} */
         void accept(Direction direction, String topic, String group, long messages, long bytes);
     }
 

@@ -4,6 +4,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
+/** What retention does with a topic's messages; declared by the topic's attribute {@value #ATTRIBUTE}. */
 public enum CleanupPolicy {
     /** Deletes messages when they are too old or the log is too large. */
     DELETE,

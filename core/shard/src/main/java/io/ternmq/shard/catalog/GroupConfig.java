@@ -23,6 +23,7 @@ public record GroupConfig(
         boolean notifyMembers,
         Map<String, String> attributes,
         RetryPolicy retryPolicy) {
+    /** RocketMQ's default. */
     public static final int RETRY_MAX_DEFAULT = 16;
 
     public GroupConfig {

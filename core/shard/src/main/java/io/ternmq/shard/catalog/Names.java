@@ -7,6 +7,7 @@ public final class Names {
     /** Prefix of a group's retry topic. */
     public static final String RETRY_PREFIX = "%RETRY%";
 
+    /** Prefix of the topic that holds a group's dead letters. */
     public static final String DEAD_LETTER_PREFIX = "%DLQ%";
 
     /** The template for auto-created topics; RocketMQ clients use this name. */

@@ -8,6 +8,7 @@ public final class Topic {
     private final boolean prioritized;
     private final long deduplicationMs;
 
+    /** Takes ownership of the array, which has at least {@link TopicConfig#queueCount()} elements. */
     public Topic(TopicConfig config, int[] queueNos) {
         if (queueNos.length < config.queueCount()) {
             throw new IllegalArgumentException(

@@ -14,6 +14,7 @@ import java.util.Map;
  */
 public record TopicConfig(
         String name, int readQueues, int writeQueues, int permission, boolean ordered, Map<String, String> attributes) {
+    /** RocketMQ's limit for a topic's name. */
     public static final int NAME_CHARS_MAX = 127;
 
     public static final int QUEUES_MAX = 65_535;

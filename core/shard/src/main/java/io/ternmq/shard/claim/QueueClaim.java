@@ -35,6 +35,8 @@ public final class QueueClaim {
         this.lockMs = lockMs;
     }
 
+    // ---------------------------------------------------------------- any thread
+
     /** Returns whether the member was the last owner. */
     public boolean wasOwnedBy(Connection member) {
         return owner().puller == member;
@@ -105,6 +107,8 @@ public final class QueueClaim {
     private Owner owner() {
         return Objects.requireNonNull(owner.get());
     }
+
+    // ---------------------------------------------------------------- shard thread
 
     /** Assigns the queue to the member. */
     public void assign(Connection member, long nowMs) {

@@ -18,6 +18,7 @@ public abstract class AppendCommand extends Command {
     private final AppendRule rule;
     private long storeTimeMs;
 
+    /** Takes ownership of the array. */
     protected AppendCommand(int queueNo, EncodedMessage... messages) {
         this(AppendRule.NONE, queueNo, messages);
     }

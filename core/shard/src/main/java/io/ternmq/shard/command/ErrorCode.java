@@ -25,6 +25,7 @@ public enum ErrorCode {
     WRONG_KIND(Kind.INVALID),
     /** A timed message cannot be recalled: it was already delivered, or the handle is not from this broker. */
     NOT_RECALLABLE(Kind.INVALID),
+    /** The topic is compacted, and a message has no key. */
     KEY_MISSING(Kind.INVALID),
     /** The request exceeds the log's {@link io.ternmq.log.CommandLimits}, or its response would be too large. */
     TOO_LARGE(Kind.INVALID),
@@ -42,6 +43,7 @@ public enum ErrorCode {
     OUTCOME_UNKNOWN(Kind.UNAVAILABLE),
     /** An internal error, which is logged for operators. */
     FAILED(Kind.UNAVAILABLE),
+    /** The shard was closed, or stopped because it could not write. */
     STOPPED(Kind.UNAVAILABLE);
 
     private final Kind kind;

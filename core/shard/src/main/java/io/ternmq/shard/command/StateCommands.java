@@ -280,6 +280,7 @@ public final class StateCommands {
         return earlierBytes + bytes;
     }
 
+    /** A group's offsets in one topic are one array, so only the highest partition of each counts. */
     private static void admitOffsets(Decision decision, List<CommittedOffset> offsets) {
         Map<List<String>, CommittedOffset> highest = new HashMap<>();
         for (CommittedOffset offset : offsets) {

@@ -75,6 +75,8 @@ public final class Leases {
         this.overflow = new InFlightOverflow(log, state, inFlight);
     }
 
+    // ---------------------------------------------------------------- any thread
+
     /**
      * Sets the test of whether a log position is recent. A group starting from the latest offset reads the whole queue
      * if its first message is recent.
@@ -282,6 +284,8 @@ public final class Leases {
                 outcome);
     }
 
+    // ---------------------------------------------------------------- shard thread
+
     /**
      * Moves in-flight messages to retry topics if the log has more than fit the heap. Call before {@link #begin}.
      *
@@ -441,6 +445,10 @@ public final class Leases {
         return isReplicated;
     }
 
+    /**
+     * Applies a consumer's request to its leases. In a cluster, a change to a lease whose deadline is in the log is recorded before the
+     * response: if it were lost, the next leader would hide the message until that deadline.
+     */
     private LeaseStatus settle(LeaseHandle handle, Decision decision, BiConsumer<QueueLeases, MessageLease> action) {
         if (!isReplicated) {
             return topics.forEachLease(handle, action);

@@ -139,6 +139,8 @@ final class QueueLeases implements LeasedQueue {
         return open.get(offset);
     }
 
+    // ---------------------------------------------------------------- restarts
+
     /**
      * Restores the persisted state. Messages that consumers may still be processing stay invisible until their leases
      * expire.
@@ -174,6 +176,8 @@ final class QueueLeases implements LeasedQueue {
     void releaseHeld() {
         open.values().stream().filter(MessageLease::isHeldSinceRestart).toList().forEach(this::expired);
     }
+
+    // ---------------------------------------------------------------- new messages
 
     /** Returns whether one more message may be in flight. */
     boolean hasCapacity() {
@@ -380,6 +384,8 @@ final class QueueLeases implements LeasedQueue {
         }
         ready.purge();
     }
+
+    // ---------------------------------------------------------------- order
 
     /** Returns the in-flight messages by ordering key; null until the first ordered request. */
     @Nullable

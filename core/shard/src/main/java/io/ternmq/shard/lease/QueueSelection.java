@@ -148,6 +148,8 @@ final class QueueSelection {
         return ready.poll(audience -> audiences.isFor(audience, search));
     }
 
+    // ---------------------------------------------------------------- by lane
+
     /**
      * Selects new messages of the consumer's lane, leaving the others for their lanes.
      *

@@ -6,7 +6,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-@SuppressWarnings("EnumOrdinal")
+/**
+ * What one shard and its clients have charged to the {@link MemoryBudget}. Closing it releases everything at once, so
+ * a shard that stops leaks nothing. All sizes are in bytes. Thread-safe.
+ */
+@SuppressWarnings("EnumOrdinal") // indexes arrays that are never stored
 public final class MemoryAccount implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MemoryAccount.class);
     private static final long LOG_INTERVAL_MS = 10_000;
@@ -57,7 +61,7 @@ public final class MemoryAccount implements AutoCloseable {
 
     /** Charges the bytes if they fit, and returns whether they did. The caller must then {@link #release} them. */
     public boolean tryCharge(MemoryUse use, long bytes) {
-        charge(use, bytes);
+        charge(use, bytes); // before the check, so that two threads cannot both take the last bytes
         if (bytes <= 0 || budget.fits(use, 0, false)) {
             return true;
         }
@@ -100,6 +104,7 @@ public final class MemoryAccount implements AutoCloseable {
         budget.close(this);
     }
 
+    /** Records how many partitions the shard has ever created. Shard thread. */
     public void partitionsCreated(int count) {
         if (createdPartitionCount != count) {
             createdPartitionCount = count;

@@ -5,17 +5,30 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
 
+/**
+ * The memory that clients may occupy in one process, over all of its shards and protocols.
+ *
+ * <pre>
+ *   | reserved, a part for each {@link MemoryUse}: 60 % | shared, first come first served: 35 % | headroom: 5 % |
+ * </pre>
+ *
+ * Only work that keeps existing clients going may use the headroom, such as the first offset of an existing group.
+ * Charges are estimates made by the owners of the memory; nothing is allocated here. Thread-safe and lock-free.
+ */
 public final class MemoryBudget {
+    /** The server setting that overrides the size. */
     public static final String SETTING = "memory.budget-size";
 
     private static final int PERCENT = 100;
     private static final int SHARED_PERCENT = 35;
     private static final int HEADROOM_PERCENT = 5;
 
+    /** The rest of the heap holds the server itself, caches of fixed size and garbage. */
     private static final int HEAP_PERCENT = 60;
 
     private static final MemoryUse[] USES = MemoryUse.values();
 
+    /** The index keeps a row off the heap for every partition that was ever created; partition numbers are not reused. */
     private static final int INDEX_ROW_BYTES = 40;
 
     private final long sizeBytes;
@@ -23,6 +36,7 @@ public final class MemoryBudget {
     private final List<MemoryAccount> accounts = new CopyOnWriteArrayList<>();
     private volatile @Nullable MemoryAccount nodeAccount;
 
+    /** @param sizeBytes at least 100 */
     public MemoryBudget(long sizeBytes) {
         this(sizeBytes, Runtime.getRuntime().maxMemory());
     }
@@ -52,6 +66,11 @@ public final class MemoryBudget {
         return directBytes / 2 / INDEX_ROW_BYTES / Math.max(1, accounts.size() - (nodeAccount == null ? 0 : 1));
     }
 
+    /**
+     * Opens the account of one shard.
+     *
+     * @param clock limits how often rejections are logged
+     */
     public MemoryAccount open(EpochClock clock) {
         MemoryAccount account = new MemoryAccount(this, clock);
         accounts.add(account);

@@ -1,17 +1,22 @@
 package io.ternmq.shard.memory;
 
+/** What memory is charged for. Each use has a reserved part of the budget, so that no use can starve another. */
 public enum MemoryUse {
     /** Persistent state, reloaded at every start. */
     METADATA(12, "topics, groups, offsets, stored settings, persistent sessions and retained messages"),
     /** Persistent producer state that expires. */
     TRANSACTIONS(3, "pending transactions and deduplication ids"),
+    /** Delivery state for each group and partition. */
     LEASES(5, "unacknowledged messages and partitions being consumed"),
+    /** The fixed cost of each open connection or stream. */
     CONNECTIONS(8, "connections"),
     /** Non-persistent state registered by a connected client. */
     SUBSCRIPTIONS(4, "subscriptions, group members and wills"),
+    /** Long polls. */
     WAITING(4, "waiting requests"),
     /** Inbound bytes, until the response is sent. */
     REQUESTS(14, "requests in progress"),
+    /** Outbound messages, until their client has read or acknowledged them. */
     DELIVERIES(10, "messages being delivered");
 
     private final int reservedPercent;

@@ -79,6 +79,7 @@ public final class RecordOutput {
         return this;
     }
 
+    /** Writes the count and the pairs, sorted by key so that equal maps give equal bytes. */
     public RecordOutput strings(Map<String, String> values) {
         intValue(values.size());
         new TreeMap<>(values).forEach((key, value) -> string(key).string(value));

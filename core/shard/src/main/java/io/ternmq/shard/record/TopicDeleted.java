@@ -4,7 +4,7 @@ package io.ternmq.shard.record;
  * Deletes a topic with its messages and consumer offsets. The queues are listed because replay may start from a state
  * that no longer has the topic but still has its index blocks.
  */
-@SuppressWarnings("ArrayRecordComponent")
+@SuppressWarnings("ArrayRecordComponent") // written once, read by apply; never compared
 public record TopicDeleted(String topic, int[] queueNos) implements ControlRecord {
     static final int KIND = 2;
 

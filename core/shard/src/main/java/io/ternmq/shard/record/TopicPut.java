@@ -3,7 +3,7 @@ package io.ternmq.shard.record;
 import io.ternmq.shard.catalog.TopicConfig;
 
 /** Creates or updates a topic. {@code queueNos} lists all its queues by id, including new ones. */
-@SuppressWarnings("ArrayRecordComponent")
+@SuppressWarnings("ArrayRecordComponent") // written once, read by apply; never compared
 public record TopicPut(TopicConfig config, int[] queueNos) implements ControlRecord {
     static final int KIND = 1;
 

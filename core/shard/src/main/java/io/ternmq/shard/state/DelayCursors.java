@@ -4,6 +4,7 @@ import io.ternmq.shard.record.DelayCursorMoved;
 import io.ternmq.shard.record.RecordInput;
 import io.ternmq.shard.record.RecordOutput;
 
+/** For each delay level, the offset of the next message to deliver. Shard thread only. */
 public final class DelayCursors {
     /** The highest level; levels start at 1. */
     public static final int LEVEL_MAX = 18;

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * stored values, so the total is the same after a restart.
  */
 public final class HeapBytes {
+    /** A pending transaction. */
     public static final int HALF_MESSAGE = 128;
 
     /** A deduplication entry. */
@@ -32,6 +33,7 @@ public final class HeapBytes {
     private static final int MAP_ENTRY = 128;
     private static final int SETTING = 200;
 
+    /** The text itself, and the growing buffer into which a checkpoint writes all settings at once. */
     private static final int SETTING_COPIES = 4;
 
     private static final int ONE_BYTE_CHARS = 0x80;

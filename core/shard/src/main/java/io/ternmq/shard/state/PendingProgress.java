@@ -119,7 +119,7 @@ public final class PendingProgress {
             resetGrowthIfEmpty();
         } else if (pending.put(key, offset.offset()) == null) {
             long bytes = committed.growthBytes(offset.group(), offset.topic(), offset.queueId());
-            if (bytes > 0) {
+            if (bytes > 0) { // a group's offsets in one topic are one array, so only the highest partition counts
                 Key array = new Key(offset.group(), offset.topic(), 0);
                 growthBytes += Math.max(0, bytes - growthByTopic.getOrDefault(array, 0L));
                 growthByTopic.merge(array, bytes, Math::max);

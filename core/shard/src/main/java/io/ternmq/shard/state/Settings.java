@@ -19,6 +19,7 @@ public final class Settings {
     /** No setting is added beyond this total size. All settings share one checkpoint slice, which holds 64 MiB. */
     public static final long BYTES_MAX = 32L * 1024 * 1024;
 
+    /** Counters in existing values may still grow by this much when the settings are full. */
     private static final int SMALL_GROWTH_BYTES = 64;
 
     private final Map<SettingKey, String> values = new HashMap<>();
@@ -87,7 +88,7 @@ public final class Settings {
     void restore(RecordInput in) {
         int count = in.count(1);
         for (int i = 0; i < count; i++) {
-            String namespace = in.string().intern();
+            String namespace = in.string().intern(); // a few names, shared by all rows
             apply(new SettingPut(new SettingKey(namespace, in.string()), in.string()));
         }
     }

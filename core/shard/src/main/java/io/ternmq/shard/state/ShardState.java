@@ -222,6 +222,7 @@ public final class ShardState {
         }
     }
 
+    /** Writes one slice, 0 to {@link #SLICE_COUNT}-1, of a checkpoint. */
     public void writeSlice(int slice, RecordOutput out) {
         if (slice < GROUP_SLICES) {
             topics.write(slice - TOPIC_SLICES, out);
@@ -248,7 +249,7 @@ public final class ShardState {
         stamps[slice] = stamp;
         if (slice < GROUP_SLICES) {
             topics.restore(in);
-            if (!in.isAtEnd()) {
+            if (!in.isAtEnd()) { // an older version wrote only topics
                 deduplication.restore(in, this::deduplicationMs);
             }
         } else if (slice < PROGRESS_SLICES) {

@@ -19,6 +19,7 @@ public final class QueueWatch implements AutoCloseable {
         this.signal = signal;
     }
 
+    /** Watches the queue. Messages committed before this call may or may not be reported. */
     public synchronized void add(int queueNo) {
         watched.set(queueNo);
     }
