@@ -51,7 +51,7 @@ class UserCommandsTest {
     void theFirstUserClosesTheServerAndOthersGetWhatTheyAreGiven() throws Exception {
         tern.succeed("pub orders --body before");
         tern.fail("user create shop");
-        assertThat(tern.err()).contains("user: shop, application (expected: an administrator");
+        assertThat(tern.err()).contains("user: shop, application (expected: at least one administrator");
         tern.succeed("user create admin --role admin --save " + admin);
         assertThat(tern.out()).isEqualTo("user admin is created, role admin\n");
 
