@@ -20,7 +20,7 @@ public final class Authorizer {
     /**
      * Returns the same login with its current rights.
      *
-     * @return {@link Principal#STRANGER} if the user was disabled or deleted (even if the name is in use again), if the login's
+     * @return {@link Principal#UNAUTHENTICATED} if the user was disabled or deleted (even if the name is in use again), if the login's
      *     token was deleted or has expired, or if the login was anonymous and the server now requires one
      */
     public Principal current(Principal login) {
