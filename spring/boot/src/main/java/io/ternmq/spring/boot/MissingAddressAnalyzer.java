@@ -13,7 +13,7 @@ final class MissingAddressAnalyzer extends AbstractFailureAnalyzer<MissingAddres
                 """
                 Set it in application.properties to one of these:
 
-                    %1$s=file:./data                 in this process, stored in a folder
+                    %1$s=file:./data                 in this process, stored in a directory
                     %1$s=tern://localhost:9876       on a server
                     %1$s=jdbc:                       in the database of the application's DataSource
                     %1$s=mem:                        in memory, gone with the process
