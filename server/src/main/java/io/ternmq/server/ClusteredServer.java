@@ -3,6 +3,7 @@ package io.ternmq.server;
 import io.ternmq.cluster.ClusterNode;
 import io.ternmq.cluster.config.ClusterLayout;
 import io.ternmq.cluster.config.ShardSpec;
+import io.ternmq.node.Node;
 import io.ternmq.node.ShardHandle;
 import io.ternmq.node.ShardRouter;
 import io.ternmq.registry.RegistryRegistration;
@@ -175,6 +176,10 @@ public final class ClusteredServer implements AutoCloseable {
      */
     public CompletionStage<String> failure() {
         return failure;
+    }
+
+    Node node() {
+        return runtime.node();
     }
 
     NodeShard shard(int number) {

@@ -15,11 +15,14 @@ import io.ternmq.broker.core.ShardReaders;
 import io.ternmq.broker.member.MemberMemory;
 import io.ternmq.broker.member.Membership;
 import io.ternmq.broker.request.CommittedReplies;
+import io.ternmq.node.CallerLoop;
 import io.ternmq.node.Node;
 import io.ternmq.node.ShardRouter;
+import io.ternmq.node.rpc.RpcServer;
 import io.ternmq.protocol.net.EventLoops;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.memory.MemoryBudget;
+import java.util.List;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
 
@@ -34,6 +37,8 @@ final class NodeRuntime implements AutoCloseable {
     private final ReaderPool readers;
     private final EventLoops loops;
     private final NodeServices services;
+    private final List<CallerLoop> rpcLoops;
+    private final RpcServer rpc;
 
     NodeRuntime(ServerConfig config, ShardRouter router, SecretKeys keys, EpochClock clock, NanoClock nanoClock) {
         this.clock = clock;
@@ -45,6 +50,10 @@ final class NodeRuntime implements AutoCloseable {
         this.readers = new ReaderPool(Math.max(2, loopCount / 2));
         this.loops = openLoops(loopCount);
         this.services = new NodeServices(new Node(router, authentication, budget.openForNode(clock), readers, clock));
+        this.rpcLoops = loops.loops().stream()
+                .map(loop -> new CallerLoop(loop, () -> {}))
+                .toList();
+        this.rpc = new RpcServer(services.node(), rpcLoops);
     }
 
     /** Leaves half of a larger machine to the shard threads, the readers and the garbage collector. */
@@ -73,6 +82,15 @@ final class NodeRuntime implements AutoCloseable {
 
     EventLoops loops() {
         return loops;
+    }
+
+    RpcServer rpc() {
+        return rpc;
+    }
+
+    /** Returns the loop that keeps up the link to a shard's leader. */
+    CallerLoop linkLoop(int shard) {
+        return rpcLoops.get(shard % rpcLoops.size());
     }
 
     MemoryBudget budget() {

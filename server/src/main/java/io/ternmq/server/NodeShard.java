@@ -17,6 +17,7 @@ import io.ternmq.cluster.replica.ShardHost;
 import io.ternmq.http.shards.ClusterShards;
 import io.ternmq.http.shards.ShardAddress;
 import io.ternmq.log.storage.DiskDirectory;
+import io.ternmq.protocol.net.FrameStream;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.ShardLog;
 import io.ternmq.shard.catalog.Catalog;
@@ -62,6 +63,7 @@ final class NodeShard implements ShardHost, MetadataShardView, AutoCloseable {
     private CommittedReplies replies = new CommittedReplies();
     private volatile @Nullable ShardServer serving;
     private final RelayedPorts ports;
+    private final LeaderLink link;
     private final LeaderClusterAdmin operations;
     private final ClusterKeys keys;
 
@@ -91,6 +93,7 @@ final class NodeShard implements ShardHost, MetadataShardView, AutoCloseable {
         this.nanoClock = runtime.nanoClock();
         this.keys = keys;
         this.operations = new LeaderClusterAdmin(config.cluster());
+        this.link = new LeaderLink(runtime, config.cluster(), this::position);
         this.ports = new RelayedPorts(config, this::fallback, clock, nanoClock);
     }
 
@@ -181,7 +184,8 @@ final class NodeShard implements ShardHost, MetadataShardView, AutoCloseable {
 
     @Override
     public long position() {
-        return startedNode().position();
+        ClusterNode current = node;
+        return current == null ? 0 : current.position();
     }
 
     /** Returns this shard's Raft node, or null during startup. */
@@ -401,7 +405,16 @@ final class NodeShard implements ShardHost, MetadataShardView, AutoCloseable {
 
     @Override
     public void servedBy(@Nullable ServingNode newLeader) {
+        link.follow(
+                newLeader == null
+                        ? null
+                        : new NodeAddress(newLeader.host(), newLeader.ports().get(BROKER_PORT_INDEX)));
         ports.servedBy(newLeader);
+    }
+
+    @Override
+    public FrameStream.Listener acceptStream(FrameStream stream) {
+        return runtime.rpc().accept(number(), stream);
     }
 
     /** Transfers leadership, flushes the log, and releases ports and directories. */
@@ -420,6 +433,7 @@ final class NodeShard implements ShardHost, MetadataShardView, AutoCloseable {
             current.close();
         }
         ports.close();
+        link.close();
     }
 
     /** Returns the listener ports, in an order that is the same on all nodes. */

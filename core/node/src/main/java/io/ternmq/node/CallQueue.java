@@ -22,6 +22,7 @@ final class CallQueue {
     static final long DRAIN_MS_MAX = 1_000;
 
     private static final long TICK_MS = 25;
+    private static final int TICKS_PER_SWEEP = 10;
     private static final int UNKNOWN_OUTCOMES_MAX = 3;
 
     private final ShardHandle handle;
@@ -33,6 +34,7 @@ final class CallQueue {
     private @Nullable ShardLeader runningAt;
 
     private long drainedMs;
+    private long tickCount;
     private boolean isTickScheduled;
 
     CallQueue(ShardHandle handle, CallerLoop loop) {
@@ -77,6 +79,9 @@ final class CallQueue {
         }
         if (runningCount < calls.size()) {
             resumeHeld(leader);
+        }
+        if (++tickCount % TICKS_PER_SWEEP == 0) {
+            List.copyOf(calls).forEach(Call::endIfDisconnected);
         }
     }
 
@@ -126,6 +131,13 @@ final class CallQueue {
         }
 
         void start(ShardLeader at) {
+            if (at.isOutdated()) {
+                reject(new RejectedException(
+                        ErrorCode.STOPPED,
+                        "the leader of " + handle.brokerName()
+                                + " runs an earlier version; finish the upgrade of all nodes"));
+                return;
+            }
             leader = at;
             runningAt = at;
             runningCount++;
@@ -141,6 +153,14 @@ final class CallQueue {
             if (attempt != null) {
                 attempt.cancel();
                 onUnknown("the leader of " + handle.brokerName() + " changed during the request");
+            }
+        }
+
+        /** A remote leader cannot see that the caller has gone, and a local one drops such a long poll silently. */
+        void endIfDisconnected() {
+            if (attempt != null && !caller.isOpen()) {
+                cancel();
+                callback.onUnknown("the client has disconnected");
             }
         }
 

@@ -22,6 +22,7 @@ public final class ShardHandle {
     public enum State {
         LOCAL,
         REMOTE,
+        /** No leader is known, or it cannot be reached. */
         LEADERLESS
     }
 
@@ -66,7 +67,14 @@ public final class ShardHandle {
         if (local.get() != null) {
             return State.LOCAL;
         }
-        return remote == null ? State.LEADERLESS : State.REMOTE;
+        ShardLeader leader = remote;
+        return leader != null && leader.isConnected() ? State.REMOTE : State.LEADERLESS;
+    }
+
+    /** Returns whether the leader runs a version that accepts no requests from other nodes, so that calls are rejected. */
+    public boolean isLeaderOutdated() {
+        ShardLeader leader = leader();
+        return leader != null && leader.isOutdated();
     }
 
     /** Returns the shard if this node leads it. */

@@ -11,4 +11,14 @@ public interface ShardLeader {
      *     means that the request was not executed
      */
     <R> Cancellable attempt(Caller caller, ShardRequest<R> request, Callback<? super R> callback);
+
+    /** Returns whether an attempt would reach the leader now. */
+    default boolean isConnected() {
+        return true;
+    }
+
+    /** Returns whether the leader runs a version that accepts no requests from other nodes. */
+    default boolean isOutdated() {
+        return false;
+    }
 }

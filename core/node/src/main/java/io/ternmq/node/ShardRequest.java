@@ -23,6 +23,14 @@ public interface ShardRequest<R> {
         return false;
     }
 
+    /**
+     * Returns whether the request changes topics, groups or settings. A remote result is then held, for at most two
+     * seconds, until {@link ShardHandle#catalog} shows the change on the calling node.
+     */
+    default boolean changesCatalog() {
+        return false;
+    }
+
     /** Returns whether the result holds something, such as leases, that {@link #onUndelivered} must release. */
     default boolean needsDelivery(R result) {
         return false;

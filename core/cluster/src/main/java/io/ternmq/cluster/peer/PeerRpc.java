@@ -2,17 +2,18 @@ package io.ternmq.cluster.peer;
 
 import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.cluster.config.NodeIdentity;
+import io.ternmq.cluster.rpc.PeerChannels;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
-import org.apache.ratis.grpc.GrpcUtil;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
@@ -20,8 +21,6 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
-import org.apache.ratis.thirdparty.io.grpc.netty.NegotiationType;
-import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
 import org.apache.ratis.thirdparty.io.grpc.stub.ServerCalls;
 import org.jspecify.annotations.Nullable;
@@ -68,12 +67,16 @@ public enum PeerRpc {
      *
      * @param responses map a request to its response; an empty response means none
      * @param interceptor sees all calls, including Ratis' own
+     * @param others further services
      */
     public static void register(
-            Map<PeerRpc, UnaryOperator<String>> responses, ServerInterceptor interceptor, Parameters parameters) {
+            Map<PeerRpc, UnaryOperator<String>> responses,
+            ServerInterceptor interceptor,
+            Parameters parameters,
+            ServerServiceDefinition... others) {
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (server, types) -> {
             responses.forEach((rpc, response) -> server.addService(rpc.serviceDefinition(response)));
-            return server.intercept(interceptor);
+            return server.addServices(List.of(others)).intercept(interceptor);
         });
     }
 
@@ -98,14 +101,7 @@ public enum PeerRpc {
     @Nullable
     public String call(NodeAddress node, @Nullable NodeIdentity identity, String request, long timeoutMs)
             throws IOException {
-        NodeAddress peerAddress = node.peerAddress();
-        NettyChannelBuilder builder = NettyChannelBuilder.forAddress(peerAddress.host(), peerAddress.port());
-        if (identity == null) {
-            builder.negotiationType(NegotiationType.PLAINTEXT);
-        } else {
-            builder.sslContext(GrpcUtil.buildSslContextForClient(GrpcConfigKeys.TLS.conf(identity.parameters())));
-        }
-        ManagedChannel channel = builder.build();
+        ManagedChannel channel = PeerChannels.builder(node, identity).build();
         try {
             String result = ClientCalls.blockingUnaryCall(
                     channel,

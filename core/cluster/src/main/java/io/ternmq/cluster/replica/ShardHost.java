@@ -2,6 +2,7 @@ package io.ternmq.cluster.replica;
 
 import io.ternmq.cluster.config.ReplicaPlacement;
 import io.ternmq.cluster.proxy.LeaderProxy;
+import io.ternmq.protocol.net.FrameStream;
 import io.ternmq.shard.ShardLog;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +50,15 @@ public interface ShardHost {
 
     /** The node cannot replicate any more and cannot recover: its process should exit. Any thread; must not block. */
     void failed(String reason, Throwable cause);
+
+    /**
+     * Takes a stream on which another node forwards requests for this shard. Any thread.
+     *
+     * @throws UnsupportedOperationException if the host serves no such requests
+     */
+    default FrameStream.Listener acceptStream(FrameStream stream) {
+        throw new UnsupportedOperationException("this host serves no forwarded requests");
+    }
 
     /**
      * Responds to another node's {@code ClusterNode.requestKeyExchange}. Any thread.

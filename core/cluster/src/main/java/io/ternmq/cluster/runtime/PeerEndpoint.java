@@ -17,6 +17,7 @@ import io.ternmq.cluster.raft.VoteFsync;
 import io.ternmq.cluster.replica.Replica;
 import io.ternmq.cluster.replica.ShardReads;
 import io.ternmq.cluster.role.NodeState;
+import io.ternmq.cluster.rpc.PeerStreams;
 import io.ternmq.cluster.storage.RaftStorageFiles;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.LogEnd;
@@ -87,7 +88,11 @@ public final class PeerEndpoint implements AutoCloseable {
         if (!settings.bootstrapNodes().isEmpty()) {
             responses.put(PeerRpc.TERMS, none -> BootstrapConfig.of(settings).text());
         }
-        PeerRpc.register(responses, new VoteFsync(local::fsyncVote), parameters);
+        PeerRpc.register(
+                responses,
+                new VoteFsync(local::fsyncVote),
+                parameters,
+                PeerStreams.service(local.host()::acceptStream));
 
         server.setParameters(parameters);
         return server.setServerId(id)

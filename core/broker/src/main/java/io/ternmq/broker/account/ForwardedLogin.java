@@ -1,0 +1,52 @@
+package io.ternmq.broker.account;
+
+import io.ternmq.shard.catalog.SettingKey;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Who a caller is, as one node tells another. It carries no permissions: the receiver looks them up itself.
+ *
+ * @param identity the user's {@link Principal#identity}; empty unless the kind is {@code USER}
+ * @param token the catalog key of the token that the user presented, or null
+ */
+public record ForwardedLogin(
+        Kind kind, String identity, @Nullable SettingKey token, long tokenExpiresMs) {
+    /** The kinds of {@link Principal}. */
+    public enum Kind {
+        OWNER,
+        ANONYMOUS,
+        UNAUTHENTICATED,
+        USER
+    }
+
+    public static ForwardedLogin of(Principal principal) {
+        Principal.TokenLogin token = principal.token();
+        return token == null
+                ? new ForwardedLogin(kind(principal), principal.identity(), null, 0)
+                : new ForwardedLogin(Kind.USER, principal.identity(), token.key(), token.expiresMs());
+    }
+
+    private static Kind kind(Principal principal) {
+        if (!principal.name().isEmpty()) {
+            return Kind.USER;
+        } else if (principal == Principal.OWNER) {
+            return Kind.OWNER;
+        }
+        return principal == Principal.ANONYMOUS ? Kind.ANONYMOUS : Kind.UNAUTHENTICATED;
+    }
+
+    /** Returns the caller's current principal according to this node's users. */
+    public Principal resolve(Authentication authentication) {
+        return switch (kind) {
+            case OWNER -> Principal.OWNER;
+            case ANONYMOUS -> authentication.anonymous();
+            case UNAUTHENTICATED -> Principal.UNAUTHENTICATED;
+            case USER -> {
+                Principal user = authentication.authorizer().restore(identity);
+                yield token == null || user.name().isEmpty()
+                        ? user
+                        : authentication.refresh(user.with(new Principal.TokenLogin(token, tokenExpiresMs)));
+            }
+        };
+    }
+}

@@ -1,0 +1,26 @@
+package io.ternmq.cluster.rpc;
+
+import io.ternmq.cluster.config.NodeAddress;
+import io.ternmq.cluster.config.NodeIdentity;
+import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.grpc.GrpcUtil;
+import org.apache.ratis.thirdparty.io.grpc.netty.NegotiationType;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
+import org.jspecify.annotations.Nullable;
+
+/** Configures gRPC channels to the Raft port of other nodes. */
+public final class PeerChannels {
+    private PeerChannels() {}
+
+    /**
+     * @param node its client address
+     * @param identity the local TLS identity; null without inter-node TLS
+     */
+    public static NettyChannelBuilder builder(NodeAddress node, @Nullable NodeIdentity identity) {
+        NodeAddress peerAddress = node.peerAddress();
+        NettyChannelBuilder builder = NettyChannelBuilder.forAddress(peerAddress.host(), peerAddress.port());
+        return identity == null
+                ? builder.negotiationType(NegotiationType.PLAINTEXT)
+                : builder.sslContext(GrpcUtil.buildSslContextForClient(GrpcConfigKeys.TLS.conf(identity.parameters())));
+    }
+}

@@ -1,0 +1,43 @@
+package io.ternmq.node.rpc;
+
+import io.ternmq.broker.account.ForwardedLogin;
+import io.ternmq.protocol.codec.RecordCodec;
+import io.ternmq.protocol.message.HostAddress;
+import io.ternmq.protocol.net.FrameStream;
+import io.ternmq.shard.command.ErrorCode;
+
+/** The frames of the inter-node RPC, encoded by {@link RecordCodec}. Their names and components are the wire format. */
+@SuppressWarnings("ArrayRecordComponent") // frames are never compared
+sealed interface RpcFrame {
+    long PING_MS = 1_000;
+
+    /** A stream ends after this many pings' time without a frame. */
+    int SILENT_PINGS_MAX = 3;
+
+    /** The limit of a request or result; the rest of a frame is for the envelope. */
+    int PAYLOAD_BYTES_MAX = FrameStream.FRAME_BYTES_MAX - 1024 * 1024;
+
+    /** A sign of life. The leader's first one tells the other node that it may send calls. */
+    record Ping() implements RpcFrame {}
+
+    /** @param type the request's simple class name */
+    record Call(long id, String type, byte[] request, String clientId, ForwardedLogin login, HostAddress address)
+            implements RpcFrame {}
+
+    /** The caller has gone: the leader abandons the call, or releases its result. */
+    record Cancel(long id) implements RpcFrame {}
+
+    /** The caller's callback has run. */
+    record Confirm(long id) implements RpcFrame {}
+
+    /** @param position the log position that the caller's replica must reach first; 0 for none */
+    record Result(long id, byte[] value, boolean needsConfirm, long position) implements RpcFrame {}
+
+    record Rejected(long id, ErrorCode code, String detail) implements RpcFrame {}
+
+    record Unknown(long id, String detail) implements RpcFrame {}
+
+    default void sendTo(FrameStream stream) {
+        stream.send(RecordCodec.encode(this));
+    }
+}

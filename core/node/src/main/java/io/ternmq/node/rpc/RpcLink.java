@@ -1,0 +1,242 @@
+package io.ternmq.node.rpc;
+
+import io.ternmq.broker.account.ForwardedLogin;
+import io.ternmq.broker.request.Callback;
+import io.ternmq.node.Caller;
+import io.ternmq.node.CallerLoop;
+import io.ternmq.node.Cancellable;
+import io.ternmq.node.ShardRequest;
+import io.ternmq.protocol.codec.RecordCodec;
+import io.ternmq.protocol.net.FrameStream;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
+import java.lang.reflect.Type;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The forwarding node's end of one stream, with the calls that await a response. Thread-safe. */
+final class RpcLink implements FrameStream.Listener {
+    private static final Logger LOG = LoggerFactory.getLogger(RpcLink.class);
+
+    /** The limit on the requests that await a response. One request may exceed it if it is the only one. */
+    private static final long PENDING_BYTES_MAX = 16L * 1024 * 1024;
+
+    private static final int CALL_OVERHEAD_BYTES = 512;
+    private static final long REPLICA_POLL_MS = 5;
+    private static final long REPLICA_WAIT_MS_MAX = 2_000;
+
+    private static final ClassValue<Type> RESULT_TYPES = new ClassValue<>() {
+        @Override
+        protected Type computeValue(Class<?> request) {
+            return RecordCodec.typeArgument(request, ShardRequest.class);
+        }
+    };
+
+    private final String brokerName;
+    private final LongSupplier replicaPosition;
+    private final CallerLoop timers;
+    private final Consumer<Boolean> onEnd;
+    private final Map<Long, RemoteCall<?>> pending = new ConcurrentHashMap<>();
+    private final AtomicLong lastId = new AtomicLong();
+    private final AtomicLong pendingBytes = new AtomicLong();
+    private final AtomicInteger silentPings = new AtomicInteger();
+    private final AtomicBoolean hasEnded = new AtomicBoolean();
+    private volatile @Nullable FrameStream stream;
+    private volatile boolean hasResponded;
+
+    /** @param onEnd learns whether the leader runs a version without this RPC */
+    RpcLink(String brokerName, LongSupplier replicaPosition, CallerLoop timers, Consumer<Boolean> onEnd) {
+        this.brokerName = brokerName;
+        this.replicaPosition = replicaPosition;
+        this.timers = timers;
+        this.onEnd = onEnd;
+    }
+
+    void open(Function<FrameStream.Listener, FrameStream> connector) {
+        try {
+            FrameStream opened = connector.apply(this);
+            stream = opened;
+            if (hasEnded.get()) {
+                opened.close();
+            }
+            tick();
+        } catch (RuntimeException e) {
+            LOG.warn("Cannot connect to the leader of {}: {}", brokerName, e.toString());
+            onEnd(false);
+        }
+    }
+
+    /** Calls are sent only to a leader that has responded, so that a failure to connect is no unknown outcome. */
+    boolean isReady() {
+        return hasResponded && stream != null && !hasEnded.get();
+    }
+
+    private void tick() {
+        if (silentPings.incrementAndGet() > RpcFrame.SILENT_PINGS_MAX) {
+            onEnd(false);
+        } else if (!hasEnded.get()) {
+            send(new RpcFrame.Ping());
+            timers.later(RpcFrame.PING_MS, this::tick);
+        }
+    }
+
+    private void send(RpcFrame frame) {
+        frame.sendTo(Objects.requireNonNull(stream));
+    }
+
+    /** @throws RejectedException if the request was not sent */
+    <R> Cancellable call(Caller caller, ShardRequest<R> request, Callback<? super R> callback) {
+        byte[] payload = encode(request);
+        var call = new RemoteCall<>(caller, request, callback, payload.length + CALL_OVERHEAD_BYTES);
+        long before = pendingBytes.getAndAdd(call.bytes);
+        if (before > 0 && before + call.bytes > PENDING_BYTES_MAX) {
+            pendingBytes.addAndGet(-call.bytes);
+            throw RejectedException.busy();
+        }
+        pending.put(call.id, call);
+        if (hasEnded.get() && remove(call.id) != null) {
+            throw new RejectedException(ErrorCode.STOPPED, "the connection to the leader of " + brokerName + " ended");
+        }
+        send(new RpcFrame.Call(
+                call.id,
+                request.getClass().getSimpleName(),
+                payload,
+                caller.id(),
+                ForwardedLogin.of(caller.principal()),
+                caller.address()));
+        return call;
+    }
+
+    private static byte[] encode(ShardRequest<?> request) {
+        byte[] payload;
+        try {
+            payload = RecordCodec.encode(request);
+        } catch (IllegalArgumentException bug) {
+            LOG.error("Cannot send {} to another node", request.getClass().getSimpleName(), bug);
+            throw new RejectedException(ErrorCode.FAILED, "see the server log");
+        }
+        if (payload.length > RpcFrame.PAYLOAD_BYTES_MAX) {
+            throw new RejectedException(
+                    ErrorCode.TOO_LARGE,
+                    "request: " + payload.length + " bytes (expected: at most " + RpcFrame.PAYLOAD_BYTES_MAX + ")");
+        }
+        return payload;
+    }
+
+    private @Nullable RemoteCall<?> remove(long id) {
+        RemoteCall<?> call = pending.remove(id);
+        if (call != null) {
+            pendingBytes.addAndGet(-call.bytes);
+        }
+        return call;
+    }
+
+    private void complete(long id, Consumer<RemoteCall<?>> step) {
+        RemoteCall<?> call = remove(id);
+        if (call != null) {
+            call.caller.callerLoop().execute(() -> {
+                if (!call.isCancelled) {
+                    step.accept(call);
+                }
+            });
+        }
+    }
+
+    @Override
+    public void onFrame(byte[] bytes) {
+        RpcFrame frame;
+        try {
+            frame = RecordCodec.decode(bytes, RpcFrame.class);
+        } catch (IllegalArgumentException malformed) {
+            LOG.warn("Closing the stream to the leader of {}: {}", brokerName, malformed.getMessage());
+            onEnd(false);
+            return;
+        }
+        silentPings.set(0);
+        hasResponded = true;
+        if (frame instanceof RpcFrame.Result result) {
+            complete(result.id(), call -> call.deliver(result, 0));
+        } else if (frame instanceof RpcFrame.Rejected no) {
+            complete(no.id(), call -> call.callback.onRejected(new RejectedException(no.code(), no.detail())));
+        } else if (frame instanceof RpcFrame.Unknown unknown) {
+            complete(unknown.id(), call -> call.callback.onUnknown(unknown.detail()));
+        }
+    }
+
+    @Override
+    public void onEnd(boolean isUnsupported) {
+        if (hasEnded.getAndSet(true)) {
+            return;
+        }
+        FrameStream opened = stream;
+        if (opened != null) {
+            timers.execute(opened::close); // not on the transport's thread, which may hold its locks
+        }
+        String detail = "the connection to the leader of " + brokerName + " ended during the request";
+        pending.keySet().stream().sorted().forEach(id -> complete(id, call -> call.callback.onUnknown(detail)));
+        onEnd.accept(isUnsupported);
+    }
+
+    /** Confined to the caller's event loop. */
+    private final class RemoteCall<R> implements Cancellable {
+        final long id = lastId.incrementAndGet();
+        final Caller caller;
+        final Callback<? super R> callback;
+        final int bytes;
+        private final Type resultType;
+        boolean isCancelled;
+
+        RemoteCall(Caller caller, ShardRequest<R> request, Callback<? super R> callback, int bytes) {
+            this.caller = caller;
+            this.callback = callback;
+            this.bytes = bytes;
+            this.resultType = RESULT_TYPES.get(request.getClass());
+        }
+
+        @SuppressWarnings("unchecked") // decoded as the request's result type
+        void deliver(RpcFrame.Result result, long waitedMs) {
+            if (isCancelled) {
+                return;
+            }
+            if (result.position() > 0
+                    && replicaPosition.getAsLong() < result.position()
+                    && waitedMs < REPLICA_WAIT_MS_MAX) {
+                caller.callerLoop().later(REPLICA_POLL_MS, () -> deliver(result, waitedMs + REPLICA_POLL_MS));
+                return;
+            }
+            R value;
+            try {
+                value = (R) RecordCodec.decode(result.value(), resultType);
+            } catch (IllegalArgumentException e) {
+                LOG.error("Cannot read a result from the leader of {}", brokerName, e);
+                value = null;
+            }
+            if (value == null || (result.needsConfirm() && !caller.isOpen())) {
+                cancel();
+                callback.onUnknown("the result from the leader of " + brokerName + " could not be delivered");
+                return;
+            }
+            callback.onSuccess(value);
+            if (result.needsConfirm()) {
+                send(new RpcFrame.Confirm(id));
+            }
+        }
+
+        @Override
+        public void cancel() {
+            isCancelled = true;
+            var unused = remove(id);
+            send(new RpcFrame.Cancel(id));
+        }
+    }
+}

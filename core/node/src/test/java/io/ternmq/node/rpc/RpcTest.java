@@ -1,0 +1,342 @@
+package io.ternmq.node.rpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ternmq.broker.account.AccessMode;
+import io.ternmq.broker.account.PasswordHashing;
+import io.ternmq.broker.account.Principal;
+import io.ternmq.broker.account.SecretKeys;
+import io.ternmq.broker.core.Broker;
+import io.ternmq.broker.core.CreationRules;
+import io.ternmq.broker.member.Membership;
+import io.ternmq.broker.request.Callback;
+import io.ternmq.broker.request.Client;
+import io.ternmq.broker.request.CommittedReplies;
+import io.ternmq.log.LogSettings;
+import io.ternmq.log.storage.FaultyDisk;
+import io.ternmq.node.Caller;
+import io.ternmq.node.Cancellable;
+import io.ternmq.node.DetachedCaller;
+import io.ternmq.node.LocalShard;
+import io.ternmq.node.Node;
+import io.ternmq.node.ShardHandle;
+import io.ternmq.node.ShardIdentity;
+import io.ternmq.node.ShardRequest;
+import io.ternmq.protocol.message.HostAddress;
+import io.ternmq.protocol.net.FrameStream;
+import io.ternmq.shard.Shard;
+import io.ternmq.shard.ShardListener;
+import io.ternmq.shard.ShardSettings;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.memory.MemoryUse;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A forwarding node and a leader, joined by a wire that can fail, in simulated time. */
+class RpcTest {
+    private static final HostAddress ADDRESS = HostAddress.of(new byte[] {10, 0, 0, 7}, 4711);
+
+    private final SimulatedLoop time = new SimulatedLoop();
+    private final Journal journal = new Journal();
+    private final List<String> outcomes = new ArrayList<>();
+    private final AtomicLong replicaPosition = new AtomicLong();
+    private Broker broker;
+    private Node leader;
+    private ShardHandle handle;
+    private Wire wire;
+    private boolean isLeaderOld;
+
+    /** What the leader did. */
+    private static final class Journal {
+        final List<String> lines = new ArrayList<>();
+        final List<Client> waiting = new ArrayList<>();
+    }
+
+    private sealed interface Request extends ShardRequest<String> {}
+
+    private record Echo(String text, boolean isIdempotent, boolean changesCatalog) implements Request {
+        Echo(String text) {
+            this(text, false, false);
+        }
+
+        @Override
+        public void execute(LocalShard shard, Client client, Callback<String> callback) {
+            client.principal().requireSend("orders");
+            shard.service(Journal.class).lines.add(text);
+            callback.onSuccess(text + " for " + client.id() + "@" + client.address());
+        }
+    }
+
+    private record TakeLease() implements Request {
+        @Override
+        public void execute(LocalShard shard, Client client, Callback<String> callback) {
+            callback.onSuccess("lease");
+        }
+
+        @Override
+        public boolean needsDelivery(String result) {
+            return true;
+        }
+
+        @Override
+        public void onUndelivered(LocalShard shard, Client client, String result) {
+            shard.service(Journal.class).lines.add("released");
+        }
+    }
+
+    private record Wait() implements Request {
+        @Override
+        public void execute(LocalShard shard, Client client, Callback<String> callback) {
+            shard.service(Journal.class).waiting.add(client);
+        }
+    }
+
+    private record Unregistered() implements ShardRequest<String> {
+        @Override
+        public void execute(LocalShard shard, Client client, Callback<String> callback) {
+            callback.onSuccess("executed");
+        }
+    }
+
+    private final class Wire {
+        boolean losesRequests;
+        boolean losesResponses;
+        final FrameStream.Listener origin;
+        final FrameStream.Listener session;
+
+        Wire(FrameStream.Listener origin) {
+            this.origin = origin;
+            this.session = new RpcServer(leader, List.of(time.loop)).accept(0, end(false));
+        }
+
+        FrameStream end(boolean isOrigin) {
+            return new FrameStream() {
+                @Override
+                public void send(byte[] frame) {
+                    if (!(isOrigin ? losesRequests : losesResponses)) {
+                        time.loop.execute(() -> (isOrigin ? session : origin).onFrame(frame));
+                    }
+                }
+
+                @Override
+                public void close() {}
+            };
+        }
+
+        void reset() {
+            origin.onEnd(false);
+            session.onEnd(false);
+        }
+    }
+
+    @BeforeEach
+    void start() throws IOException {
+        Shard shard = Shard.open(
+                ShardSettings.of(LogSettings.defaults().withSizes(1 << 20, 16_384, 4_096), ShardSettings.Flush.ASYNC),
+                new FaultyDisk(0).root(),
+                System::currentTimeMillis,
+                System::nanoTime,
+                new ShardListener() {});
+        broker = new Broker(shard, new Membership(System::nanoTime), new CommittedReplies(), System::currentTimeMillis);
+        leader = Node.standalone(
+                broker, new ShardIdentity("c", "broker-a", "a:1", ADDRESS, new CreationRules(true, true)));
+        leader.register(Request.class);
+        leader.provide(Journal.class, local -> journal);
+        handle = ShardHandle.replicated(0, "broker-a", broker::catalog);
+        follow();
+    }
+
+    @AfterEach
+    void stop() {
+        leader.close();
+        broker.close();
+        broker.shard().close();
+    }
+
+    private void follow() {
+        handle.follow(RemoteLeader.connect("broker-a", this::connect, replicaPosition::get, time.loop));
+        time.run(0);
+    }
+
+    private FrameStream connect(FrameStream.Listener origin) {
+        wire = new Wire(origin);
+        if (isLeaderOld) {
+            origin.onEnd(true);
+        }
+        return wire.end(true);
+    }
+
+    private Cancellable call(ShardRequest<String> request) {
+        return call(Principal.OWNER, request);
+    }
+
+    private Cancellable call(Principal principal, ShardRequest<String> request) {
+        Caller caller = new DetachedCaller(
+                "app", principal, ADDRESS, leader.internalCaller().memory(), time.loop);
+        return handle.call(caller, request, new Callback<>() {
+            @Override
+            public void onSuccess(String result) {
+                outcomes.add(result);
+            }
+
+            @Override
+            public void onRejected(RejectedException rejection) {
+                outcomes.add(rejection.errorCode() + ": " + rejection.detail());
+            }
+
+            @Override
+            public void onUnknown(String detail) {
+                outcomes.add("unknown");
+            }
+        });
+    }
+
+    @Test
+    void carriesTheCallerAndTheResult() {
+        call(new Echo("a"));
+        time.run(0);
+        assertThat(outcomes).containsExactly("a for app@10.0.0.7:4711");
+        assertThat(handle.state()).isEqualTo(ShardHandle.State.REMOTE);
+        assertThat(leader.memory().budget().usedBytes(MemoryUse.REQUESTS)).isZero();
+    }
+
+    @Test
+    void theLeaderAuthorizesByItsOwnUsers() {
+        broker.authentication().configure(AccessMode.REQUIRED, SecretKeys.NONE, PasswordHashing.NONE);
+        call(Principal.ANONYMOUS, new Echo("a"));
+        time.run(0);
+        assertThat(outcomes).singleElement().asString().startsWith("UNAUTHENTICATED: no login");
+        assertThat(journal.lines).isEmpty();
+    }
+
+    @Test
+    void executesOnlyRegisteredRequests() {
+        call(new Unregistered());
+        time.run(0);
+        assertThat(outcomes).singleElement().asString().contains("FAILED", "request: Unregistered");
+    }
+
+    @Test
+    void holdsCallsInOrderDuringAnElection() {
+        handle.follow(null);
+        call(new Echo("a"));
+        time.run(1_010);
+        call(new Echo("b"));
+        follow();
+        call(new Echo("c"));
+        time.run(100);
+        assertThat(journal.lines).containsExactly("a", "b", "c");
+    }
+
+    @Test
+    void rejectsAfterFiveSecondsWithoutALeader() {
+        handle.follow(null);
+        call(new Echo("a"));
+        time.run(4_900);
+        assertThat(outcomes).isEmpty();
+        time.run(200);
+        assertThat(outcomes).containsExactly("STOPPED: broker-a has no leader; try again later");
+    }
+
+    @Test
+    void retriesWhatAFormerLeaderDidNotExecute() {
+        LocalShard former = leader.router().metadata().local();
+        former.close();
+        call(new Echo("a"));
+        time.run(500);
+        assertThat(outcomes).isEmpty();
+        leader.lead(0, broker, former.identity());
+        time.run(100);
+        assertThat(journal.lines).containsExactly("a");
+        assertThat(outcomes).hasSize(1);
+    }
+
+    @Test
+    void repeatsOnlyAnIdempotentCallWhoseResponseWasLost() {
+        wire.losesResponses = true;
+        call(new Echo("once"));
+        call(new Echo("again", true, false));
+        time.run(0);
+        wire.reset();
+        time.run(1_000);
+        assertThat(journal.lines).containsExactly("once", "again", "again");
+        assertThat(outcomes).containsExactly("unknown", "again for app@10.0.0.7:4711");
+    }
+
+    @Test
+    void anUnknownOutcomeNeverBecomesARejection() {
+        wire.losesResponses = true;
+        call(new Echo("a", true, false));
+        time.run(0);
+        handle.follow(null);
+        time.run(7_000);
+        assertThat(outcomes).containsExactly("unknown");
+    }
+
+    @Test
+    void aDeliveredLeaseOutlivesTheForwardingNode() {
+        call(new TakeLease());
+        time.run(0);
+        wire.reset();
+        time.run(10_000);
+        assertThat(outcomes).containsExactly("lease");
+        assertThat(journal.lines).isEmpty();
+    }
+
+    @Test
+    void aLeaseEndsWithinFiveSecondsIfTheForwardingNodeFallsSilent() {
+        wire.losesResponses = true;
+        call(new TakeLease());
+        wire.losesRequests = true;
+        time.run(4_500);
+        assertThat(journal.lines).containsExactly("released");
+        assertThat(outcomes).containsExactly("unknown");
+    }
+
+    @Test
+    void cancellingReleasesALeaseOnItsWayAndEndsALongPoll() {
+        call(new TakeLease()).cancel();
+        Cancellable poll = call(new Wait());
+        time.run(30_000);
+        assertThat(journal.waiting.get(0).isOpen()).isTrue();
+        poll.cancel();
+        time.run(0);
+        assertThat(journal.waiting.get(0).isOpen()).isFalse();
+        assertThat(journal.lines).containsExactly("released");
+        assertThat(outcomes).isEmpty();
+    }
+
+    @Test
+    void aCallEndsIfItsShardClosesWithoutResponding() {
+        call(new Wait());
+        time.run(0);
+        leader.router().metadata().local().close();
+        time.run(5_000);
+        assertThat(outcomes).containsExactly("unknown");
+    }
+
+    @Test
+    void aChangeIsReportedOnceTheLocalReplicaHasIt() {
+        replicaPosition.set(-1);
+        call(new Echo("a", false, true));
+        time.run(500);
+        assertThat(outcomes).isEmpty();
+        replicaPosition.set(Long.MAX_VALUE);
+        time.run(10);
+        assertThat(outcomes).hasSize(1);
+    }
+
+    @Test
+    void anOldLeaderIsNamedAtOnce() {
+        isLeaderOld = true;
+        follow();
+        call(new Echo("a"));
+        assertThat(handle.isLeaderOutdated()).isTrue();
+        assertThat(outcomes).singleElement().asString().contains("STOPPED", "runs an earlier version");
+    }
+}

@@ -1,0 +1,31 @@
+package io.ternmq.node.rpc;
+
+import io.ternmq.node.CallerLoop;
+import java.util.Comparator;
+import java.util.PriorityQueue;
+
+/** An event loop that the test thread runs, in simulated time. */
+final class SimulatedLoop {
+    private record Task(long dueMs, long sequence, Runnable work) {}
+
+    private final PriorityQueue<Task> tasks =
+            new PriorityQueue<>(Comparator.comparingLong(Task::dueMs).thenComparingLong(Task::sequence));
+    private long nowMs;
+    private long sequence;
+
+    final CallerLoop loop = new CallerLoop(work -> schedule(0, work), this::schedule, () -> {});
+
+    private void schedule(long delayMs, Runnable work) {
+        tasks.add(new Task(nowMs + delayMs, sequence++, work));
+    }
+
+    void run(long durationMs) {
+        long endMs = nowMs + durationMs;
+        while (!tasks.isEmpty() && tasks.peek().dueMs() <= endMs) {
+            Task next = tasks.poll();
+            nowMs = next.dueMs();
+            next.work().run();
+        }
+        nowMs = endMs;
+    }
+}
