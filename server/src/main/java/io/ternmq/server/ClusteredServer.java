@@ -13,7 +13,6 @@ import io.ternmq.shard.command.RejectedException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -88,6 +87,11 @@ public final class ClusteredServer implements AutoCloseable {
      * @param stopped polled while waiting for other nodes; true aborts the start with an {@link IOException}
      */
     public static ClusteredServer start(ServerConfig serverConfig, BooleanSupplier stopped) throws IOException {
+        if (serverConfig.get(ServerSetting.SHARDS) > 1) {
+            throw new SettingException(ServerSetting.SHARDS.key() + ": " + serverConfig.get(ServerSetting.SHARDS)
+                    + " (expected: 1 in a cluster, whose shards are set by " + ServerSetting.CLUSTER_SHARDS.key()
+                    + ")");
+        }
         AdvertisedHostResolver.await(serverConfig, stopped);
         int configuredShards = serverConfig.get(ServerSetting.CLUSTER_SHARDS);
         var configuredLayout = new ClusterLayout(configuredShards, serverConfig.get(ServerSetting.CLUSTER_REPLICAS));
@@ -159,13 +163,7 @@ public final class ClusteredServer implements AutoCloseable {
 
     /** Returns the directory of each shard in a node's data directory, indexed by shard number. */
     public static List<Path> shardDirectories(Path data) {
-        List<Path> directories = new ArrayList<>(List.of(data));
-        for (Path next = DataDirectory.ofShard(data, 1);
-                Files.exists(next);
-                next = DataDirectory.ofShard(data, directories.size())) {
-            directories.add(next);
-        }
-        return directories;
+        return DataDirectory.shards(data);
     }
 
     /**

@@ -1,6 +1,9 @@
 package io.ternmq.server;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 
 /** The layout of a data directory. */
 public final class DataDirectory {
@@ -37,6 +40,15 @@ public final class DataDirectory {
      */
     static Path ofShard(Path dataDir, int number) {
         return dataDir.resolve(SHARDS).resolve(Integer.toString(number));
+    }
+
+    /** Returns the data directory of each shard that exists, indexed by shard number; at least that of shard 0. */
+    static List<Path> shards(Path data) {
+        List<Path> directories = new ArrayList<>(List.of(data));
+        for (Path next = ofShard(data, 1); Files.exists(next); next = ofShard(data, directories.size())) {
+            directories.add(next);
+        }
+        return directories;
     }
 
     /** Returns the directory of the commit log. */

@@ -46,6 +46,14 @@ public final class ServerSetting {
             "Host name or address advertised to clients. If empty: the listen address or, when "
                     + "listening on all addresses, the machine's first non-loopback address.");
 
+    public static final Setting<Integer> SHARDS = new Setting<>(
+            "server.shards",
+            WholeNumber.of(1, 32),
+            "1",
+            "Number of shards of a server without a cluster; more shards use more cores. Each has its own log and "
+                    + "appears to clients as one broker, with ports 10 above the previous shard's. It cannot be "
+                    + "changed once the data directory exists.");
+
     public static final Setting<Integer> NAME_SERVER_PORT = new Setting<>(
             "nameserver.port",
             WholeNumber.port().orZeroFor("the same as broker.port"),
@@ -486,6 +494,7 @@ public final class ServerSetting {
             DEFINITIONS,
             HOST,
             ADVERTISE,
+            SHARDS,
             NAME_SERVER_PORT,
             BROKER_PORT,
             GRPC_ENABLED,

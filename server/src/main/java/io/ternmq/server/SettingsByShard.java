@@ -3,6 +3,8 @@ package io.ternmq.server;
 import static io.ternmq.cluster.config.ShardSpec.PORTS_APART;
 
 import io.ternmq.http.shards.ShardAddress;
+import io.ternmq.log.storage.OwnerOnly;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,6 +43,40 @@ final class SettingsByShard {
         if (Files.exists(next)) {
             throw new SettingException(ServerSetting.CLUSTER_SHARDS.key() + ": " + count
                     + " (expected: more, since the data directory contains " + next + ")");
+        }
+    }
+
+    /**
+     * Returns the settings of each shard of a server without a cluster, and creates the directories of a new one.
+     *
+     * @throws SettingException if a port is not fixed, or the data directory has another number of shards
+     */
+    static List<ServerConfig> standalone(ServerConfig serverConfig) throws IOException {
+        int count = serverConfig.get(ServerSetting.SHARDS);
+        if (count > 1) {
+            check(serverConfig, count);
+            requireFixed(serverConfig, ServerSetting.BROKER_PORT);
+            if (serverConfig.get(ServerSetting.GRPC_ENABLED)) {
+                requireFixed(serverConfig, ServerSetting.GRPC_PORT);
+            }
+        }
+        Path data = Path.of(serverConfig.get(ServerSetting.DATA_DIR));
+        int stored = DataDirectory.shards(data).size();
+        if (stored > count || (stored < count && Files.exists(DataDirectory.shard(data)))) {
+            throw new SettingException(ServerSetting.SHARDS.key() + ": " + count + " (expected: " + stored
+                    + ", the number of shards in " + data + ")");
+        }
+        for (int number = stored; number < count; number++) {
+            OwnerOnly.createDirectories(DataDirectory.ofShard(data, number));
+        }
+        return IntStream.range(0, count)
+                .mapToObj(number -> number == 0 ? serverConfig : of(serverConfig, number))
+                .toList();
+    }
+
+    private static void requireFixed(ServerConfig serverConfig, Setting<Integer> port) {
+        if (serverConfig.get(port) == 0) {
+            throw new SettingException(port.key() + ": '0' (expected: a fixed port with several shards)");
         }
     }
 

@@ -1,15 +1,12 @@
 package io.ternmq.server;
 
-import io.ternmq.broker.request.CommittedReplies;
 import io.ternmq.log.RecoveryReport;
-import io.ternmq.log.storage.DiskDirectory;
 import io.ternmq.node.ShardHandle;
 import io.ternmq.node.ShardRouter;
 import io.ternmq.registry.RegistryRegistration;
-import io.ternmq.shard.Shard;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -26,14 +23,16 @@ import org.jspecify.annotations.Nullable;
 public final class TernServer implements AutoCloseable {
     private final ServerConfig serverConfig;
     private final NodeRuntime runtime;
+    private final List<ShardServer> shards;
     private final ShardServer first;
     private final AtomicBoolean isClosed = new AtomicBoolean();
     private volatile @Nullable RegistryRegistration registryRegistration;
 
-    private TernServer(ServerConfig serverConfig, NodeRuntime runtime, ShardServer first) {
+    private TernServer(ServerConfig serverConfig, NodeRuntime runtime, List<ShardServer> shards) {
         this.serverConfig = serverConfig;
         this.runtime = runtime;
-        this.first = first;
+        this.shards = List.copyOf(shards);
+        this.first = shards.get(0);
     }
 
     /**
@@ -51,25 +50,30 @@ public final class TernServer implements AutoCloseable {
 
     /** Starts a server with the given clocks. */
     static TernServer start(ServerConfig serverConfig, EpochClock clock, NanoClock elapsed) throws IOException {
-        ShardServer.Plan plan = ShardServer.Plan.of(0, serverConfig);
+        List<ShardServer.Plan> plans = new ArrayList<>();
+        for (ServerConfig shardConfig : SettingsByShard.standalone(serverConfig)) {
+            plans.add(ShardServer.Plan.of(plans.size(), shardConfig));
+        }
         Optional<ServiceRegistration> registry = ServiceRegistration.of(serverConfig);
-        var router = new ShardRouter(List.of(ShardHandle.unreplicated(0, serverConfig.get(ServerSetting.BROKER_NAME))));
+        var router = new ShardRouter(plans.stream()
+                .map(plan ->
+                        ShardHandle.unreplicated(plan.number(), plan.remoting().brokerName()))
+                .toList());
         var runtime = new NodeRuntime(serverConfig, router, EngineSettings.secretKeys(serverConfig), clock, elapsed);
-        TernServer server;
+        List<StandaloneShard> opened = new ArrayList<>();
+        List<ShardServer> serving = new ArrayList<>();
         try {
-            var replies = new CommittedReplies();
-            Shard shard = Shard.open(
-                    EngineSettings.shard(serverConfig).withMemory(runtime.budget()),
-                    DiskDirectory.open(DataDirectory.shard(Path.of(serverConfig.get(ServerSetting.DATA_DIR)))),
-                    clock,
-                    elapsed,
-                    new ShardEvents(replies));
-            server = new TernServer(
-                    serverConfig, runtime, ShardServer.start(runtime, plan, shard, replies, ClusterView.NONE));
+            for (ShardServer.Plan plan : plans) {
+                opened.add(new StandaloneShard(runtime, plan));
+            }
+            opened.forEach(shard -> serving.add(shard.serve(runtime, opened))); // the users' shard first
         } catch (IOException | RuntimeException | Error startFailure) {
+            serving.forEach(ShardServer::close);
+            opened.forEach(StandaloneShard::close);
             runtime.close();
             throw startFailure;
         }
+        var server = new TernServer(serverConfig, runtime, serving);
         server.registryRegistration = registry.map(found -> found.add(server)).orElse(null);
         return server;
     }
@@ -103,7 +107,7 @@ public final class TernServer implements AutoCloseable {
 
     /** Returns all addresses that the server listens on. */
     public List<InetSocketAddress> addresses() {
-        return first.addresses();
+        return shards.stream().flatMap(shard -> shard.addresses().stream()).toList();
     }
 
     public boolean requiresLogin() {
@@ -112,7 +116,7 @@ public final class TernServer implements AutoCloseable {
 
     /** Returns whether requests are accepted, like {@code /health/ready}. False after a disk failure, for example. */
     public boolean isReady() {
-        return first.isReady();
+        return shards.stream().allMatch(ShardServer::isReady);
     }
 
     public RecoveryReport recoveryReport() {
@@ -129,10 +133,19 @@ public final class TernServer implements AutoCloseable {
         if (registered != null) {
             registered.close();
         }
-        try {
-            first.close();
-        } finally {
+        closeFrom(0);
+    }
+
+    /** Closes every shard, even if one of them fails to flush. */
+    private void closeFrom(int number) {
+        if (number == shards.size()) {
             runtime.close();
+            return;
+        }
+        try {
+            shards.get(number).close();
+        } finally {
+            closeFrom(number + 1);
         }
     }
 }

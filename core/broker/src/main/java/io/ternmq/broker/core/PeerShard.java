@@ -9,7 +9,7 @@ import io.ternmq.shard.catalog.Catalog;
  * @param brokerName the name that clients see
  * @param address HOST:PORT of its leader for RocketMQ clients
  * @param proxyAddress the address of a node that proxies requests to the leader; the leader's address if there is no other
- *     node
+ *     node; empty without a cluster
  * @param portOffset the offset of its ports from this shard's ports; may be negative
  * @param catalog this node's view of its committed topics, groups and settings
  */

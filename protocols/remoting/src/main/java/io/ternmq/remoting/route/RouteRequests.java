@@ -62,10 +62,7 @@ public final class RouteRequests {
         }
         TopicConfig config = topics.configIn(context.catalog(), topic);
         String proxy = context.broker().replicas().proxy();
-        if (queues != null
-                && config != null
-                && !proxy.isEmpty()
-                && context.broker().writes().isOpen()) {
+        if (queues != null && config != null && context.broker().writes().isOpen()) {
             addProxyRoute(context.identity().brokerName(), proxy, config, allQueues, brokers);
         }
         if (!isForTopicCreation(topic)) {
@@ -88,7 +85,7 @@ public final class RouteRequests {
      */
     private void addProxyRoute(
             String shard, String address, TopicConfig config, List<JsonBody> queues, List<JsonBody> brokers) {
-        if (Permission.isWritable(config.permission())) {
+        if (!address.isEmpty() && Permission.isWritable(config.permission())) {
             queues.add(queues(shard + PROXY_SUFFIX, 0, config.writeQueues(), Permission.WRITE));
             brokers.add(broker(shard + PROXY_SUFFIX, address));
         }

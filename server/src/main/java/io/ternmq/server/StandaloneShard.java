@@ -1,0 +1,120 @@
+package io.ternmq.server;
+
+import io.ternmq.broker.admin.MetadataShardView;
+import io.ternmq.broker.core.Cluster;
+import io.ternmq.broker.core.PeerShard;
+import io.ternmq.broker.core.PeerShardReader;
+import io.ternmq.broker.core.Replicas;
+import io.ternmq.broker.request.CommittedReplies;
+import io.ternmq.cluster.config.ShardSpec;
+import io.ternmq.cluster.replica.ShardReads;
+import io.ternmq.http.shards.ClusterShards;
+import io.ternmq.log.ReadScratch;
+import io.ternmq.log.storage.DiskDirectory;
+import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.remoting.RemotingSettings;
+import io.ternmq.shard.Shard;
+import io.ternmq.shard.ShardLog;
+import io.ternmq.shard.ShardSettings;
+import io.ternmq.shard.catalog.Catalog;
+import io.ternmq.shard.tail.FoundRecord;
+import io.ternmq.shard.tail.LogTail;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** An open shard of a server without a cluster, as the server's other shards see it. Thread-safe. */
+final class StandaloneShard implements MetadataShardView, PeerShardReader {
+    private final ShardServer.Plan plan;
+    private final ShardLog log;
+    private final Shard shard;
+    private final CommittedReplies replies = new CommittedReplies();
+
+    /** Recovers the shard's log. */
+    StandaloneShard(NodeRuntime runtime, ShardServer.Plan plan) throws IOException {
+        this.plan = plan;
+        ShardSettings settings = EngineSettings.shard(plan.config()).withMemory(runtime.budget());
+        var events = new ShardEvents(replies);
+        var directory =
+                DiskDirectory.open(DataDirectory.shard(Path.of(plan.config().get(ServerSetting.DATA_DIR))));
+        this.log = ShardLog.open(settings, directory, runtime.clock(), events);
+        try {
+            this.shard = Shard.lead(settings, log, runtime.clock(), runtime.nanoClock(), events);
+        } catch (RuntimeException | Error e) {
+            log.close();
+            throw e;
+        }
+    }
+
+    /** @param all the server's shards, indexed by number */
+    ShardServer serve(NodeRuntime runtime, List<StandaloneShard> all) {
+        List<StandaloneShard> others =
+                all.stream().filter(other -> other != this).toList();
+        List<PeerShard> peers =
+                others.stream().map(other -> other.asPeerOf(this)).toList();
+        var view = new ClusterView(
+                () -> Replicas.NONE,
+                () -> peers,
+                List.copyOf(others),
+                number() == 0 ? null : all.get(0),
+                Cluster.NONE,
+                others.isEmpty()
+                        ? ClusterShards.NONE
+                        : new ClusterShards(
+                                number(),
+                                () -> SettingsByShard.addresses(all.get(0).plan.config(), all.size())),
+                () -> {});
+        return ShardServer.start(runtime, plan, shard, replies, view);
+    }
+
+    private PeerShard asPeerOf(StandaloneShard other) {
+        RemotingSettings remoting = plan.remoting();
+        return new PeerShard(
+                number(),
+                remoting.brokerName(),
+                remoting.advertisedHost() + ":" + remoting.brokerPort(),
+                "",
+                (number() - other.number()) * ShardSpec.PORTS_APART,
+                catalog());
+    }
+
+    @Override
+    public int number() {
+        return plan.number();
+    }
+
+    @Override
+    public Catalog catalog() {
+        return log.catalog();
+    }
+
+    @Override
+    public long position() {
+        return log.log().committedPosition();
+    }
+
+    @Override
+    public boolean isRemote() {
+        return false;
+    }
+
+    @Override
+    public long read(LogTail tail, long from, Consumer<MessageRecord> consumer, ReadScratch scratch) {
+        return reads().read(tail, from, consumer, scratch);
+    }
+
+    @Override
+    public boolean find(long[] positions, FoundRecord found, ReadScratch scratch) {
+        return reads().find(positions, found, scratch);
+    }
+
+    private ShardReads reads() {
+        return new ShardReads(log::log, log::catalog, () -> true);
+    }
+
+    /** Closes the log, unless its {@link ShardServer} has done so. */
+    void close() {
+        shard.close();
+    }
+}
