@@ -8,6 +8,9 @@ public final class AdminException extends RuntimeException {
     /** The code of a change that only some shards have applied. */
     public static final String PARTLY_DONE = "partly-done";
 
+    /** The code of a bug, which the server has logged. */
+    public static final String INTERNAL_ERROR = "internal-error";
+
     private static final long serialVersionUID = 1L;
 
     private final Kind kind;

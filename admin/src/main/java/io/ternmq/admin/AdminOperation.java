@@ -43,4 +43,9 @@ public record AdminOperation(String name, Method area, Method method) {
         }
         return audited() == null ? Role.READER : Role.OPERATOR;
     }
+
+    /** Returns whether the operation has no effect, so that it may be repeated. */
+    public boolean isRead() {
+        return audited() == null && requiredRole() != Role.OPERATOR;
+    }
 }

@@ -12,6 +12,10 @@ public interface MonitorAdmin {
     /** The maximum number of issues in {@link #attention}. */
     int ISSUES_MAX = 20;
 
+    /** The reason of a node that reaches no shard. */
+    String NO_LEADER = "no leader: this node is starting, is cut off, or the cluster has no quorum."
+            + " Try another node; 'tern cluster status' shows which nodes respond";
+
     Health health();
 
     /** Returns the issues that need an operator's attention, most severe first. */

@@ -8,11 +8,13 @@ import io.ternmq.broker.account.Secrets;
 import io.ternmq.broker.admin.AdminExecutor;
 import io.ternmq.broker.admin.AdminService;
 import io.ternmq.cli.text.OwnerOnlyFile;
+import io.ternmq.node.admin.AdminCaller;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -80,6 +82,7 @@ final class FirstAdministrator {
             return rejected.detail();
         }
 
+        adminService.appendAudit("user put", NAME, AdminCaller.OWNER.name(), Map.of("what", administrator.toString()));
         LOG.info("Created the administrator {}; the secret is in {}", NAME, file);
         return "";
     }

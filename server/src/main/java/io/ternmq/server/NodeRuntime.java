@@ -49,7 +49,9 @@ final class NodeRuntime implements AutoCloseable {
         int loopCount = loopCount(Runtime.getRuntime().availableProcessors());
         this.readers = new ReaderPool(Math.max(2, loopCount / 2));
         this.loops = openLoops(loopCount);
-        this.services = new NodeServices(new Node(router, authentication, budget.openForNode(clock), readers, clock));
+
+        this.services =
+                new NodeServices(new Node(router, authentication, budget.openForNode(clock), readers, clock), config);
         this.rpcLoops = loops.loops().stream()
                 .map(loop -> new CallerLoop(loop, () -> {}))
                 .toList();

@@ -1,13 +1,55 @@
 package io.ternmq.server;
 
+import io.ternmq.alert.AlertOperations;
+import io.ternmq.alert.Alerts;
+import io.ternmq.broker.admin.AdminExecutor;
+import io.ternmq.broker.schedule.ScheduleRequests;
+import io.ternmq.broker.schedule.ScheduleService;
+import io.ternmq.cluster.config.ShardSpec;
+import io.ternmq.http.metrics.ProcessMetrics;
+import io.ternmq.node.LocalShard;
 import io.ternmq.node.Node;
+import io.ternmq.node.admin.AdminCaller;
+import io.ternmq.node.admin.NodeAdmin;
+import io.ternmq.node.admin.local.AdminSettings;
+import io.ternmq.node.admin.local.ShardAlerts;
+import java.nio.file.Path;
 
 /** The services above the shards. Built once per node, before it leads any shard. */
 final class NodeServices implements AutoCloseable {
     private final Node node;
+    private final NodeAdmin admin;
 
-    NodeServices(Node node) {
+    NodeServices(Node node, ServerConfig config) {
         this.node = node;
+        this.admin = new NodeAdmin(node, adminSettings(config));
+        node.provide(Alerts.class, shard -> new Alerts(shard.identity().brokerName(), shard.broker()));
+        node.provide(ShardAlerts.class, shard -> new AlertOperations(shard.service(Alerts.class)));
+    }
+
+    private static AdminSettings adminSettings(ServerConfig config) {
+        Path directory = Path.of(config.get(ServerSetting.DATA_DIR));
+        return new AdminSettings(
+                number -> number == 0 ? directory : DataDirectory.ofShard(directory, number),
+                config.get(ServerSetting.RESERVE_SIZE),
+                !ListenAddress.of(config.get(ServerSetting.HOST)).isLoopbackAddress(),
+                config.get(ServerSetting.HTTP_ENABLED),
+                ShardSpec.PORTS_APART,
+                new ProcessMetrics(directory));
+    }
+
+    NodeAdmin admin() {
+        return admin;
+    }
+
+    /** Starts the schedules and the alert evaluation, which the metadata shard runs for all shards. */
+    void startBackgroundWork(LocalShard metadata) {
+        ScheduleService schedules = metadata.service(ScheduleService.class);
+        metadata.broker().genericRequests().register(ScheduleRequests.SUBJECT, new ScheduleRequests(schedules));
+        schedules.start();
+        Alerts alerts = metadata.service(Alerts.class);
+        metadata.service(AdminExecutor.class)
+                .schedulePeriodic(Alerts.EVERY_MS, unused -> alerts.evaluate(admin.as(AdminCaller.OWNER)));
     }
 
     Node node() {
@@ -16,6 +58,7 @@ final class NodeServices implements AutoCloseable {
 
     @Override
     public void close() {
+        admin.close();
         node.close();
     }
 }

@@ -1,18 +1,20 @@
 package io.ternmq.server;
 
-import io.ternmq.broker.admin.FailedLogins;
+import io.ternmq.admin.ServerAdmin;
+import io.ternmq.broker.admin.AdminExecutor;
 import io.ternmq.broker.admin.MetadataReplicator;
 import io.ternmq.broker.admin.MetadataShardView;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.request.CommittedReplies;
 import io.ternmq.grpc.GrpcServer;
 import io.ternmq.grpc.GrpcSettings;
-import io.ternmq.http.BackgroundServices;
 import io.ternmq.http.HttpServer;
 import io.ternmq.http.api.InitialDefinitions;
 import io.ternmq.http.shards.ClusterShards;
 import io.ternmq.mqtt.MqttServer;
 import io.ternmq.node.LocalShard;
+import io.ternmq.node.admin.AdminCaller;
+import io.ternmq.node.admin.NodeAdmin;
 import io.ternmq.protocol.net.EventLoops;
 import io.ternmq.remoting.RemotingListeners;
 import io.ternmq.remoting.RemotingServer;
@@ -94,16 +96,12 @@ final class ShardServer implements AutoCloseable {
         closers.push(local::close);
         remoting = RemotingServer.start(listeners, local);
         closers.push(remoting::close);
-        BackgroundServices backgroundServices = BackgroundServices.of(
-                broker,
-                local.identity().produceOptions(),
-                serverConfig.get(ServerSetting.BROKER_NAME),
-                Path.of(serverConfig.get(ServerSetting.DATA_DIR)));
-        closers.push(backgroundServices::close);
+        NodeAdmin admin = runtime.services().admin();
+        AdminExecutor adminExecutor = local.service(AdminExecutor.class);
         FutureTask<@Nullable HttpServer> openingHttp =
-                openHttp(serverConfig, tls, broker, backgroundServices, remoting.brokerPort(), cluster.shards());
+                openHttp(serverConfig, tls, broker, admin, remoting.brokerPort(), cluster.shards());
         closers.push(() -> closeHttp(openingHttp));
-        initializeMetadata(serverConfig, backgroundServices, cluster);
+        initializeMetadata(serverConfig, adminExecutor, admin, cluster);
         grpc = serverConfig.get(ServerSetting.GRPC_ENABLED) ? openGrpc(plan.grpc(), local, runtime.loops()) : null;
         if (grpc != null) {
             closers.push(grpc::close);
@@ -116,33 +114,31 @@ final class ShardServer implements AutoCloseable {
         }
         http = awaitHttp(openingHttp);
         if (cluster.first() == null) {
-            backgroundServices.start(broker);
+            runtime.services().startBackgroundWork(local);
         }
-        backgroundServices.management().schedulePeriodic(FailedLogins.EVERY_MS, FailedLogins::report);
+
         logAccessWarnings(serverConfig, broker);
     }
 
     /** Creates a new server's initial metadata on the metadata shard; other shards replicate it from there. */
     private static void initializeMetadata(
-            ServerConfig serverConfig, BackgroundServices backgroundServices, ClusterView cluster) {
+            ServerConfig serverConfig, AdminExecutor adminExecutor, NodeAdmin admin, ClusterView cluster) {
         MetadataShardView first = cluster.first();
         if (first != null) {
-            backgroundServices
-                    .management()
-                    .schedulePeriodic(MetadataReplicator.EVERY_MS, new MetadataReplicator(first)::work);
+            adminExecutor.schedulePeriodic(MetadataReplicator.EVERY_MS, new MetadataReplicator(first)::work);
             return;
         }
         if (cluster.shards().all().get().size() > 1) {
-            boolean unused = backgroundServices.management().callBlocking(adminService -> {
+            boolean unused = adminExecutor.callBlocking(adminService -> {
                 adminService.createShardSecret();
                 return true;
             });
         }
         FirstAdministrator.createIfAbsent(
                 serverConfig.get(ServerSetting.ACCESS),
-                backgroundServices.management(),
+                adminExecutor,
                 DataDirectory.firstAdministrator(Path.of(serverConfig.get(ServerSetting.DATA_DIR))));
-        readDefinitions(serverConfig.get(ServerSetting.DEFINITIONS), backgroundServices);
+        readDefinitions(serverConfig.get(ServerSetting.DEFINITIONS), admin.as(AdminCaller.OWNER));
     }
 
     private static void logAccessWarnings(ServerConfig serverConfig, Broker broker) {
@@ -159,14 +155,11 @@ final class ShardServer implements AutoCloseable {
         }
     }
 
-    private static void readDefinitions(String file, BackgroundServices backgroundServices) {
+    private static void readDefinitions(String file, ServerAdmin owner) {
         try {
             if (!file.isEmpty()
                     && InitialDefinitions.importIfEmpty(
-                            Path.of(file),
-                            backgroundServices.management(),
-                            backgroundServices.schedules(),
-                            backgroundServices.alerts())) {
+                            Path.of(file), owner.shard(owner.shards().get(0)))) {
                 LOG.info("Imported the definitions from {}", file);
             }
         } catch (IllegalArgumentException invalid) {
@@ -181,7 +174,7 @@ final class ShardServer implements AutoCloseable {
             ServerConfig serverConfig,
             ServerTls tls,
             Broker broker,
-            BackgroundServices backgroundServices,
+            NodeAdmin admin,
             int brokerPort,
             ClusterShards shards) {
         FutureTask<@Nullable HttpServer> opening = new FutureTask<>(() -> serverConfig.get(ServerSetting.HTTP_ENABLED)
@@ -189,7 +182,7 @@ final class ShardServer implements AutoCloseable {
                         EngineSettings.http(
                                 serverConfig, tls, brokerPort, broker.clock().time(), shards),
                         broker,
-                        backgroundServices)
+                        admin)
                 : null);
         new Thread(opening, "tern-http-start").start();
         return opening;

@@ -1,9 +1,10 @@
 package io.ternmq.alert;
 
 import io.ternmq.admin.AdminException;
+import io.ternmq.admin.AlertAdmin;
 import io.ternmq.admin.AlertMetric;
 import io.ternmq.admin.AlertRule;
-import io.ternmq.admin.Reading;
+import io.ternmq.admin.ServerAdmin;
 import io.ternmq.alert.AlertStore.EntryKind;
 import io.ternmq.alert.channel.AlertNotification;
 import io.ternmq.alert.channel.Channel;
@@ -11,18 +12,13 @@ import io.ternmq.alert.channel.DeliveryException;
 import io.ternmq.alert.channel.NotificationSender;
 import io.ternmq.alert.rule.ActiveAlerts;
 import io.ternmq.alert.rule.Alert;
-import io.ternmq.alert.rule.AlertSampler;
 import io.ternmq.alert.rule.RuleEvaluator;
 import io.ternmq.alert.rule.RuleViolation;
 import io.ternmq.broker.account.Authentication;
-import io.ternmq.broker.admin.AdminService;
 import io.ternmq.broker.admin.ShardAccess;
 import io.ternmq.broker.core.Broker;
-import io.ternmq.broker.schedule.ScheduleService;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +29,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
@@ -59,11 +54,11 @@ public final class Alerts implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Alerts.class);
 
     private final String server;
-    private final ScheduleService scheduleService;
+
     private final AlertStore store;
     private final Authentication authentication;
     private final EpochClock clock;
-    private final AlertSampler alertSampler;
+
     private final RuleEvaluator ruleEvaluator = new RuleEvaluator();
     private final NotificationSender notificationSender;
     private final ThreadPoolExecutor threads;
@@ -74,22 +69,21 @@ public final class Alerts implements AutoCloseable {
     private final Map<String, StoredChannel> sealed = new TreeMap<>();
 
     private final Map<String, AlertSilence> silences = new TreeMap<>();
-    private volatile Supplier<List<Reading>> otherShards = List::of;
+    private final ShardReadings readings = new ShardReadings();
 
     /**
      * Loads the stored configuration. The caller must invoke {@link #evaluate} every {@link #EVERY_MS}.
      *
      * @param server the server name in notifications
-     * @param scheduleService monitored for failures
-     * @param dataDirectory the data directory
+     *
      */
-    public Alerts(String server, Broker broker, ScheduleService scheduleService, Path dataDirectory) {
+    public Alerts(String server, Broker broker) {
         this.server = server;
-        this.scheduleService = scheduleService;
+
         this.store = new AlertStore(new ShardAccess(broker));
         this.authentication = broker.authentication();
         this.clock = broker.clock();
-        this.alertSampler = new AlertSampler(server, broker, dataDirectory);
+
         this.notificationSender = new NotificationSender(clock);
         this.threads = new ThreadPoolExecutor(
                 THREADS, THREADS, KEEP_THREADS_S, TimeUnit.SECONDS, new LinkedBlockingQueue<>(WAITING_MAX), work -> {
@@ -143,40 +137,26 @@ public final class Alerts implements AutoCloseable {
         }
     }
 
-    /**
-     * Includes the other shards' samples in rule evaluation.
-     *
-     * @param readings may block briefly
-     */
-    public void setPeerReadings(Supplier<List<Reading>> readings) {
-        otherShards = readings;
-    }
-
-    /** Returns this server's sample, for the shard that evaluates the rules. */
-    public Reading reading(AdminService adminService) {
-        return alertSampler.read(adminService, Set.of(AlertMetric.values()));
-    }
-
     /** Evaluates all enabled rules and sends the resulting notifications. */
-    public void evaluate(AdminService adminService) {
+    public void evaluate(ServerAdmin admin) {
         List<AlertRule> enabledRules;
         synchronized (this) {
             enabledRules = rules.values().stream().filter(AlertRule::enabled).toList();
         }
         long nowMs = clock.time();
         Set<AlertMetric> metrics = enabledRules.stream().map(AlertRule::watch).collect(Collectors.toSet());
-        List<Reading> readings = new ArrayList<>(List.of(alertSampler.read(adminService, metrics)));
-        readings.addAll(otherShards.get());
-        ruleEvaluator.update(nowMs, readings);
+        ruleEvaluator.update(nowMs, readings.read(admin, metrics));
         for (AlertRule rule : enabledRules) {
             try {
                 List<RuleViolation> found = rule.watch() == AlertMetric.FAILED_SCHEDULE
-                        ? ruleEvaluator.evaluate(rule, ShardAccess.await(scheduleService.list()))
+                        ? ruleEvaluator.evaluate(rule, admin.schedules().list())
                         : ruleEvaluator.evaluate(rule);
                 update(rule, found, nowMs);
-            } catch (RejectedException unknown) { // another rule reports a stopped server
+            } catch (RejectedException | AdminException unknown) { // another rule reports a stopped server
                 LOG.debug(
-                        "Failed to evaluate alert rule {}, skipping it this round: {}", rule.name(), unknown.detail());
+                        "Failed to evaluate alert rule {}, skipping it this round: {}",
+                        rule.name(),
+                        unknown.getMessage());
             }
         }
         sendNotifications(nowMs);
@@ -265,12 +245,17 @@ public final class Alerts implements AutoCloseable {
     }
 
     /** Returns the active alerts, oldest first. */
-    public synchronized List<AlertView> list() {
+    public synchronized List<AlertAdmin.ActiveAlert> list() {
         long nowMs = clock.time();
         List<AlertSilence> currentSilences = List.copyOf(silences.values());
         return active.list().stream()
                 .sorted(Comparator.comparing(Alert::since))
-                .map(alert -> new AlertView(alert, ChannelNotifier.isSilenced(alert, currentSilences, nowMs)))
+                .map(alert -> new AlertAdmin.ActiveAlert(
+                        alert.rule(),
+                        alert.subject(),
+                        alert.since(),
+                        alert.text(),
+                        ChannelNotifier.isSilenced(alert, currentSilences, nowMs)))
                 .toList();
     }
 
@@ -391,7 +376,7 @@ public final class Alerts implements AutoCloseable {
                 result.complete(problem == null ? "" : problem);
             });
         } catch (RejectedExecutionException full) {
-            result.completeExceptionally(RejectedException.busy());
+            throw RejectedException.busy();
         }
         return result;
     }

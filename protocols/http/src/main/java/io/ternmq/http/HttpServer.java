@@ -2,8 +2,6 @@ package io.ternmq.http;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
-import io.ternmq.broker.account.Account;
-import io.ternmq.broker.admin.AdminExecutor;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.CannotListenException;
 import io.ternmq.broker.core.ConsumerRules;
@@ -12,7 +10,6 @@ import io.ternmq.broker.receive.ConsumeService;
 import io.ternmq.broker.send.ProduceOptions;
 import io.ternmq.broker.send.ProduceService;
 import io.ternmq.http.api.AlertResource;
-import io.ternmq.http.api.AttentionResource;
 import io.ternmq.http.api.AuditResource;
 import io.ternmq.http.api.ClusterResource;
 import io.ternmq.http.api.CompatibilityRoutes;
@@ -44,7 +41,6 @@ import io.ternmq.http.call.HttpCallers;
 import io.ternmq.http.call.HttpMemory;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.ResponseSchema;
-import io.ternmq.http.history.History;
 import io.ternmq.http.messaging.FastPathContext;
 import io.ternmq.http.messaging.FastPathHandler;
 import io.ternmq.http.messaging.HttpSendExecutor;
@@ -58,6 +54,8 @@ import io.ternmq.http.page.PageRoute;
 import io.ternmq.http.shards.ClusterApi;
 import io.ternmq.http.shards.ClusterShards;
 import io.ternmq.http.shards.ShardToken;
+import io.ternmq.node.admin.AdminCaller;
+import io.ternmq.node.admin.NodeAdmin;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.shard.memory.MemoryAccount;
 import io.ternmq.shard.memory.MemoryUse;
@@ -83,6 +81,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -111,8 +110,7 @@ public final class HttpServer implements AutoCloseable {
 
     private final Vertx vertx;
     private final Broker broker;
-    private final AdminExecutor adminExecutor;
-    private final BackgroundServices backgroundServices;
+    private final NodeAdmin admin;
     private final TlsDetector tls;
 
     private final List<Integer> ports = new ArrayList<>();
@@ -125,8 +123,7 @@ public final class HttpServer implements AutoCloseable {
     private final ShardToken pass;
     private @Nullable ClusterApi clusterApi;
 
-    private HttpServer(
-            VertxOptions options, HttpSettings settings, Broker broker, BackgroundServices backgroundServices) {
+    private HttpServer(VertxOptions options, HttpSettings settings, Broker broker, NodeAdmin admin) {
         RateLimitedLog warnings = new RateLimitedLog(LOG, broker::timeMs);
         this.tls = new TlsDetector(
                 settings.tls(),
@@ -139,18 +136,17 @@ public final class HttpServer implements AutoCloseable {
                 .withTransport(new FirstHandlerTransport(this::tryAccept, this::firstHandler))
                 .build();
         this.broker = broker;
-        this.backgroundServices = backgroundServices;
-        this.adminExecutor = backgroundServices.management();
-        this.pass = new ShardToken(settings.identity().broker(), broker.authentication(), adminExecutor::timeMs);
+        this.admin = admin;
+        this.pass = new ShardToken(settings.identity().broker(), broker.authentication(), broker::timeMs);
     }
 
     /**
      * Starts the server.
      *
-     * @param backgroundServices not closed when the server closes
+     *
      * @throws CannotListenException if a port is in use and fallback is disabled, or the address is not local
      */
-    public static HttpServer start(HttpSettings settings, Broker broker, BackgroundServices backgroundServices) {
+    public static HttpServer start(HttpSettings settings, Broker broker, NodeAdmin admin) {
         VertxOptions options = new VertxOptions()
                 .setEventLoopPoolSize(Math.min(LOOPS_MAX, Runtime.getRuntime().availableProcessors()))
                 .setWorkerPoolSize(1)
@@ -158,7 +154,7 @@ public final class HttpServer implements AutoCloseable {
                 .setMaxEventLoopExecuteTimeUnit(TimeUnit.MILLISECONDS)
                 .setMaxEventLoopExecuteTime(BLOCKED_CHECK_MS) // the first request loads many classes
                 .setBlockedThreadCheckInterval(BLOCKED_CHECK_MS); // the default of 1 s would keep waking an idle server
-        HttpServer server = new HttpServer(options, settings, broker, backgroundServices);
+        HttpServer server = new HttpServer(options, settings, broker, admin);
         try {
             server.listen(settings);
             return server;
@@ -170,30 +166,25 @@ public final class HttpServer implements AutoCloseable {
 
     private void listen(HttpSettings settings) {
         ServerToken serverToken = isRemotelyReachable(settings.host()) ? token(settings.tokenDirectory()) : null;
-        History history = new History(broker, settings.dataDirectory().resolve("history"));
-        adminExecutor.schedulePeriodic(History.EVERY_MS, history::sample);
-        backgroundServices
-                .alerts()
-                .setPeerReadings(() ->
-                        isMultiShard(settings.shards()) ? clusterApi(settings).peerReadings() : List.of());
-        Handler<HttpServerRequest> router = new LazyRequestHandler(() -> router(settings, serverToken, history));
+
+        Handler<HttpServerRequest> router = new LazyRequestHandler(() -> router(settings, serverToken));
         for (int port : settings.ports()) {
             ports.add(listen(settings, port, router));
         }
     }
 
-    private Router router(HttpSettings settings, @Nullable ServerToken serverToken, History history) {
+    private Router router(HttpSettings settings, @Nullable ServerToken serverToken) {
         SessionCookies sessionCookies = new SessionCookies(
                 serverToken == null ? ServerToken.random() : serverToken.secret(),
-                adminExecutor::timeMs,
-                this::credentialFingerprint);
+                broker::timeMs,
+                broker.authentication()::credentialFingerprint);
         CrossSiteFilter crossSiteFilter = new CrossSiteFilter(settings.hostNames());
         HttpAuthenticator httpAuthenticator =
                 new HttpAuthenticator(serverToken, sessionCookies, broker.authentication());
         ProduceService produceService = new ProduceService(broker, sendOptions(settings));
         SendRouter router =
                 isMultiShard(settings.shards()) ? clusterApi(settings).sends() : SendRouter.LOCAL_ONLY;
-        List<Operation> localOperations = operations(settings, history, produceService, router);
+        List<Operation> localOperations = operations(settings, produceService, router);
         localOperations.addAll(
                 new LoginResource(sessionCookies, httpAuthenticator, serverToken, broker.authentication())
                         .operations());
@@ -206,7 +197,7 @@ public final class HttpServer implements AutoCloseable {
                 produceService, crossSiteFilter, httpAuthenticator, httpCallers, broker.clock(), router, memory);
         return new HttpRoutes(
                         new HttpRoutes.Access(crossSiteFilter, httpAuthenticator, pass, settings.proxies()),
-                        new AdminRequests(adminExecutor),
+                        new AdminRequests(admin, broker::timeMs),
                         httpCallers,
                         PageRoute.ofClassPath(),
                         memory,
@@ -222,25 +213,15 @@ public final class HttpServer implements AutoCloseable {
     private synchronized ClusterApi clusterApi(HttpSettings settings) {
         ClusterApi existing = clusterApi;
         if (existing == null) {
-            existing = new ClusterApi(
-                    settings.identity().cluster(), settings.shards(), vertx, settings.tls(), pass, broker);
+            existing = new ClusterApi(settings.shards(), vertx, settings.tls(), pass, broker);
             clusterApi = existing;
         }
         return existing;
     }
 
-    /** Returns a value that changes with the user's password or secret; empty if the user does not exist. */
-    private String credentialFingerprint(String name) {
-        String text = broker.catalog().setting(Account.key(name));
-        Account account = text == null ? null : Account.parse(name, text);
-        return account == null ? "" : account.passwordHash() + " " + account.sealedSecret();
-    }
-
     /** Routes are matched in this order, so the most frequently called ones come first. */
-    private List<Operation> operations(
-            HttpSettings settings, History history, ProduceService produceService, SendRouter router) {
-        Metrics metrics = new Metrics(
-                broker, settings.identity().cluster(), settings.identity().broker(), settings.dataDirectory());
+    private List<Operation> operations(HttpSettings settings, ProduceService produceService, SendRouter router) {
+        List<String> shards = admin.as(AdminCaller.OWNER).shards();
         List<Operation> all = new ArrayList<>();
         HttpSendExecutor store = new HttpSendExecutor(
                 produceService, broker.clock(), settings.identity().broker(), router.broker());
@@ -253,32 +234,37 @@ public final class HttpServer implements AutoCloseable {
         ConsumeService consumeService = new ConsumeService(broker, rules);
         all.addAll(
                 new ReceiveResource(consumeService, rules, broker.membership().pollers()).operations());
-        HealthResource health = new HealthResource(
-                broker, settings.dataDirectory(), settings.reserveBytes(), isRemotelyReachable(settings.host()));
-        all.addAll(health.operations());
-        all.addAll(new AttentionResource(health).operations());
+        all.addAll(new HealthResource(admin::isReady).operations());
         all.addAll(new HostResource(settings.dataDirectory()).operations());
-        ServerResource server = new ServerResource(broker, metrics, settings.identity(), settings.settings());
-        all.addAll(server.operations());
-        all.addAll(new EventResource(server).operations());
-        all.addAll(new CompatibilityRoutes(server, settings.identity(), sends).operations());
-        all.addAll(new DefinitionResource(backgroundServices.schedules(), backgroundServices.alerts()).operations());
-        all.addAll(new HistoryResource(history).operations());
-        all.addAll(TopicResource.operations());
-
-        all.addAll(TraceResource.operations());
-        all.addAll(MessageResource.operations());
-        all.addAll(SearchResource.operations());
-        all.addAll(AuditResource.operations());
-        all.addAll(KeyValueResource.operations());
-        all.addAll(UserResource.operations());
-        all.addAll(GroupResource.operations());
-        all.addAll(MemberResource.operations());
-        all.addAll(new ClusterResource(broker).operations());
-        all.addAll(DeadLetterResource.operations());
-        all.addAll(PendingMessageResource.operations());
-        all.addAll(new ScheduleResource(backgroundServices.schedules()).operations());
-        all.addAll(new AlertResource(backgroundServices.alerts()).operations());
+        all.addAll(new ServerResource(
+                        new Metrics(settings.identity().cluster(), shards), settings.identity(), settings.settings())
+                .operations());
+        all.addAll(new CompatibilityRoutes(settings.identity(), sends).operations());
+        Stream.of(
+                        new EventResource().operations(),
+                        HistoryResource.operations(),
+                        TopicResource.operations(),
+                        TraceResource.operations(),
+                        MessageResource.operations(),
+                        SearchResource.operations(),
+                        AuditResource.operations(),
+                        GroupResource.operations(),
+                        MemberResource.operations(),
+                        DeadLetterResource.operations(),
+                        PendingMessageResource.operations())
+                .flatMap(List::stream)
+                .forEach(operation -> all.add(operation.perShard()));
+        Stream.of(
+                        DefinitionResource.operations(),
+                        KeyValueResource.operations(),
+                        UserResource.operations(),
+                        ClusterResource.operations(),
+                        ScheduleResource.operations(),
+                        AlertResource.operations())
+                .forEach(all::addAll);
+        if (shards.size() > 1) {
+            all.replaceAll(Operation::withShards);
+        }
         all.add(Operation.get(HttpCall.BASE + "/openapi.json", "Returns the OpenAPI 3.1 description of this API.")
                 .responds(
                         ResponseSchema.of(Object.class),

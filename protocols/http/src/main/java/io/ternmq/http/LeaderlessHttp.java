@@ -15,6 +15,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
+import io.ternmq.admin.MonitorAdmin;
 import io.ternmq.admin.MonitorAdmin.Health;
 import io.ternmq.admin.MonitorAdmin.Status;
 import io.ternmq.http.call.Json;
@@ -40,8 +41,6 @@ public final class LeaderlessHttp {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderlessHttp.class);
     private static final String LIVE = "/health/live";
     private static final Set<String> HEALTH = Set.of("/health", "/health/ready", "/api/v1/health");
-    private static final String REASON = "no leader: this node is starting, is cut off, or the cluster has no quorum."
-            + " Try another node; 'tern cluster status' shows which nodes respond";
     private static final long CONNECTION_SECONDS_MAX = 10;
     private static final int REQUEST_LINE_PREFIX_BYTES = 32;
 
@@ -104,14 +103,14 @@ public final class LeaderlessHttp {
             if (!isFromShard && path.equals(LIVE)) {
                 write(context, 200, "application/json", new Health(Status.UP, List.of()));
             } else if (!isFromShard && HEALTH.contains(path)) {
-                write(context, 503, "application/json", new Health(Status.DOWN, List.of(REASON)));
+                write(context, 503, "application/json", new Health(Status.DOWN, List.of(MonitorAdmin.NO_LEADER)));
             } else {
                 int status = isFromShard ? ShardToken.WRONG_SHARD : 503;
                 write(
                         context,
                         status,
                         Problem.MEDIA_TYPE,
-                        Problem.of(status, "no-leader", "The cluster has no leader", REASON));
+                        Problem.of(status, "no-leader", "The cluster has no leader", MonitorAdmin.NO_LEADER));
             }
         }
 

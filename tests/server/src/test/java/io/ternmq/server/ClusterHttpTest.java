@@ -363,7 +363,7 @@ class ClusterHttpTest {
                 .isEqualTo(401);
     }
 
-    /** A new operation needs an entry in {@code io.ternmq.http.shards.ClusterOperations}, or is about one server or the first shard alone. */
+    /** A new operation can be restricted to one shard, or is about one server or the first shard alone. */
     @Test
     void whatIsAskedForOneShardAloneIsKnown() throws Exception {
         Set<String> ofTheFirst = Set.of(
@@ -396,9 +396,6 @@ class ClusterHttpTest {
                         "get /api/v1/broker/info",
                         "delete /api/v1/cluster/nodes/{node}", // in all shards
                         "post /api/v1/cluster/nodes/{node}/lead",
-                        "get /api/v1/dead-letters/export", // looks at all by itself, as the next ones
-                        "get /api/v1/events",
-                        "get /api/v1/topics/{topic}/messages/export",
                         "get /api/v1/nameserver/brokers",
                         "get /health",
                         "get /health/live",

@@ -363,4 +363,11 @@ public final class Authentication {
             return matches;
         }
     }
+
+    /** Returns a value that changes with the user's password or secret; empty if the user does not exist. */
+    public String credentialFingerprint(String name) {
+        String text = catalog.get().setting(Account.key(name));
+        Account account = text == null ? null : Account.parse(name, text);
+        return account == null ? "" : account.passwordHash() + " " + account.sealedSecret();
+    }
 }

@@ -157,6 +157,9 @@ public final class Accounts implements AccountAdmin {
 
     /** Writes the audit entry. The change is already committed, so a failure is only logged. */
     private void audit(String action, String subject, String detail) {
+        if (adminService.client() instanceof InternalProducer) {
+            return; // the node audits the calls that it makes
+        }
         String principal =
                 shard.principal().name().isEmpty() ? "owner" : shard.principal().name();
         try {

@@ -15,10 +15,13 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,6 +41,7 @@ public final class AdminExecutor implements AutoCloseable {
 
     private final AdminService.Shared shared;
     private final LongSupplier clockMs;
+    private final ReadWriteLock running = new ReentrantReadWriteLock();
     private final AtomicInteger threadCount = new AtomicInteger();
     private final ScheduledThreadPoolExecutor threads = new ScheduledThreadPoolExecutor(THREADS, this::thread);
 
@@ -64,9 +68,20 @@ public final class AdminExecutor implements AutoCloseable {
                 shard, producer, new ConsumerRules(broker, creation), jobs, new Backlog(shard), new ReentrantLock());
     }
 
-    /** Returns the operations of a principal, for a thread that may block. */
-    public AdminService as(Principal principal) {
-        return new AdminService(shared.producer(), principal, shared);
+    /**
+     * Runs a request on the calling thread, which may block. {@link #close} waits for it.
+     *
+     * @throws RejectedException with {@code STOPPED} if this executor is closed
+     */
+    public <T extends @Nullable Object> T callAs(Principal principal, Function<AdminService, T> request) {
+        if (threads.isShutdown() || !running.readLock().tryLock()) {
+            throw new RejectedException(ErrorCode.STOPPED, "the shard has stopped on this node");
+        }
+        try {
+            return request.apply(new AdminService(shared.producer(), principal, shared));
+        } finally {
+            running.readLock().unlock();
+        }
     }
 
     /**
@@ -168,6 +183,7 @@ public final class AdminExecutor implements AutoCloseable {
         threads.shutdown();
         try {
             boolean unused = threads.awaitTermination(STOP_MS_MAX, TimeUnit.MILLISECONDS);
+            boolean unusedLocked = running.writeLock().tryLock(STOP_MS_MAX, TimeUnit.MILLISECONDS); // never released
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

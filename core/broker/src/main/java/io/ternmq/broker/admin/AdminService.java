@@ -1,12 +1,10 @@
 package io.ternmq.broker.admin;
 
 import io.ternmq.broker.account.Authentication;
-import io.ternmq.broker.account.LoginThrottle;
 import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.core.ConsumerRules;
 import io.ternmq.broker.request.Client;
 import io.ternmq.shard.command.StateCommand;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.Lock;
 
@@ -84,14 +82,10 @@ public final class AdminService {
                 outcome));
     }
 
-    /** Returns the failed logins since the previous call, for {@link FailedLogins}. */
-    List<LoginThrottle.Failure> failedLogins() {
-        return shard.broker().authentication().loginThrottle().report();
-    }
-
     /** Appends an audit log entry, which is durable on return. */
-    void appendAudit(String action, String subject, String principal, Map<String, String> details) {
-        audit().append(action, subject, AuditText.line(shard.shard().timeMs(), principal, action, subject, details));
+    public void appendAudit(String action, String subject, String principal, Map<String, String> details) {
+        new Audit(shared.shard)
+                .append(action, subject, AuditText.line(shard.shard().timeMs(), principal, action, subject, details));
     }
 
     public Client client() {
@@ -154,9 +148,5 @@ public final class AdminService {
 
     public KeyValues keyValues() {
         return new KeyValues(readAccess());
-    }
-
-    public Audit audit() {
-        return new Audit(shared.shard, shared.producer, shard);
     }
 }

@@ -2,8 +2,6 @@ package io.ternmq.broker.admin;
 
 import io.ternmq.admin.DefinitionAdmin.GroupDefinition;
 import io.ternmq.admin.DefinitionAdmin.TopicDefinition;
-import io.ternmq.admin.GroupAdmin;
-import io.ternmq.admin.Page;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.RetryPolicy;
@@ -16,8 +14,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Exports and imports all topics and groups as one document. Admin threads only. */
 public final class Definitions {
-    /** The version of the document format. */
-    static final int VERSION = 1;
 
     private final Topics allTopics;
     private final Groups allGroups;
@@ -27,37 +23,17 @@ public final class Definitions {
         this.allGroups = allGroups;
     }
 
-    /** Returns whether no application topic or group exists. */
-    public boolean isEmpty() {
-        Page.Request one = Page.Request.first(1);
-        return allGroups.list("", GroupAdmin.Sort.NAME, one).items().isEmpty()
-                && allTopics
-                        .list(new TopicAdmin.Selection("", false), TopicAdmin.Sort.NAME, one)
-                        .items()
-                        .isEmpty();
-    }
-
-    /**
-     * The application topics and groups, sorted by name.
-     *
-     * @param version the format version, currently 1
-     */
-    public record Document(
-            @Nullable Integer version,
-            @Nullable List<TopicDefinition> topics,
-            @Nullable List<GroupDefinition> groups) {}
-
-    /** The numbers of imported topics and groups. */
-    public record Imported(int topics, int groups) {}
-
-    public Document export() {
-        List<TopicDefinition> topics = allTopics.ofApplications().stream()
+    /** Returns the application topics, sorted by name. */
+    public List<TopicDefinition> topics() {
+        return allTopics.ofApplications().stream()
                 .map(topic ->
                         new TopicDefinition(topic.name(), topic.readQueues(), topic.permission(), topic.attributes()))
                 .toList();
-        List<GroupDefinition> groups =
-                allGroups.configs().stream().map(Definitions::definition).toList();
-        return new Document(VERSION, topics, groups);
+    }
+
+    /** Returns the groups, sorted by name. */
+    public List<GroupDefinition> groups() {
+        return allGroups.configs().stream().map(Definitions::definition).toList();
     }
 
     private static GroupDefinition definition(GroupConfig group) {
@@ -76,20 +52,14 @@ public final class Definitions {
                 group.attributes());
     }
 
-    /** Creates or updates everything in the document. Validates all of it before changing anything. */
-    public Imported importDocument(Document document) {
-        if (Objects.requireNonNullElse(document.version, VERSION) != VERSION) {
-            throw AdminErrors.illegal("version: " + document.version + " (expected: " + VERSION + ")");
-        }
-        List<TopicConfig> topics = Objects.requireNonNullElse(document.topics, List.<TopicDefinition>of()).stream()
-                .map(Definitions::config)
-                .toList();
-        List<GroupConfig> groups = Objects.requireNonNullElse(document.groups, List.<GroupDefinition>of()).stream()
-                .map(Definitions::config)
-                .toList();
-        topics.forEach(allTopics::put);
-        groups.forEach(allGroups::put);
-        return new Imported(topics.size(), groups.size());
+    /** Creates or updates topics and groups. Validates all of them before changing anything. */
+    public void put(List<TopicDefinition> topics, List<GroupDefinition> groups) {
+        List<TopicConfig> topicConfigs =
+                topics.stream().map(Definitions::config).toList();
+        List<GroupConfig> groupConfigs =
+                groups.stream().map(Definitions::config).toList();
+        topicConfigs.forEach(allTopics::put);
+        groupConfigs.forEach(allGroups::put);
     }
 
     /** Any field of a parsed document may be missing. */

@@ -7,11 +7,12 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Merges the scans of several queues in store-time order. Not thread-safe. */
-final class MergedScan {
+public final class MergedScan {
     /** The limit on the total body size of a page. A single message may exceed it. */
     static final int PAGE_BYTES_MAX = 4 * 1024 * 1024;
 
@@ -71,15 +72,20 @@ final class MergedScan {
         return newestFirst ? order > 0 : order < 0;
     }
 
-    /** Encodes each queue's position; {@link #positions} decodes it. */
     String cursor() {
-        return scans.stream()
-                .map(scan -> scan.queueNo() + "-" + scan.position())
-                .collect(Collectors.joining(SEPARATOR));
+        return cursor(scans.stream().collect(Collectors.toMap(PartitionScan::queueNo, PartitionScan::position)));
+    }
+
+    /** Encodes the position of each queue number; {@link #positions} decodes it. */
+    public static String cursor(Map<Integer, Long> positions) {
+        return new TreeMap<>(positions)
+                .entrySet().stream()
+                        .map(queue -> queue.getKey() + "-" + queue.getValue())
+                        .collect(Collectors.joining(SEPARATOR));
     }
 
     /** Decodes a cursor into positions by queue number, or throws if it is malformed. */
-    static Map<Integer, Long> positions(String cursor) {
+    public static Map<Integer, Long> positions(String cursor) {
         Map<Integer, Long> positions = new HashMap<>();
         for (String part : cursor.isEmpty() ? new String[0] : cursor.split("\\.", -1)) {
             int dash = part.indexOf('-');

@@ -97,6 +97,9 @@ public final class TimedMessages implements TimerAdmin {
         if (copy == null) {
             throw unknown(handle);
         }
+        if (deliverAt != null && deliverAt.toEpochMilli() == key.dueMs()) {
+            return; // the copy would have the same key, and be cancelled with the original
+        }
         SentMessage unused = shard.producer()
                 .send(
                         deliverAt == null
@@ -106,7 +109,12 @@ public final class TimedMessages implements TimerAdmin {
                                         Map.of(
                                                 PropertyNames.TIMER_DELIVER_MS,
                                                 Long.toString(deliverAt.toEpochMilli()))));
-        int unusedCount = recall(key);
+        if (recall(key) == 0) { // delivered in the meantime
+            if (deliverAt != null) {
+                int unusedCount = recall(new TimerKey(key.topic(), key.uniqueKey(), deliverAt.toEpochMilli()));
+            }
+            throw unknown(handle);
+        }
     }
 
     private @Nullable ResendRequest find(TimerKey key) {

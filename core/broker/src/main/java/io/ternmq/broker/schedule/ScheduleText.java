@@ -85,7 +85,8 @@ public final class ScheduleText {
         return new Cron(String.valueOf(cron), constant("form", CronForm.class, form), zone(fields.get("timeZone")));
     }
 
-    private static ZoneId zone(@Nullable String zone) {
+    /** Returns the system's zone for null. Throws if the zone is unknown. */
+    public static ZoneId zone(@Nullable String zone) {
         try {
             return zone == null ? ZoneId.systemDefault() : ZoneId.of(zone);
         } catch (DateTimeException unknown) {

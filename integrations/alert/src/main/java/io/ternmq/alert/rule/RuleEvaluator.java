@@ -6,7 +6,7 @@ import io.ternmq.admin.Reading;
 import io.ternmq.admin.Reading.GroupLag;
 import io.ternmq.admin.Reading.Sent;
 import io.ternmq.admin.Reading.State;
-import io.ternmq.broker.schedule.ScheduleView;
+import io.ternmq.admin.ScheduleAdmin;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
 import java.util.ArrayDeque;
@@ -77,7 +77,7 @@ public final class RuleEvaluator {
     }
 
     /** Returns the violations of a failed-schedule rule. */
-    public List<RuleViolation> evaluate(AlertRule rule, List<ScheduleView> schedules) {
+    public List<RuleViolation> evaluate(AlertRule rule, List<ScheduleAdmin.Status> schedules) {
         return violations(rule, failed(schedules));
     }
 
@@ -202,9 +202,9 @@ public final class RuleEvaluator {
         return found;
     }
 
-    private static List<RuleViolation> failed(List<ScheduleView> schedules) {
+    private static List<RuleViolation> failed(List<ScheduleAdmin.Status> schedules) {
         List<RuleViolation> found = new ArrayList<>();
-        for (ScheduleView view : schedules) {
+        for (ScheduleAdmin.Status view : schedules) {
             String problem = view.waiting() != null || view.last() == null
                     ? view.waiting()
                     : view.last().error();

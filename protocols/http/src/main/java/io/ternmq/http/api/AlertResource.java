@@ -1,12 +1,9 @@
 package io.ternmq.http.api;
 
+import io.ternmq.admin.AlertAdmin;
 import io.ternmq.admin.AlertMetric;
 import io.ternmq.admin.AlertRule;
 import io.ternmq.admin.Reading;
-import io.ternmq.alert.AlertSilence;
-import io.ternmq.alert.AlertView;
-import io.ternmq.alert.Alerts;
-import io.ternmq.alert.channel.Channel;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Problem;
@@ -14,10 +11,9 @@ import io.ternmq.http.call.ProblemException;
 import io.ternmq.http.call.ResponseSchema;
 import io.ternmq.http.call.TimeText;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** REST resource for active alerts, alert rules, notification channels and silences. */
@@ -27,28 +23,7 @@ public final class AlertResource {
     private static final String CHANNEL = ALERTS + "/channels/{channel}";
     private static final String SILENCE = ALERTS + "/silences/{silence}";
 
-    private final Alerts alerts;
-
-    public AlertResource(Alerts alerts) {
-        this.alerts = alerts;
-    }
-
-    /**
-     * An active alert.
-     *
-     * @param subject the group, topic or schedule, or "server"
-     * @param silenced whether notifications are currently suppressed
-     */
-    public record AlertJson(String rule, String subject, Instant since, String text, boolean silenced) {
-        static AlertJson of(AlertView view) {
-            return new AlertJson(
-                    view.alert().rule(),
-                    view.alert().subject(),
-                    view.alert().since(),
-                    view.alert().text(),
-                    view.silenced());
-        }
-    }
+    private AlertResource() {}
 
     /**
      * An alert rule. On PUT, omitted properties get their defaults.
@@ -102,9 +77,6 @@ public final class AlertResource {
         }
     }
 
-    /** The result of a test notification. */
-    public record TestResult(boolean delivered, @Nullable String problem) {}
-
     /**
      * A request to silence alerts.
      *
@@ -118,122 +90,100 @@ public final class AlertResource {
             @Nullable String lasting,
             @Nullable String reason) {}
 
-    /** An active silence, which suppresses notifications for matching rules and subjects. */
-    public record SilenceJson(String id, String rule, String subject, Instant until, String reason) {
-        static SilenceJson of(AlertSilence alertSilence) {
-            return new SilenceJson(
-                    alertSilence.id(),
-                    alertSilence.rule(),
-                    alertSilence.subject(),
-                    Instant.ofEpochMilli(alertSilence.untilMs()),
-                    alertSilence.reason());
-        }
-    }
-
-    public List<Operation> operations() {
+    public static List<Operation> operations() {
         return List.of(
                 Operation.get(
                                 ALERTS + "/reading",
                                 "Returns this server's current sample of the metrics that alert rules evaluate.")
-                        .responds(ResponseSchema.of(Reading.class), httpCall -> httpCall.respond(alerts::reading)),
+                        .responds(
+                                ResponseSchema.of(Reading.class),
+                                httpCall -> httpCall.respond(
+                                        admin -> admin.monitor().reading(Set.of(AlertMetric.values())))),
                 Operation.get(ALERTS, "Lists active alerts, oldest first.")
                         .responds(
-                                ResponseSchema.list(AlertJson.class),
-                                httpCall -> httpCall.json(Map.of(
-                                        "items",
-                                        alerts.list().stream()
-                                                .map(AlertJson::of)
-                                                .toList()))),
+                                ResponseSchema.list(AlertAdmin.ActiveAlert.class),
+                                httpCall -> httpCall.respondList(
+                                        admin -> admin.alerts().active())),
                 Operation.get(ALERTS + "/rules", "Lists alert rules, including the built-in ones.")
                         .responds(
                                 ResponseSchema.list(RuleJson.class),
-                                httpCall -> httpCall.json(Map.of(
-                                        "items",
-                                        alerts.rules().stream()
-                                                .map(RuleJson::of)
-                                                .toList()))),
+                                httpCall -> httpCall.respondList(admin -> admin.alerts().rules().stream()
+                                        .map(RuleJson::of)
+                                        .toList())),
                 Operation.get(RULE, "Shows a rule.")
                         .responds(
                                 ResponseSchema.of(RuleJson.class),
-                                httpCall -> httpCall.json(RuleJson.of(alerts.rule(httpCall.path("rule"))))),
+                                httpCall -> httpCall.respond(
+                                        admin -> RuleJson.of(admin.alerts().rule(httpCall.path("rule"))))),
                 Operation.put(RULE, "Creates or replaces a rule.")
                         .accepts(RuleJson.class)
-                        .audited("alert rule set", "rule")
+                        .audited()
                         .responds(ResponseSchema.of(RuleJson.class), httpCall -> {
                             AlertRule rule = httpCall.body(RuleJson.class).rule(httpCall.path("rule"));
-                            httpCall.respond(adminService -> RuleJson.of(alerts.putRule(rule)));
+                            httpCall.respond(admin -> RuleJson.of(admin.alerts().putRule(rule)));
                         }),
                 Operation.delete(RULE, "Deletes a rule; a built-in rule is reset to its defaults.")
-                        .audited("alert rule delete", "rule")
+                        .audited()
                         .responds(
                                 ResponseSchema.of(RuleJson.class),
                                 httpCall -> httpCall.respond(
-                                        adminService -> RuleJson.of(alerts.deleteRule(httpCall.path("rule"))))),
+                                        admin -> RuleJson.of(admin.alerts().deleteRule(httpCall.path("rule"))))),
                 Operation.get(ALERTS + "/channels", "Lists notification channels, without their secrets.")
                         .responds(
-                                ResponseSchema.list(ChannelJson.class),
-                                httpCall -> httpCall.json(Map.of(
-                                        "items",
-                                        alerts.channels().stream()
-                                                .map(ChannelJson::of)
-                                                .toList()))),
+                                ResponseSchema.list(AlertAdmin.ChannelStatus.class),
+                                httpCall -> httpCall.respondList(
+                                        admin -> admin.alerts().channels())),
                 Operation.get(CHANNEL, "Shows a channel without its secrets.")
                         .responds(
-                                ResponseSchema.of(ChannelJson.class),
-                                httpCall -> httpCall.json(ChannelJson.of(alerts.channel(httpCall.path("channel"))))),
+                                ResponseSchema.of(AlertAdmin.ChannelStatus.class),
+                                httpCall ->
+                                        httpCall.respond(admin -> admin.alerts().channel(httpCall.path("channel")))),
                 Operation.put(
                                 CHANNEL,
                                 "Creates or replaces a channel: webhook, e-mail, DingTalk, Feishu, WeCom or Slack.")
-                        .accepts(ChannelBody.class)
-                        .auditedWithoutDetails("alert channel set", "channel")
-                        .responds(ResponseSchema.of(ChannelJson.class), this::putChannel),
+                        .accepts(AlertAdmin.ChannelChange.class)
+                        .audited()
+                        .responds(ResponseSchema.of(AlertAdmin.ChannelStatus.class), httpCall -> {
+                            AlertAdmin.ChannelChange change = httpCall.body(AlertAdmin.ChannelChange.class);
+                            httpCall.respond(admin -> admin.alerts().putChannel(httpCall.path("channel"), change));
+                        }),
                 Operation.delete(CHANNEL, "Deletes a channel.")
-                        .audited("alert channel delete", "channel")
+                        .audited()
                         .responds(
-                                ResponseSchema.of(ChannelJson.class),
-                                httpCall -> httpCall.respond(adminService ->
-                                        ChannelJson.of(alerts.deleteChannel(httpCall.path("channel"))))),
+                                ResponseSchema.of(AlertAdmin.ChannelStatus.class),
+                                httpCall -> httpCall.respond(
+                                        admin -> admin.alerts().deleteChannel(httpCall.path("channel")))),
                 Operation.post(CHANNEL + "/test", "Sends a test notification and returns the result.")
                         .responds(
-                                ResponseSchema.of(TestResult.class),
-                                httpCall -> httpCall.then(
-                                        alerts.test(httpCall.path("channel")),
-                                        problem -> httpCall.json(new TestResult(
-                                                problem.isEmpty(), problem.isEmpty() ? null : problem)))),
+                                ResponseSchema.of(AlertAdmin.TestResult.class),
+                                httpCall ->
+                                        httpCall.respond(admin -> admin.alerts().test(httpCall.path("channel")))),
                 Operation.get(ALERTS + "/silences", "Lists active silences.")
                         .responds(
-                                ResponseSchema.list(SilenceJson.class),
-                                httpCall -> httpCall.json(Map.of(
-                                        "items",
-                                        alerts.silences().stream()
-                                                .map(SilenceJson::of)
-                                                .toList()))),
+                                ResponseSchema.list(AlertAdmin.Silence.class),
+                                httpCall -> httpCall.respondList(
+                                        admin -> admin.alerts().silences())),
                 Operation.post(ALERTS + "/silences", "Silences matching alerts for a period.")
                         .accepts(SilenceBody.class)
-                        .audited("alert silence", "")
-                        .responds(ResponseSchema.of(SilenceJson.class), this::silence),
+                        .audited()
+                        .responds(ResponseSchema.of(AlertAdmin.Silence.class), AlertResource::silence),
                 Operation.delete(SILENCE, "Ends a silence.")
-                        .audited("alert silence delete", "silence")
+                        .audited()
                         .responds(
-                                ResponseSchema.of(SilenceJson.class),
-                                httpCall -> httpCall.respond(
-                                        adminService -> SilenceJson.of(alerts.unsilence(httpCall.path("silence"))))));
+                                ResponseSchema.of(AlertAdmin.Silence.class),
+                                httpCall ->
+                                        httpCall.respond(admin -> admin.alerts().unsilence(httpCall.path("silence")))));
     }
 
-    private void putChannel(HttpCall httpCall) {
-        String name = httpCall.path("channel");
-        Channel channel = httpCall.body(ChannelBody.class).channel(name, alerts.find(name));
-        httpCall.respond(adminService -> ChannelJson.of(alerts.putChannel(channel)));
-    }
-
-    private void silence(HttpCall httpCall) {
+    private static void silence(HttpCall httpCall) {
         SilenceBody body = httpCall.body(SilenceBody.class);
         long timeMs = parseMs("lasting", Problem.require("lasting", body.lasting, "a duration such as 2h"), 0);
-        httpCall.respond(adminService -> SilenceJson.of(alerts.silence(
-                Objects.requireNonNullElse(body.rule, "*"),
-                Objects.requireNonNullElse(body.subject, "*"),
-                timeMs,
-                Objects.requireNonNullElse(body.reason, ""))));
+        httpCall.respond(admin -> admin.alerts()
+                .silence(
+                        Objects.requireNonNullElse(body.rule, "*"),
+                        Objects.requireNonNullElse(body.subject, "*"),
+                        Duration.ofMillis(timeMs),
+                        Objects.requireNonNullElse(body.reason, "")));
     }
 
     private static long parseMs(String field, @Nullable String text, long defaultMs) {

@@ -1,6 +1,7 @@
 package io.ternmq.http.api;
 
 import com.fasterxml.jackson.core.type.TypeReference;
+import io.ternmq.admin.AuditAdmin;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Json;
 import io.ternmq.http.call.Operation;
@@ -12,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** REST resource for the audit log, which covers all protocols. */
 public final class AuditResource {
@@ -29,7 +31,13 @@ public final class AuditResource {
      * @param subject the affected topic or group
      * @param details further fields, such as origin and outcome
      */
-    public record Deed(Instant time, String who, String action, String subject, Map<String, Object> details) {}
+    public record Deed(
+            Instant time,
+            String who,
+            String action,
+            String subject,
+            Map<String, Object> details,
+            @Nullable String broker) {}
 
     public static List<Operation> operations() {
         return List.of(Operation.get(HttpCall.BASE + "/audit", "Lists audit log entries, newest first.")
@@ -37,23 +45,23 @@ public final class AuditResource {
                 .responds(ResponseSchema.page(Deed.class), httpCall -> {
                     String text = httpCall.get(TEXT);
                     var page = httpCall.page();
-                    httpCall.respondPage(adminService ->
-                            adminService.audit().list(text, page).map(line -> parseEntry(line.body(), line.stored())));
+                    httpCall.respondPage(admin -> admin.audit().list(text, page).map(AuditResource::parseEntry));
                 }));
     }
 
-    private static Deed parseEntry(byte[] line, Instant stored) {
+    private static Deed parseEntry(AuditAdmin.Entry entry) {
         try {
-            Map<String, Object> members = Json.mapper().readValue(line, MEMBERS);
+            Map<String, Object> members = Json.mapper().readValue(entry.json(), MEMBERS);
             members.remove("when");
             return new Deed(
-                    stored,
+                    entry.time(),
                     removeText(members, "who"),
                     removeText(members, "action"),
                     removeText(members, "subject"),
-                    members);
+                    members,
+                    entry.broker());
         } catch (IOException other) {
-            return new Deed(stored, "?", "?", "", Map.of());
+            return new Deed(entry.time(), "?", "?", "", Map.of(), entry.broker());
         }
     }
 

@@ -28,12 +28,11 @@ public final class CompatibilityRoutes {
     private static final Parameter<String> TOPIC =
             Parameter.text("topic", "The topic.").required();
 
-    private final ServerResource server;
     private final ServerResource.Identity identity;
     private final SendResource sends;
 
-    public CompatibilityRoutes(ServerResource server, ServerResource.Identity identity, SendResource sends) {
-        this.server = server;
+    public CompatibilityRoutes(ServerResource.Identity identity, SendResource sends) {
+
         this.identity = identity;
         this.sends = sends;
     }
@@ -63,26 +62,31 @@ public final class CompatibilityRoutes {
                 Operation.get(BROKER + "/stats", "LiteMQ alias of /api/v1/stats.")
                         .responds(
                                 ResponseSchema.of(MonitorAdmin.Stats.class),
-                                httpCall -> httpCall.respond(server::stats)),
+                                httpCall -> httpCall.respond(
+                                        admin -> admin.monitor().stats()))
+                        .perShard(),
                 Operation.get(BROKER + "/topics", "LiteMQ alias of /api/v1/topics.")
                         .with(HttpCall.CURSOR, HttpCall.LIMIT)
-                        .responds(ResponseSchema.page(TopicView.class), CompatibilityRoutes::topics),
+                        .responds(ResponseSchema.page(TopicView.class), CompatibilityRoutes::topics)
+                        .perShard(),
                 Operation.post(BROKER + "/topics/{topic}", "Creates a topic, as LiteMQ does.")
                         .accepts(PartitionsBody.class)
-                        .audited("topic create", "topic")
-                        .responds(ResponseSchema.of(TopicView.class), CompatibilityRoutes::create),
+                        .responds(ResponseSchema.of(TopicView.class), CompatibilityRoutes::create)
+                        .perShard(),
                 Operation.delete(BROKER + "/topics/{topic}", "Deletes a topic, as LiteMQ does.")
-                        .audited("topic delete", "topic")
                         .responds(
                                 ResponseSchema.of(TopicView.class),
-                                httpCall -> httpCall.respond(
-                                        adminService -> adminService.topics().delete(httpCall.path("topic")))),
+                                httpCall ->
+                                        httpCall.respond(admin -> admin.topics().delete(httpCall.path("topic"))))
+                        .perShard(),
                 Operation.get(
                                 NAME_SERVER + "/stats",
                                 "LiteMQ alias of /api/v1/stats; the name server is built into the server.")
                         .responds(
                                 ResponseSchema.of(MonitorAdmin.Stats.class),
-                                httpCall -> httpCall.respond(server::stats)),
+                                httpCall -> httpCall.respond(
+                                        admin -> admin.monitor().stats()))
+                        .perShard(),
                 Operation.get(NAME_SERVER + "/brokers", "Lists the brokers advertised to clients, as LiteMQ does.")
                         .responds(
                                 ResponseSchema.list(ServerResource.Identity.class),
@@ -93,7 +97,8 @@ public final class CompatibilityRoutes {
                                 httpCall -> httpCall.text(200, "text/plain", identity.version() + "\n")),
                 Operation.get("/messages", "Shows the newest messages of a topic, as GoMQ does.")
                         .with(TOPIC)
-                        .responds(ResponseSchema.list(MessageJson.class), CompatibilityRoutes::messages),
+                        .responds(ResponseSchema.list(MessageJson.class), CompatibilityRoutes::messages)
+                        .perShard(),
                 Operation.post("/pub", "Sends a message, as GoMQ does.")
                         .accepts(PubBody.class)
                         .requires(RequiredRole.LOGIN)
@@ -102,22 +107,21 @@ public final class CompatibilityRoutes {
 
     private static void topics(HttpCall httpCall) {
         var page = httpCall.page();
-        httpCall.respondPage(adminService ->
-                adminService.topics().list(new TopicAdmin.Selection("", false), TopicAdmin.Sort.NAME, page));
+        httpCall.respondPage(
+                admin -> admin.topics().list(new TopicAdmin.Selection("", false), TopicAdmin.Sort.NAME, page));
     }
 
     private static void create(HttpCall httpCall) {
         Integer partitions =
                 httpCall.body(PartitionsBody.class, PartitionsBody.DEFAULT).partitions();
         TopicAdmin.Change change = new TopicAdmin.Change(partitions, null, null, null, null, null);
-        httpCall.respond(adminService -> adminService.topics().put(httpCall.path("topic"), change));
+        httpCall.respond(admin -> admin.topics().put(httpCall.path("topic"), change));
     }
 
     private static void messages(HttpCall httpCall) {
         String topic = httpCall.require(TOPIC);
         httpCall.execute(
-                adminService -> adminService
-                        .messages()
+                admin -> admin.messages()
                         .browse(
                                 new MessageQuery(
                                         topic,

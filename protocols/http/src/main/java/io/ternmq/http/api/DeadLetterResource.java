@@ -92,8 +92,8 @@ public final class DeadLetterResource {
                 Operation.get(HttpCall.BASE + "/dead-letters", "Lists the groups that have dead letters, with counts.")
                         .responds(
                                 ResponseSchema.list(DeadLetterAdmin.Summary.class),
-                                httpCall -> httpCall.respondList(adminService ->
-                                        adminService.deadLetters().summaries())),
+                                httpCall -> httpCall.respondList(
+                                        admin -> admin.deadLetters().summaries())),
                 Operation.get(
                                 HttpCall.BASE + "/dead-letters/messages",
                                 "Browses the dead letters of all groups, newest first.")
@@ -108,13 +108,7 @@ public final class DeadLetterResource {
                             MessageQuery.Filter filter = filter(httpCall);
                             new MessageExport(
                                             httpCall,
-                                            new MessageExport.Listing(
-                                                    "/dead-letters/messages",
-                                                    "",
-                                                    List.of(GROUP, TAG, SQL, TEXT),
-                                                    Map.of()),
-                                            (adminService, page) -> adminService
-                                                    .deadLetters()
+                                            (admin, page) -> admin.deadLetters()
                                                     .search(group, filter, page)
                                                     .map(DeadLetterAdmin.DeadLetter::message))
                                     .start("dead-letters");
@@ -137,44 +131,43 @@ public final class DeadLetterResource {
                                 OF_GROUP + "/{id}/redrive",
                                 "Redrives a dead letter to its original topic, with optional changes.")
                         .accepts(EditBody.class)
-                        .audited("dlq redrive", "group")
+                        .audited()
                         .responds(ResponseSchema.of(DeadLetterJson.class), DeadLetterResource::redrive),
                 Operation.post(
                                 OF_GROUP + "/redrive",
                                 "Starts redriving a group's dead letters: the given ones, or all that were not redriven "
                                         + "yet. Returns a job that reports progress.")
                         .accepts(RedriveBody.class)
-                        .audited("dlq redrive", "group")
+                        .audited()
                         .responds(ResponseSchema.of(JobAdmin.Job.class), DeadLetterResource::redriveAll),
                 Operation.delete(OF_GROUP, "Deletes all dead letters of a group.")
-                        .audited("dlq purge", "group")
+                        .audited()
                         .responds(
                                 ResponseSchema.of(DeadLetterAdmin.Summary.class),
-                                httpCall -> httpCall.respond(adminService ->
-                                        adminService.deadLetters().purge(httpCall.path("group")))),
+                                httpCall -> httpCall.respond(
+                                        admin -> admin.deadLetters().purge(httpCall.path("group")))),
                 Operation.get(HttpCall.BASE + "/jobs", "Lists running and recently finished jobs.")
                         .responds(
                                 ResponseSchema.list(JobAdmin.Job.class),
                                 httpCall -> httpCall.respondList(
-                                        adminService -> adminService.jobs().list())),
+                                        admin -> admin.jobs().list())),
                 Operation.get(HttpCall.BASE + "/jobs/{job}", "Shows a job's progress.")
                         .responds(ResponseSchema.of(JobAdmin.Job.class), httpCall -> {
                             long id = JOB.parse(httpCall.path("job"));
-                            httpCall.respond(adminService -> adminService.jobs().get(id));
+                            httpCall.respond(admin -> admin.jobs().get(id));
                         }),
                 Operation.get(
                                 HttpCall.BASE + "/jobs/{job}/outcomes",
                                 "Lists the outcomes of a job's first 1,000 steps.")
                         .responds(ResponseSchema.list(JobAdmin.StepOutcome.class), httpCall -> {
                             long id = JOB.parse(httpCall.path("job"));
-                            httpCall.respondList(
-                                    adminService -> adminService.jobs().outcomes(id));
+                            httpCall.respondList(admin -> admin.jobs().outcomes(id));
                         }),
                 Operation.delete(HttpCall.BASE + "/jobs/{job}", "Stops a job. Completed steps are not undone.")
-                        .audited("job stop", "job")
+                        .audited()
                         .responds(ResponseSchema.of(JobAdmin.Job.class), httpCall -> {
                             long id = JOB.parse(httpCall.path("job"));
-                            httpCall.respond(adminService -> adminService.jobs().stop(id));
+                            httpCall.respond(admin -> admin.jobs().stop(id));
                         }));
     }
 
@@ -187,8 +180,8 @@ public final class DeadLetterResource {
         String group = httpCall.get(GROUP);
         MessageQuery.Filter filter = filter(httpCall);
         Page.Request page = httpCall.page();
-        httpCall.respondPage(adminService ->
-                adminService.deadLetters().search(group, filter, page).map(dead -> DeadLetterJson.of(dead, encoding)));
+        httpCall.respondPage(admin ->
+                admin.deadLetters().search(group, filter, page).map(dead -> DeadLetterJson.of(dead, encoding)));
     }
 
     private static void list(HttpCall httpCall) {
@@ -198,8 +191,7 @@ public final class DeadLetterResource {
         int bodyMax = httpCall.get(MessageResource.BODY_MAX, Integer.MAX_VALUE);
         Page.Request page = httpCall.page();
         httpCall.execute(
-                adminService ->
-                        adminService.deadLetters().list(httpCall.path("group"), newestFirst, filter, page, bodyMax),
+                admin -> admin.deadLetters().list(httpCall.path("group"), newestFirst, filter, page, bodyMax),
                 found -> httpCall.page(new Page<>(
                         found.items().stream()
                                 .map(dead -> DeadLetterJson.of(dead, encoding))
@@ -210,14 +202,14 @@ public final class DeadLetterResource {
     private static void get(HttpCall httpCall) {
         BodyText.Encoding encoding = httpCall.get(MessageResource.ENCODING);
         httpCall.execute(
-                adminService -> adminService.deadLetters().get(httpCall.path("group"), httpCall.path("id")),
+                admin -> admin.deadLetters().get(httpCall.path("group"), httpCall.path("id")),
                 dead -> httpCall.json(DeadLetterJson.of(dead, encoding)));
     }
 
     private static void redrive(HttpCall httpCall) {
         MessageAdmin.Edit edit = httpCall.body(EditBody.class, EditBody.NOTHING).edit();
         httpCall.execute(
-                adminService -> adminService.deadLetters().redrive(httpCall.path("group"), httpCall.path("id"), edit),
+                admin -> admin.deadLetters().redrive(httpCall.path("group"), httpCall.path("id"), edit),
                 dead -> httpCall.json(DeadLetterJson.of(dead, null)));
     }
 
@@ -226,7 +218,7 @@ public final class DeadLetterResource {
         int perSecond = Objects.requireNonNullElse(options.perSecond, RATE_DEFAULT);
         DeadLetterAdmin.Redrive redrive = new DeadLetterAdmin.Redrive(options.ids, perSecond, null);
         httpCall.execute(
-                adminService -> adminService.deadLetters().startRedrive(httpCall.path("group"), redrive),
+                admin -> admin.deadLetters().startRedrive(httpCall.path("group"), redrive),
                 job -> httpCall.json(202, job));
     }
 }

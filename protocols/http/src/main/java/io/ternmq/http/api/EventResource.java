@@ -1,11 +1,9 @@
 package io.ternmq.http.api;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.MessageAdmin;
 import io.ternmq.admin.MessageQuery;
-import io.ternmq.broker.admin.AdminService;
 import io.ternmq.http.call.BodyText;
-import io.ternmq.http.call.ClusterReader;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Json;
 import io.ternmq.http.call.MessageJson;
@@ -17,9 +15,7 @@ import io.ternmq.shard.command.RejectedException;
 import io.vertx.core.http.HttpServerResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -45,12 +41,7 @@ public final class EventResource {
 
     private static final Parameter<String> KEY = Parameter.text("key", "Only new messages that have this key.");
 
-    private final ServerResource server;
     private final AtomicInteger streams = new AtomicInteger();
-
-    public EventResource(ServerResource server) {
-        this.server = server;
-    }
 
     public List<Operation> operations() {
         return List.of(Operation.get(
@@ -65,6 +56,7 @@ public final class EventResource {
 
     private void listen(HttpCall httpCall) {
         Stream stream = new Stream(httpCall);
+        String unusedBroker = httpCall.get(HttpCall.BROKER); // each event reads it again
         httpCall.requireParametersRead();
         if (httpCall.isHead()) {
             httpCall.text(200, EVENT_STREAM, "");
@@ -93,7 +85,7 @@ public final class EventResource {
     }
 
     /** The event stream of one browser. Confined to the connection's event loop. */
-    private final class Stream {
+    private static final class Stream {
         private final HttpCall httpCall;
         private final @Nullable String topic;
         private final @Nullable String group;
@@ -129,20 +121,12 @@ public final class EventResource {
                 return;
             }
             if (round++ % STATS_EVERY == 0) {
-                emit("stats", "/stats", "", server::stats);
+                emit("stats", admin -> admin.monitor().stats());
                 if (topic != null) {
-                    emit(
-                            "topic",
-                            "/topics/{topic}",
-                            topic,
-                            adminService -> adminService.topics().get(topic));
+                    emit("topic", admin -> admin.topics().get(topic));
                 }
                 if (group != null) {
-                    emit(
-                            "group",
-                            "/groups/{group}",
-                            group,
-                            adminService -> adminService.groups().get(group));
+                    emit("group", admin -> admin.groups().get(group));
                 }
             }
             if (tail != null && !isPolling) {
@@ -152,25 +136,13 @@ public final class EventResource {
         }
 
         private void pollMessages(MessageQuery query) {
-            Consumer<Problem> onProblem = problem -> {
+            httpCall.execute(admin -> admin.messages().tail(query, cursor, MESSAGES_MAX), this::onMessages, problem -> {
                 isPolling = false;
                 emitProblem(problem);
-            };
-            ClusterReader cluster = httpCall.cluster();
-            if (cluster == null) {
-                httpCall.execute(
-                        adminService -> adminService.messages().tail(query, cursor, MESSAGES_MAX),
-                        this::onLocalMessages,
-                        onProblem);
-            } else {
-                httpCall.then(
-                        cluster.get("/topics/{topic}/news", query.topic(), pollQuery()),
-                        this::onClusterMessages,
-                        onProblem);
-            }
+            });
         }
 
-        private void onLocalMessages(MessageAdmin.Tail tail) {
+        private void onMessages(MessageAdmin.Tail tail) {
             isPolling = false;
             cursor = tail.cursor();
             writeMessages(tail.items().stream()
@@ -195,37 +167,14 @@ public final class EventResource {
             }
         }
 
-        /** @param path the API path that returns the same data for a cluster; {@code name} fills its placeholder */
-        private void emit(String event, String path, String name, Function<AdminService, Object> query) {
-            ClusterReader cluster = httpCall.cluster();
-            if (cluster == null) {
-                httpCall.execute(query, value -> write(event, value), this::emitProblem);
-            } else {
-                httpCall.then(cluster.get(path, name, Map.of()), value -> write(event, value), this::emitProblem);
-            }
+        private void emit(String event, Function<AdminAreas, Object> query) {
+            httpCall.execute(
+                    query, value -> write(event, Json.withMissing(value, httpCall.missingShards())), this::emitProblem);
         }
 
         /** Reports a failure, such as a deleted topic, as an event. */
         private void emitProblem(Problem problem) {
             write("problem", problem);
-        }
-
-        private Map<String, String> pollQuery() {
-            Map<String, String> query = httpCall.rawParameters(List.of(KEY, TAG, SQL, TEXT));
-            query.put("encoding", Parameter.apiName(transferEncoding()));
-            query.put("cursor", cursor);
-            query.put("limit", Integer.toString(MESSAGES_MAX));
-            query.put("body-max", Integer.toString(BODY_BYTES_MAX));
-            return query;
-        }
-
-        private void onClusterMessages(ObjectNode news) {
-            isPolling = false;
-            cursor = news.path("cursor").asText();
-            writeMessages(news.path("items")
-                    .valueStream()
-                    .map(item -> Json.mapper().convertValue(item, MessageJson.class))
-                    .toList());
         }
 
         private void write(String event, Object value) {

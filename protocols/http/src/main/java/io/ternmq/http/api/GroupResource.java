@@ -112,43 +112,39 @@ public final class GroupResource {
                         .requires(RequiredRole.LOGIN)
                         .responds(
                                 ResponseSchema.of(GroupView.class),
-                                httpCall -> httpCall.respond(
-                                        adminService -> adminService.groups().get(httpCall.path("group")))),
+                                httpCall ->
+                                        httpCall.respond(admin -> admin.groups().get(httpCall.path("group")))),
                 Operation.put(GROUP, "Creates a group, or updates the given properties.")
                         .accepts(GroupBody.class)
-                        .audited("group set", "group")
                         .requires(RequiredRole.LOGIN)
                         .responds(ResponseSchema.of(GroupView.class), GroupResource::put),
                 Operation.delete(GROUP, "Deletes a group and its offsets. Its dead letters are kept.")
-                        .audited("group delete", "group")
                         .requires(RequiredRole.LOGIN)
                         .responds(
                                 ResponseSchema.of(GroupView.class),
-                                httpCall -> httpCall.respond(
-                                        adminService -> adminService.groups().delete(httpCall.path("group")))),
+                                httpCall ->
+                                        httpCall.respond(admin -> admin.groups().delete(httpCall.path("group")))),
                 Operation.get(GROUP + "/members", "Lists the connected members of a group.")
                         .requires(RequiredRole.LOGIN)
                         .responds(
                                 ResponseSchema.list(MemberView.class),
                                 httpCall -> httpCall.respondList(
-                                        adminService -> adminService.members().ofGroup(httpCall.path("group")))),
+                                        admin -> admin.members().ofGroup(httpCall.path("group")))),
                 Operation.get(GROUP + "/lanes", "Lists the open lanes of a group.")
                         .requires(RequiredRole.LOGIN)
                         .responds(
                                 ResponseSchema.list(GroupAdmin.LaneView.class),
                                 httpCall -> httpCall.respondList(
-                                        adminService -> adminService.groups().lanes(httpCall.path("group")))),
+                                        admin -> admin.groups().lanes(httpCall.path("group")))),
                 Operation.post(
                                 GROUP + "/reset",
                                 "Resets a group's offsets in a topic and notifies its members; with preview, only reports"
                                         + " the effect. Rejected while pull consumers that track their own offsets are connected.")
                         .accepts(ResetBody.class)
-                        .audited("group reset", "group")
                         .requires(RequiredRole.LOGIN)
                         .responds(ResponseSchema.of(OffsetAdmin.Reset.class), GroupResource::reset),
                 Operation.post(GROUP + "/copy", "Copies another group's offsets to this group.")
                         .accepts(CopyBody.class)
-                        .audited("group copy", "group")
                         .responds(ResponseSchema.of(GroupView.class), GroupResource::copy),
                 Operation.get(
                                 GROUP + "/in-flight",
@@ -158,15 +154,13 @@ public final class GroupResource {
                         .requires(RequiredRole.LOGIN)
                         .responds(ResponseSchema.list(OffsetAdmin.Given.class), httpCall -> {
                             int limit = httpCall.get(HttpCall.LIMIT, IN_FLIGHT_DEFAULT);
-                            httpCall.respondList(
-                                    adminService -> adminService.offsets().inFlight(httpCall.path("group"), limit));
+                            httpCall.respondList(admin -> admin.offsets().inFlight(httpCall.path("group"), limit));
                         }),
                 Operation.post(
                                 GROUP + "/skip",
                                 "Permanently skips a message that the group cannot process: one in flight, or the next "
                                         + "one of a partition.")
                         .accepts(SkipBody.class)
-                        .audited("group skip", "group")
                         .requires(RequiredRole.LOGIN)
                         .responds(ResponseSchema.NOTHING, GroupResource::skip),
                 Operation.get(HttpCall.BASE + "/connections", "Lists connected clients by group.")
@@ -179,22 +173,22 @@ public final class GroupResource {
         String text = httpCall.get(TEXT, "");
         GroupAdmin.Sort sort = httpCall.get(SORT, GroupAdmin.Sort.NAME);
         var page = httpCall.page();
-        httpCall.respondPage(adminService -> adminService.groups().list(text, sort, page));
+        httpCall.respondPage(admin -> admin.groups().list(text, sort, page));
     }
 
     private static void put(HttpCall httpCall) {
         GroupAdmin.Change change =
                 httpCall.body(GroupBody.class, GroupBody.NOTHING).change();
-        httpCall.respond(adminService -> adminService.groups().put(httpCall.path("group"), change));
+        httpCall.respond(admin -> admin.groups().put(httpCall.path("group"), change));
     }
 
     private static void copy(HttpCall httpCall) {
         CopyBody body = httpCall.body(CopyBody.class);
         String from = Problem.require("from", body.from, "the group to copy offsets from");
-        httpCall.respond(adminService -> {
-            GroupView unused = adminService.groups().get(from); // rejects an unknown group
-            adminService.offsets().copy(httpCall.path("group"), from, body.topic);
-            return adminService.groups().get(httpCall.path("group"));
+        httpCall.respond(admin -> {
+            GroupView unused = admin.groups().get(from); // rejects an unknown group
+            admin.offsets().copy(httpCall.path("group"), from, body.topic);
+            return admin.groups().get(httpCall.path("group"));
         });
     }
 
@@ -202,12 +196,10 @@ public final class GroupResource {
         ResetBody body = httpCall.body(ResetBody.class);
         String topic = Problem.require("topic", body.topic, "the topic whose offsets to reset");
         OffsetAdmin.Target target = new OffsetAdmin.Target(topic, body.partition, body.to, body.time, body.offset);
-        if (body.preview) {
-            httpCall.skipAudit();
-        }
-        httpCall.respond(adminService -> body.preview
-                ? adminService.offsets().preview(httpCall.path("group"), target)
-                : adminService.offsets().reset(httpCall.path("group"), target));
+
+        httpCall.respond(admin -> body.preview
+                ? admin.offsets().preview(httpCall.path("group"), target)
+                : admin.offsets().reset(httpCall.path("group"), target));
     }
 
     private static void skip(HttpCall httpCall) {
@@ -215,13 +207,12 @@ public final class GroupResource {
         String topic = Problem.require("topic", body.topic, "the message's topic");
         int partition = Problem.require("partition", body.partition, "its partition");
         long offset = Problem.require("offset", body.offset, "its offset");
-        httpCall.respondNoContent(
-                adminService -> adminService.offsets().skip(httpCall.path("group"), topic, partition, offset));
+        httpCall.respondNoContent(admin -> admin.offsets().skip(httpCall.path("group"), topic, partition, offset));
     }
 
     private static void connections(HttpCall httpCall) {
         var page = httpCall.page();
         String group = httpCall.get(ONLY_GROUP, "");
-        httpCall.respondPage(adminService -> adminService.members().list(group, page));
+        httpCall.respondPage(admin -> admin.members().list(group, page));
     }
 }

@@ -1,13 +1,13 @@
 package io.ternmq.http.api;
 
 import io.ternmq.admin.HistoryMetric;
+import io.ternmq.admin.MonitorAdmin;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
 import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
 import io.ternmq.http.call.ResponseSchema;
-import io.ternmq.http.history.History;
 import java.time.Duration;
 import java.util.List;
 
@@ -25,11 +25,7 @@ public final class HistoryResource {
     private static final Parameter<Span> SPAN =
             Parameter.oneOf("span", Span.class, "The last hour, every 10 s; the last day or month, every 5 min.");
 
-    private final History history;
-
-    public HistoryResource(History history) {
-        this.history = history;
-    }
+    private HistoryResource() {}
 
     /** The time range. */
     public enum Span {
@@ -47,25 +43,25 @@ public final class HistoryResource {
         }
     }
 
-    public List<Operation> operations() {
+    public static List<Operation> operations() {
         return List.of(Operation.get(
                         HttpCall.BASE + "/history",
                         "Returns a key metric over time, for charts without Grafana. There are no points for "
                                 + "periods when the server was down.")
                 .with(FIGURE, TOPIC, GROUP, OF, SPAN)
-                .responds(ResponseSchema.list(History.Point.class), this::points));
+                .responds(ResponseSchema.list(MonitorAdmin.Point.class), HistoryResource::points));
     }
 
-    private void points(HttpCall httpCall) {
+    private static void points(HttpCall httpCall) {
         HistoryMetric historyMetric = httpCall.get(FIGURE, HistoryMetric.SENT);
         boolean isSent = historyMetric == HistoryMetric.SENT;
         String name = httpCall.has(isSent ? TOPIC : GROUP) ? "" : httpCall.get(OF, "");
-        History.Subject of =
-                new History.Subject(httpCall.get(TOPIC, isSent ? name : ""), httpCall.get(GROUP, isSent ? "" : name));
-        if (isSent && !of.group().isEmpty()) {
-            throw new ProblemException(Problem.invalidValue("group", of.group(), "none, since groups do not send"));
+        String topic = httpCall.get(TOPIC, isSent ? name : "");
+        String group = httpCall.get(GROUP, isSent ? "" : name);
+        if (isSent && !group.isEmpty()) {
+            throw new ProblemException(Problem.invalidValue("group", group, "none, since groups do not send"));
         }
         Duration time = httpCall.get(SPAN, Span.HOUR).time;
-        httpCall.respondList(adminService -> history.points(historyMetric, of, time));
+        httpCall.respondList(admin -> admin.monitor().history(historyMetric, topic, group, time));
     }
 }

@@ -30,7 +30,7 @@ public final class HostResource {
 
     public List<Operation> operations() {
         return List.of(Operation.get(HttpCall.BASE + "/host", "Returns the server's disk and memory usage.")
-                .responds(ResponseSchema.of(Host.class), httpCall -> httpCall.respond(adminService -> host())));
+                .responds(ResponseSchema.of(Host.class), httpCall -> httpCall.respond(admin -> host())));
     }
 
     private Host host() {

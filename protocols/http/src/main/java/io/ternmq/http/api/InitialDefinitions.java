@@ -1,13 +1,13 @@
 package io.ternmq.http.api;
 
+import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.DefinitionAdmin;
-import io.ternmq.alert.Alerts;
-import io.ternmq.broker.admin.AdminExecutor;
-import io.ternmq.broker.schedule.ScheduleService;
+import io.ternmq.admin.GroupAdmin;
+import io.ternmq.admin.Page;
+import io.ternmq.admin.TopicAdmin;
 import io.ternmq.http.call.Json;
 import io.ternmq.http.call.ProblemException;
-import io.ternmq.shard.command.RejectedException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,22 +25,23 @@ public final class InitialDefinitions {
      * @return whether the file was imported
      * @throws IllegalArgumentException if the file is unreadable or invalid
      */
-    public static boolean importIfEmpty(
-            Path file, AdminExecutor adminExecutor, ScheduleService scheduleService, Alerts alerts) {
-        if (!adminExecutor.callBlocking(
-                adminService -> adminService.definitions().isEmpty())) {
+    public static boolean importIfEmpty(Path file, AdminAreas admin) {
+        Page.Request one = Page.Request.first(1);
+        if (!admin.groups().list("", GroupAdmin.Sort.NAME, one).items().isEmpty()
+                || !admin.topics()
+                        .list(new TopicAdmin.Selection("", false), TopicAdmin.Sort.NAME, one)
+                        .items()
+                        .isEmpty()) {
             return false;
         }
-        DefinitionResource definitions = new DefinitionResource(scheduleService, alerts);
         try {
             DefinitionResource.Document document =
                     Json.read(Files.readAllBytes(file), DefinitionResource.Document.class);
-            DefinitionAdmin.Imported unused =
-                    adminExecutor.callBlocking(adminService -> definitions.importDocument(adminService, document));
+            DefinitionAdmin.Imported unused = admin.definitions().load(document.definitions());
             return true;
         } catch (IOException e) {
             throw new IllegalArgumentException(file + ": " + e + " (expected: a readable file)", e);
-        } catch (ProblemException | RejectedException | AdminException | IllegalArgumentException wrong) {
+        } catch (ProblemException | AdminException | IllegalArgumentException wrong) {
             throw new IllegalArgumentException(file + ": " + wrong.getMessage(), wrong);
         }
     }

@@ -24,21 +24,20 @@ public final class KeyValueResource {
                 Operation.get(NAMESPACE, "Lists the entries of a namespace, sorted by key.")
                         .responds(
                                 ResponseSchema.list(KeyValue.class),
-                                httpCall -> httpCall.respondList(adminService ->
-                                        adminService.keyValues().list(httpCall.path("namespace")).entrySet().stream()
+                                httpCall -> httpCall.respondList(
+                                        admin -> admin.keyValues().list(httpCall.path("namespace")).entrySet().stream()
                                                 .map(entry -> new KeyValue(entry.getKey(), entry.getValue()))
                                                 .toList())),
                 Operation.put(KEY, "Sets the value of a key.")
                         .accepts(ValueBody.class)
-                        .audited("key-value set", "key")
+                        .audited()
                         .responds(ResponseSchema.of(KeyValue.class), KeyValueResource::put),
                 Operation.delete(KEY, "Deletes a key.")
-                        .audited("key-value delete", "key")
+                        .audited()
                         .responds(
                                 ResponseSchema.NOTHING,
                                 httpCall -> httpCall.execute(
-                                        adminService -> adminService
-                                                .keyValues()
+                                        admin -> admin.keyValues()
                                                 .remove(httpCall.path("namespace"), httpCall.path("key")),
                                         existed -> respondRemoved(httpCall, existed))));
     }
@@ -48,8 +47,8 @@ public final class KeyValueResource {
         if (value == null) {
             throw new ProblemException(Problem.invalidValue("value", "missing", "a string"));
         }
-        httpCall.respond(adminService -> {
-            adminService.keyValues().put(httpCall.path("namespace"), httpCall.path("key"), value);
+        httpCall.respond(admin -> {
+            admin.keyValues().put(httpCall.path("namespace"), httpCall.path("key"), value);
             return new KeyValue(httpCall.path("key"), value);
         });
     }

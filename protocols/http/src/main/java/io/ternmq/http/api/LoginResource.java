@@ -110,8 +110,7 @@ public final class LoginResource {
         if (login.user != null && authentication.isRequired()) {
             String password = Objects.requireNonNullElse(login.password, "");
             httpCall.execute( // hashing a password takes about 100 ms
-                    adminService -> authentication.login(httpCall.client().address(), login.user, password),
-                    principal -> {
+                    admin -> authentication.login(httpCall.client().address(), login.user, password), principal -> {
                         sessionCookies.begin(new SessionCookies.Session(true, principal.name()), httpCall);
                         httpCall.json(session(principal, principal.name()));
                     });

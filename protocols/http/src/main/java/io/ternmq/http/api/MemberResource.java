@@ -50,22 +50,21 @@ public final class MemberResource {
                                 "Makes a member consume a message directly and returns the result. The group's offsets "
                                         + "are unchanged.")
                         .accepts(TrialBody.class)
-                        .audited("member consume", "group")
+                        .audited()
                         .responds(ResponseSchema.of(ConsumerTrial.class), MemberResource::consume),
                 Operation.put(
                                 GROUP + "/mode",
                                 "Sets how a group's RocketMQ push consumers consume a topic: by offset (the default) or "
                                         + "by lease.")
                         .accepts(ModeBody.class)
-                        .audited("group mode", "group")
                         .requires(RequiredRole.LOGIN)
                         .responds(ResponseSchema.NOTHING, MemberResource::mode));
     }
 
     private static void describe(HttpCall httpCall) {
         boolean withThreads = httpCall.get(THREADS, false);
-        httpCall.respond(adminService ->
-                adminService.members().describe(httpCall.path("group"), httpCall.path("client"), withThreads));
+        httpCall.respondSlowly(
+                admin -> admin.members().describe(httpCall.path("group"), httpCall.path("client"), withThreads));
     }
 
     private static void consume(HttpCall httpCall) {
@@ -73,8 +72,8 @@ public final class MemberResource {
         if (body.topic == null || body.id == null) {
             throw new ProblemException(Problem.invalidValue("topic, id", "missing", "both, of a message"));
         }
-        httpCall.respond(adminService ->
-                adminService.members().consume(httpCall.path("group"), httpCall.path("client"), body.topic, body.id));
+        httpCall.respond(
+                admin -> admin.members().consume(httpCall.path("group"), httpCall.path("client"), body.topic, body.id));
     }
 
     private static void mode(HttpCall httpCall) {
@@ -82,7 +81,7 @@ public final class MemberResource {
         if (body.topic == null || body.mode == null) {
             throw new ProblemException(Problem.invalidValue("topic, mode", "missing", "both; offset or lease as mode"));
         }
-        httpCall.respondNoContent(adminService ->
-                adminService.members().setMode(httpCall.path("group"), body.topic, body.mode, body.shared));
+        httpCall.respondNoContent(
+                admin -> admin.members().setMode(httpCall.path("group"), body.topic, body.mode, body.shared));
     }
 }

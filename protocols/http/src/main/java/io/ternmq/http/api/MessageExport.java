@@ -1,24 +1,18 @@
 package io.ternmq.http.api;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ternmq.admin.AdminAreas;
+import io.ternmq.admin.AdminException;
 import io.ternmq.admin.MessageView;
 import io.ternmq.admin.Page;
-import io.ternmq.broker.admin.AdminService;
-import io.ternmq.http.call.ClusterReader;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Json;
 import io.ternmq.http.call.MessageJson;
 import io.ternmq.http.call.Parameter;
-import io.ternmq.http.call.Problem;
-import io.ternmq.http.call.ProblemException;
 import io.ternmq.http.call.ResponseSchema;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerResponse;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -37,7 +31,7 @@ final class MessageExport {
     private static final long RETRY_MS = 100;
     private static final String HEADER = "stored,partition,offset,id,key,tag,properties,body";
     private static final int COLUMNS = 8;
-    private static final String BROKER = "broker";
+
     private static final int PAGE = 500;
     /** Makes spreadsheets read the file as UTF-8. */
     private static final String BYTE_ORDER_MARK = "\ufeff";
@@ -46,8 +40,8 @@ final class MessageExport {
     private static final String FORMULA_STARTS = "=+-@\t\r\n\uff1d\uff0b\uff0d\uff20";
 
     private final HttpCall httpCall;
-    private final BiFunction<AdminService, Page.Request, Page<MessageView>> pages;
-    private final Listing listing;
+    private final BiFunction<AdminAreas, Page.Request, Page<MessageView>> pages;
+    private final boolean hasBrokerColumn;
     private final Format format;
     private long remaining;
 
@@ -57,20 +51,9 @@ final class MessageExport {
         CSV
     }
 
-    /**
-     * The API operation that lists the same messages for a whole cluster.
-     *
-     * @param path relative to {@link HttpCall#BASE}
-     * @param name the value of the path's placeholder; empty for none
-     * @param parameters the request parameters to forward
-     * @param more additional parameters that are always passed
-     */
-    record Listing(String path, String name, List<Parameter<?>> parameters, Map<String, String> more) {}
-
-    /** @param pages reads the local broker's messages; {@code listing} is the equivalent for a cluster */
-    MessageExport(HttpCall httpCall, Listing listing, BiFunction<AdminService, Page.Request, Page<MessageView>> pages) {
+    MessageExport(HttpCall httpCall, BiFunction<AdminAreas, Page.Request, Page<MessageView>> pages) {
         this.httpCall = httpCall;
-        this.listing = listing;
+        this.hasBrokerColumn = httpCall.hasShards();
         this.pages = pages;
         this.format = httpCall.get(FORMAT, Format.JSON_LINES);
         this.remaining = httpCall.get(COUNT_MAX, Long.MAX_VALUE);
@@ -94,46 +77,25 @@ final class MessageExport {
                 httpCall.response().end();
                 return;
             }
-            write(
-                    "",
-                    page,
-                    isCsv ? BYTE_ORDER_MARK + HEADER + (httpCall.cluster() == null ? "" : "," + BROKER) + "\r\n" : "");
+            write("", page, isCsv ? BYTE_ORDER_MARK + HEADER + (hasBrokerColumn ? ",broker" : "") + "\r\n" : "");
         });
     }
 
+    /** Fails if a shard is missing, because the file would otherwise look complete. */
     private void next(String cursor, Consumer<Page<MessageJson>> then) {
         int limit = (int) Math.max(1, Math.min(PAGE, remaining));
-        ClusterReader cluster = httpCall.cluster();
-        if (cluster == null) {
-            httpCall.execute(
-                    adminService -> pages.apply(adminService, new Page.Request(cursor, limit))
-                            .map(message -> MessageJson.of(message, null)),
-                    then);
-            return;
-        }
-        Map<String, String> query = httpCall.rawParameters(listing.parameters);
-        query.putAll(listing.more);
-        query.put("cursor", cursor);
-        query.put("limit", Integer.toString(limit));
-        httpCall.then(cluster.get(listing.path, listing.name, query).thenApply(MessageExport::page), then);
-    }
-
-    /** Fails if a shard is missing, because the file would otherwise look complete. */
-    private static Page<MessageJson> page(ObjectNode response) {
-        if (response.has("missing")) {
-            throw new ProblemException(Problem.of(
-                    503,
-                    "shard-silent",
-                    "Part of the cluster is unreachable",
-                    "missing: " + response.get("missing") + "; try again in a moment"));
-        }
-        List<MessageJson> messages = new ArrayList<>();
-        for (JsonNode item : response.path("items")) {
-            JsonNode message =
-                    item.path("message") instanceof ObjectNode dead ? dead.set(BROKER, item.get(BROKER)) : item;
-            messages.add(Json.mapper().convertValue(message, MessageJson.class));
-        }
-        return new Page<>(messages, response.has("next") ? response.get("next").asText() : null);
+        httpCall.execute(
+                admin -> pages.apply(admin, new Page.Request(cursor, limit))
+                        .map(message -> MessageJson.of(message, null)),
+                page -> {
+                    if (!httpCall.missingShards().isEmpty()) {
+                        throw new AdminException(
+                                AdminException.Kind.UNAVAILABLE,
+                                AdminException.SHARD_UNREACHABLE,
+                                "missing: " + httpCall.missingShards() + "; try again in a moment");
+                    }
+                    then.accept(page);
+                });
     }
 
     /** @param cursor the cursor that the page was read with */
@@ -179,7 +141,7 @@ final class MessageExport {
                                 .collect(Collectors.joining("; ")),
                         message.body(),
                         message.broker())
-                .limit(httpCall.cluster() == null ? COLUMNS : COLUMNS + 1)
+                .limit(hasBrokerColumn ? COLUMNS + 1 : COLUMNS)
                 .map(MessageExport::cell)
                 .collect(Collectors.joining(","));
     }

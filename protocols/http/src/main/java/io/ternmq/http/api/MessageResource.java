@@ -13,7 +13,6 @@ import io.ternmq.http.call.Parameter;
 import io.ternmq.http.call.ResponseSchema;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** REST resource for browsing and looking up the messages of a topic. */
@@ -47,7 +46,7 @@ public final class MessageResource {
             Parameter.number("body-max", 0, BODY_BYTES_MAX, "Truncates each body to this many bytes.");
 
     /** With any of these, a search by key scans the topic instead of using the key index. */
-    public static final List<Parameter<?>> SCANNING =
+    private static final List<Parameter<?>> SCANNING =
             List.of(ORDER, PARTITION, OFFSET, FROM, TO, TAG, SQL, TEXT, HttpCall.CURSOR);
 
     private MessageResource() {}
@@ -95,18 +94,7 @@ public final class MessageResource {
                             MessageQuery query = query(httpCall, BODY_BYTES_MAX);
                             new MessageExport(
                                             httpCall,
-                                            new MessageExport.Listing(
-                                                    "/topics/{topic}/messages",
-                                                    httpCall.path("topic"),
-                                                    List.of(PARTITION, OFFSET, FROM, TO, KEY, TAG, SQL, TEXT),
-                                                    Map.of(
-                                                            ORDER.name(),
-                                                            Parameter.apiName(
-                                                                    query.newestFirst()
-                                                                            ? Order.NEWEST
-                                                                            : Order.OLDEST))),
-                                            (adminService, page) ->
-                                                    adminService.messages().browse(query, page))
+                                            (admin, page) -> admin.messages().browse(query, page))
                                     .start(httpCall.path("topic"));
                         }),
                 Operation.post(
@@ -114,15 +102,13 @@ public final class MessageResource {
                                 "Resends a message to all groups of its topic, with optional changes. Returns the "
                                         + "position of the new message.")
                         .accepts(DeadLetterResource.EditBody.class)
-                        .audited("message resend", "topic")
+                        .audited()
                         .responds(ResponseSchema.of(SentMessage.class), httpCall -> {
                             MessageAdmin.Edit edit = httpCall.body(
                                             DeadLetterResource.EditBody.class, DeadLetterResource.EditBody.NOTHING)
                                     .edit();
                             httpCall.execute(
-                                    adminService -> adminService
-                                            .messages()
-                                            .resend(httpCall.path("topic"), httpCall.path("id"), edit),
+                                    admin -> admin.messages().resend(httpCall.path("topic"), httpCall.path("id"), edit),
                                     sent -> httpCall.json(201, sent));
                         }),
                 Operation.get(MESSAGES + "/{id}", "Shows a message by its message id or offset id.")
@@ -138,13 +124,12 @@ public final class MessageResource {
         String key = httpCall.get(KEY);
         if (key != null && SCANNING.stream().noneMatch(httpCall::has)) {
             httpCall.execute(
-                    adminService -> new Page<>(adminService.messages().byKey(topic, key, page.limit(), bodyMax), null),
+                    admin -> new Page<>(admin.messages().byKey(topic, key, page.limit(), bodyMax), null),
                     found -> page(httpCall, found, encoding));
             return;
         }
         MessageQuery query = query(httpCall, bodyMax);
-        httpCall.execute(
-                adminService -> adminService.messages().browse(query, page), found -> page(httpCall, found, encoding));
+        httpCall.execute(admin -> admin.messages().browse(query, page), found -> page(httpCall, found, encoding));
     }
 
     private static MessageQuery query(HttpCall httpCall, int bodyMax) {
@@ -175,7 +160,6 @@ public final class MessageResource {
         String id = httpCall.path("id");
         BodyText.Encoding encoding = httpCall.get(ENCODING);
         httpCall.execute(
-                adminService -> adminService.messages().get(topic, id),
-                message -> httpCall.json(MessageJson.of(message, encoding)));
+                admin -> admin.messages().get(topic, id), message -> httpCall.json(MessageJson.of(message, encoding)));
     }
 }

@@ -89,19 +89,18 @@ public final class PendingMessageResource {
                 Operation.get(TIMED + "/counts", "Counts scheduled messages by topic.")
                         .responds(
                                 ResponseSchema.list(TimedCount.class),
-                                httpCall -> httpCall.respondList(
-                                        adminService -> adminService.timers().counts().entrySet().stream()
-                                                .map(topic -> new TimedCount(topic.getKey(), topic.getValue()))
-                                                .toList())),
+                                httpCall -> httpCall.respondList(admin -> admin.timers().counts().entrySet().stream()
+                                        .map(topic -> new TimedCount(topic.getKey(), topic.getValue()))
+                                        .toList())),
                 Operation.delete(TIMED + "/{handle}", "Cancels a scheduled message.")
-                        .audited("timer cancel", "handle")
+                        .audited()
                         .responds(
                                 ResponseSchema.NOTHING,
                                 httpCall -> httpCall.respondNoContent(
-                                        adminService -> adminService.timers().cancel(httpCall.path("handle")))),
+                                        admin -> admin.timers().cancel(httpCall.path("handle")))),
                 Operation.post(TIMED + "/{handle}/move", "Reschedules a message, or delivers it now.")
                         .accepts(MoveBody.class)
-                        .audited("timer move", "handle")
+                        .audited()
                         .responds(ResponseSchema.NOTHING, PendingMessageResource::move),
                 Operation.get(TRANSACTIONS, "Lists pending transactions in the order of their next check.")
                         .with(HttpCall.LIMIT)
@@ -109,42 +108,42 @@ public final class PendingMessageResource {
                 Operation.post(
                                 TRANSACTIONS + "/{transaction}/commit",
                                 "Commits a transaction, making its message visible to consumers.")
-                        .audited("transaction commit", "transaction")
+                        .audited()
                         .responds(ResponseSchema.NOTHING, httpCall -> endTransaction(httpCall, true)),
                 Operation.post(
                                 TRANSACTIONS + "/{transaction}/rollback",
                                 "Rolls back a transaction, discarding its message.")
-                        .audited("transaction rollback", "transaction")
+                        .audited()
                         .responds(ResponseSchema.NOTHING, httpCall -> endTransaction(httpCall, false)));
     }
 
     private static void timed(HttpCall httpCall) {
         String topic = httpCall.get(TOPIC, "");
         int limit = httpCall.get(HttpCall.LIMIT, LIMIT_DEFAULT);
-        httpCall.respondList(adminService -> adminService.timers().next(topic, "", limit).messages().stream()
+        httpCall.respondList(admin -> admin.timers().next(topic, "", limit).messages().stream()
                 .map(TimedJson::of)
                 .toList());
     }
 
     private static void move(HttpCall httpCall) {
         Instant deliverAt = httpCall.body(MoveBody.class, MoveBody.NOW).deliverAt();
-        httpCall.respondNoContent(adminService -> adminService.timers().move(httpCall.path("handle"), deliverAt));
+        httpCall.respondNoContent(admin -> admin.timers().move(httpCall.path("handle"), deliverAt));
     }
 
     private static void transactions(HttpCall httpCall) {
         int limit = httpCall.get(HttpCall.LIMIT, LIMIT_DEFAULT);
-        httpCall.respondList(adminService -> adminService.transactions().list(limit).stream()
+        httpCall.respondList(admin -> admin.transactions().list(limit).stream()
                 .map(TransactionJson::of)
                 .toList());
     }
 
     private static void endTransaction(HttpCall httpCall, boolean commit) {
         long id = TRANSACTION.parse(httpCall.path("transaction"));
-        httpCall.respondNoContent(adminService -> {
+        httpCall.respondNoContent(admin -> {
             if (commit) {
-                adminService.transactions().commit(id);
+                admin.transactions().commit(id);
             } else {
-                adminService.transactions().rollBack(id);
+                admin.transactions().rollBack(id);
             }
         });
     }

@@ -2,10 +2,7 @@ package io.ternmq.http.api;
 
 import io.ternmq.admin.CronForm;
 import io.ternmq.admin.MissedTicks;
-import io.ternmq.broker.schedule.ScheduleDefinition;
-import io.ternmq.broker.schedule.ScheduleView;
-import io.ternmq.broker.schedule.Timing;
-import io.ternmq.broker.schedule.Timing.Interval;
+import io.ternmq.admin.ScheduleAdmin;
 import io.ternmq.http.call.BodyText;
 import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
@@ -49,8 +46,8 @@ public record ScheduleBody(
         @Nullable Map<String, String> properties,
         @Nullable String orderingKey) {
 
-    static ScheduleBody of(ScheduleDefinition scheduleDefinition) {
-        ScheduleJson json = ScheduleJson.of(new ScheduleView(scheduleDefinition, List.of(), 0, null, null));
+    static ScheduleBody of(ScheduleAdmin.Schedule schedule) {
+        ScheduleJson json = ScheduleJson.of(new ScheduleAdmin.Status(schedule, List.of(), 0, null, null));
         return new ScheduleBody(
                 json.name(),
                 json.cron(),
@@ -69,7 +66,7 @@ public record ScheduleBody(
                 json.orderingKey());
     }
 
-    ScheduleDefinition schedule(String scheduleName) {
+    ScheduleAdmin.Schedule schedule(String scheduleName) {
         if (name != null && !name.equals(scheduleName)) {
             throw new ProblemException(
                     Problem.invalidValue("name", name, "none, or " + scheduleName + " as in the path"));
@@ -78,31 +75,37 @@ public record ScheduleBody(
         put(all, PropertyNames.KEYS, key);
         put(all, PropertyNames.TAGS, tag);
         put(all, PropertyNames.SHARDING_KEY, orderingKey);
-        return new ScheduleDefinition(
+        return new ScheduleAdmin.Schedule(
                 scheduleName,
-                timing(),
+                every == null ? cronTiming() : null,
+                every == null ? 0 : intervalMs(every),
+                start == null ? 0 : start.toEpochMilli(),
                 Objects.requireNonNullElse(missed, MissedTicks.LATEST),
-                Objects.requireNonNullElse(paused, false),
+                paused,
                 Problem.require("topic", topic, "the topic to send to"),
                 all,
                 BodyText.bytes(body, encoding));
     }
 
-    private Timing timing() {
-        if (every == null) {
-            String expression =
-                    Problem.require("cron", cron, "a cron expression, or every with a duration such as 10m");
-            requireAbsent("start", start, "cron");
-            return ScheduleResource.parseCron(expression, form, timeZone);
-        }
-        requireAbsent("every", cron == null ? null : every, "cron");
+    private ScheduleAdmin.CronTiming cronTiming() {
+        String expression = Problem.require("cron", cron, "a cron expression, or every with a duration such as 10m");
+        requireAbsent("start", start, "cron");
+        return new ScheduleAdmin.CronTiming(
+                expression,
+                Problem.require(
+                        "form", form, "unix, quartz or spring: weekday 2 is Monday in Quartz, Tuesday in the others"),
+                timeZone);
+    }
+
+    private long intervalMs(String text) {
+        requireAbsent("every", cron == null ? null : text, "cron");
         requireAbsent("form", form, "every");
         requireAbsent("timeZone", timeZone, "every");
-        Duration interval = TimeText.duration(every);
+        Duration interval = TimeText.duration(text);
         if (interval == null) {
-            throw new ProblemException(Problem.invalidValue("every", every, "a duration such as 10m or PT1H30M"));
+            throw new ProblemException(Problem.invalidValue("every", text, "a duration such as 10m or PT1H30M"));
         }
-        return new Interval(interval.toMillis(), start == null ? 0 : start.toEpochMilli());
+        return interval.toMillis();
     }
 
     private static void requireAbsent(String field, @Nullable Object value, String conflictingField) {

@@ -3,10 +3,7 @@ package io.ternmq.http.api;
 import io.ternmq.admin.CronForm;
 import io.ternmq.admin.LastRun;
 import io.ternmq.admin.MissedTicks;
-import io.ternmq.broker.schedule.ScheduleDefinition;
-import io.ternmq.broker.schedule.ScheduleView;
-import io.ternmq.broker.schedule.Timing.Cron;
-import io.ternmq.broker.schedule.Timing.Interval;
+import io.ternmq.admin.ScheduleAdmin;
 import io.ternmq.http.call.BodyText;
 import io.ternmq.http.call.TimeText;
 import io.ternmq.protocol.message.PropertyNames;
@@ -47,22 +44,21 @@ public record ScheduleJson(
         @Nullable LastRun last,
         @Nullable String waiting) {
 
-    static ScheduleJson of(ScheduleView view) {
-        ScheduleDefinition scheduleDefinition = view.schedule();
-        Cron cron = scheduleDefinition.timing() instanceof Cron given ? given : null;
-        Interval interval = scheduleDefinition.timing() instanceof Interval given ? given : null;
-        Map<String, String> more = new LinkedHashMap<>(scheduleDefinition.properties());
-        BodyText body = BodyText.of(scheduleDefinition.body(), null);
+    static ScheduleJson of(ScheduleAdmin.Status view) {
+        ScheduleAdmin.Schedule schedule = view.schedule();
+        ScheduleAdmin.CronTiming cron = schedule.cron();
+        Map<String, String> more = new LinkedHashMap<>(schedule.properties());
+        BodyText body = BodyText.of(schedule.body(), null);
         return new ScheduleJson(
-                scheduleDefinition.name(),
+                schedule.name(),
                 cron == null ? null : cron.expression(),
                 cron == null ? null : cron.form(),
-                cron == null ? null : cron.zone().getId(),
-                interval == null ? null : TimeText.format(Duration.ofMillis(interval.everyMs())),
-                interval == null ? null : Instant.ofEpochMilli(interval.startMs()),
-                scheduleDefinition.missed(),
-                scheduleDefinition.paused(),
-                scheduleDefinition.topic(),
+                cron == null ? null : cron.timeZone(),
+                cron != null ? null : TimeText.format(Duration.ofMillis(schedule.everyMs())),
+                cron != null ? null : Instant.ofEpochMilli(schedule.startMs()),
+                schedule.missed(),
+                Boolean.TRUE.equals(schedule.paused()),
+                schedule.topic(),
                 body.value(),
                 body.encoding(),
                 more.remove(PropertyNames.KEYS),

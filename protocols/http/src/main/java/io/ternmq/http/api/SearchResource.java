@@ -33,7 +33,7 @@ public final class SearchResource {
             throw new ProblemException(Problem.invalidValue("text", "missing", "a message's id or key"));
         }
         httpCall.execute(
-                adminService -> adminService.messages().search(text, FOUND_MAX, BODY_BYTES_MAX),
+                admin -> admin.messages().search(text, FOUND_MAX, BODY_BYTES_MAX),
                 found -> httpCall.json(Map.of(
                         "items",
                         found.stream().map(one -> MessageJson.of(one, null)).toList())));

@@ -1,15 +1,10 @@
 package io.ternmq.http.api;
 
 import io.ternmq.admin.MonitorAdmin.Stats;
-import io.ternmq.broker.admin.AdminService;
-import io.ternmq.broker.admin.Backlog;
-import io.ternmq.broker.admin.ServerStats;
-import io.ternmq.broker.core.Broker;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.ResponseSchema;
 import io.ternmq.http.metrics.Metrics;
-import io.ternmq.shard.ShardStats;
 import io.vertx.core.internal.buffer.BufferInternal;
 import java.time.Instant;
 import java.util.List;
@@ -18,7 +13,7 @@ import java.util.regex.Pattern;
 
 /** REST resource for the server's identity, stats, settings and metrics. */
 public final class ServerResource {
-    private final Broker broker;
+
     /** Matches gzip in Accept-Encoding, unless it has q=0. */
     private static final Pattern GZIP = Pattern.compile("\\bgzip\\b(?!\\s*;\\s*q=0(\\.0*)?\\s*(,|$))");
 
@@ -37,8 +32,8 @@ public final class ServerResource {
     /** A setting with its effective value and the source of that value. */
     public record SettingView(String key, String value, String source, String doc) {}
 
-    public ServerResource(Broker broker, Metrics metrics, Identity identity, List<SettingView> settings) {
-        this.broker = broker;
+    public ServerResource(Metrics metrics, Identity identity, List<SettingView> settings) {
+
         this.metrics = metrics;
         this.identity = identity;
         this.settings = List.copyOf(settings);
@@ -49,21 +44,27 @@ public final class ServerResource {
                 Operation.get(HttpCall.BASE + "/server", "Returns the server's identity.")
                         .responds(ResponseSchema.of(Identity.class), httpCall -> httpCall.json(identity)),
                 Operation.get(HttpCall.BASE + "/stats", "Returns the server's throughput and backlog.")
-                        .responds(ResponseSchema.of(Stats.class), httpCall -> httpCall.respond(this::stats)),
+                        .responds(
+                                ResponseSchema.of(Stats.class),
+                                httpCall -> httpCall.respond(
+                                        admin -> admin.monitor().stats()))
+                        .perShard(),
                 Operation.get(HttpCall.BASE + "/settings", "Lists the settings with the source of each value.")
                         .responds(
                                 ResponseSchema.list(SettingView.class),
                                 httpCall -> httpCall.json(Map.of("items", settings))),
                 Operation.get("/metrics", "Returns metrics for Prometheus, in the text or OpenMetrics format.")
-                        .responds(ResponseSchema.text("text/plain", "application/openmetrics-text"), this::scrape));
+                        .responds(ResponseSchema.text("text/plain", "application/openmetrics-text"), this::scrape)
+                        .perShard());
     }
 
     private void scrape(HttpCall httpCall) {
         String accept = httpCall.request().getHeader("Accept");
         String acceptEncoding = httpCall.request().getHeader("Accept-Encoding");
         httpCall.execute(
-                adminService -> metrics.scrape(
-                        adminService,
+                admin -> metrics.scrape(
+                        admin.monitor().metrics(),
+                        !httpCall.has(HttpCall.BROKER),
                         accept,
                         acceptEncoding != null && GZIP.matcher(acceptEncoding).find()),
                 exposition -> {
@@ -72,26 +73,5 @@ public final class ServerResource {
                     }
                     httpCall.bytes(exposition.type(), BufferInternal.buffer(exposition.text()));
                 });
-    }
-
-    Stats stats(AdminService adminService) {
-        List<Backlog.Lag> lags = adminService.backlog().recent().lags();
-        ServerStats.Waiting waiting = adminService.serverStats().waiting();
-        ShardStats shardStats = adminService.serverStats().stats();
-        return new Stats(
-                broker.traffic().sentCount(),
-                broker.traffic().deliveredCount(),
-                broker.traffic().allSent().minute().messagesPerSecond(),
-                broker.traffic().allDelivered().minute().messagesPerSecond(),
-                adminService.topics().ofApplications().size(),
-                broker.catalog().groups().size(),
-                lags.stream().mapToLong(Backlog.Lag::messages).sum(),
-                lags.stream().mapToLong(Backlog.Lag::waitingMs).max().orElse(0) / 1_000,
-                waiting.deadLetters().values().stream()
-                        .mapToLong(Long::longValue)
-                        .sum(),
-                waiting.timed().values().stream().mapToLong(Long::longValue).sum(),
-                waiting.undecided(),
-                shardStats.committedPosition() - shardStats.startPosition());
     }
 }

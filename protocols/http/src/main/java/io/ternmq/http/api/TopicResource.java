@@ -55,37 +55,34 @@ public final class TopicResource {
                         .responds(
                                 ResponseSchema.list(TopicAdmin.TopicGroup.class),
                                 httpCall -> httpCall.respondList(
-                                        adminService -> adminService.topics().groups(httpCall.path("topic")))),
+                                        admin -> admin.topics().groups(httpCall.path("topic")))),
                 Operation.get(TOPICS, "Lists topics.")
                         .with(TEXT, ALL, SORT, HttpCall.CURSOR, HttpCall.LIMIT)
                         .requires(RequiredRole.LOGIN)
                         .responds(ResponseSchema.page(TopicView.class), TopicResource::list),
                 Operation.post(TOPICS, "Creates a topic.")
                         .accepts(TopicBody.class)
-                        .audited("topic create", "name")
                         .requires(RequiredRole.LOGIN)
                         .responds(ResponseSchema.of(TopicView.class), TopicResource::create),
                 Operation.get(TOPIC, "Shows a topic.")
                         .requires(RequiredRole.LOGIN)
                         .responds(
                                 ResponseSchema.of(TopicView.class),
-                                httpCall -> httpCall.respond(
-                                        adminService -> adminService.topics().get(httpCall.path("topic")))),
+                                httpCall ->
+                                        httpCall.respond(admin -> admin.topics().get(httpCall.path("topic")))),
                 Operation.put(
                                 TOPIC,
                                 "Creates a topic, or updates the given properties; partitions can be added while clients "
                                         + "are running.")
                         .accepts(TopicBody.class)
-                        .audited("topic set", "topic")
                         .requires(RequiredRole.LOGIN)
                         .responds(ResponseSchema.of(TopicView.class), TopicResource::put),
                 Operation.delete(TOPIC, "Deletes a topic with its messages and all group offsets for it.")
-                        .audited("topic delete", "topic")
                         .requires(RequiredRole.LOGIN)
                         .responds(
                                 ResponseSchema.of(TopicView.class),
-                                httpCall -> httpCall.respond(
-                                        adminService -> adminService.topics().delete(httpCall.path("topic")))),
+                                httpCall ->
+                                        httpCall.respond(admin -> admin.topics().delete(httpCall.path("topic")))),
                 Operation.get(
                                 TOPIC + "/partitions",
                                 "Lists the partitions of a topic with their offset and time ranges.")
@@ -98,7 +95,7 @@ public final class TopicResource {
         TopicAdmin.Selection selection = new TopicAdmin.Selection(httpCall.get(TEXT, ""), httpCall.get(ALL, false));
         TopicAdmin.Sort sort = httpCall.get(SORT, TopicAdmin.Sort.NAME);
         var page = httpCall.page();
-        httpCall.respondPage(adminService -> adminService.topics().list(selection, sort, page));
+        httpCall.respondPage(admin -> admin.topics().list(selection, sort, page));
     }
 
     private static void create(HttpCall httpCall) {
@@ -106,18 +103,16 @@ public final class TopicResource {
         if (body.name == null) {
             throw new ProblemException(Problem.invalidValue("name", "missing", "the topic's name"));
         }
-        httpCall.execute(
-                adminService -> adminService.topics().create(body.name, body.change()),
-                topic -> httpCall.json(201, topic));
+        httpCall.execute(admin -> admin.topics().create(body.name, body.change()), topic -> httpCall.json(201, topic));
     }
 
     private static void put(HttpCall httpCall) {
         TopicBody body = httpCall.body(TopicBody.class, TopicBody.NOTHING);
-        httpCall.respond(adminService -> adminService.topics().put(httpCall.path("topic"), body.change()));
+        httpCall.respond(admin -> admin.topics().put(httpCall.path("topic"), body.change()));
     }
 
     private static void partitions(HttpCall httpCall) {
         var page = httpCall.page();
-        httpCall.respondPage(adminService -> adminService.topics().partitions(httpCall.path("topic"), page));
+        httpCall.respondPage(admin -> admin.topics().partitions(httpCall.path("topic"), page));
     }
 }

@@ -31,7 +31,7 @@ public final class TraceResource {
                 .responds(ResponseSchema.of(TraceJson.class), httpCall -> {
                     var encoding = httpCall.get(MessageResource.ENCODING);
                     httpCall.execute(
-                            adminService -> adminService.messages().trace(httpCall.path("topic"), httpCall.path("id")),
+                            admin -> admin.messages().trace(httpCall.path("topic"), httpCall.path("id")),
                             trace -> httpCall.json(new TraceJson(
                                     MessageJson.of(trace.message(), encoding),
                                     trace.groups(),

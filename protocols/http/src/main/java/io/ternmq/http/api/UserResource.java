@@ -3,6 +3,7 @@ package io.ternmq.http.api;
 import io.ternmq.admin.AccountAdmin;
 import io.ternmq.admin.AccountChange;
 import io.ternmq.admin.AccountView;
+import io.ternmq.admin.AdminException;
 import io.ternmq.admin.Grant;
 import io.ternmq.admin.Right;
 import io.ternmq.admin.Role;
@@ -15,8 +16,6 @@ import io.ternmq.http.call.ProblemException;
 import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.call.ResponseSchema;
 import io.ternmq.http.call.TimeText;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -24,7 +23,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** REST resource for users, grants and API tokens. The broker writes the audit entries for these changes itself. */
+/** REST resource for users, grants and API tokens. */
 public final class UserResource {
     private static final String USERS = HttpCall.BASE + "/users";
     private static final String USER = USERS + "/{user}";
@@ -58,7 +57,7 @@ public final class UserResource {
                         Problem.require("pattern", pattern, PATTERNS),
                         Set.copyOf(Problem.require("rights", rights, "a list of send, receive or manage")));
             } catch (IllegalArgumentException invalid) {
-                throw new RejectedException(ErrorCode.ILLEGAL, String.valueOf(invalid.getMessage()));
+                throw AdminException.invalid(String.valueOf(invalid.getMessage()));
             }
         }
     }
@@ -126,52 +125,53 @@ public final class UserResource {
                         .responds(
                                 ResponseSchema.list(AccountView.class),
                                 httpCall -> httpCall.respondList(
-                                        adminService -> adminService.accounts().list())),
+                                        admin -> admin.accounts().list())),
                 Operation.get(USER, "Shows a user; every user may view their own account.")
                         .requires(RequiredRole.LOGIN)
                         .responds(
                                 ResponseSchema.of(AccountView.class),
                                 httpCall -> httpCall.respond(
-                                        adminService -> adminService.accounts().get(httpCall.path("user")))),
+                                        admin -> admin.accounts().get(httpCall.path("user")))),
                 Operation.put(
                                 USER,
                                 "Creates or updates a user. The first user must be an administrator; creating it makes "
                                         + "authentication required on all protocols.")
                         .accepts(UserBody.class)
                         .requires(RequiredRole.ADMIN)
+                        .audited()
                         .responds(ResponseSchema.of(AccountView.class), UserResource::put),
                 Operation.delete(
                                 USER, "Deletes a user and the user's tokens. The last administrator cannot be deleted.")
                         .requires(RequiredRole.ADMIN)
+                        .audited()
                         .responds(
                                 ResponseSchema.of(AccountView.class),
                                 httpCall -> httpCall.respond(
-                                        adminService -> adminService.accounts().delete(httpCall.path("user")))),
+                                        admin -> admin.accounts().delete(httpCall.path("user")))),
                 Operation.put(GRANTS, "Grants rights to a user, replacing any earlier grant on the same name.")
                         .accepts(GrantBody.class)
                         .requires(RequiredRole.ADMIN)
+                        .audited()
                         .responds(ResponseSchema.of(AccountView.class), httpCall -> {
                             Grant grant = httpCall.body(GrantBody.class).grant();
-                            httpCall.respond(
-                                    adminService -> adminService.accounts().grant(httpCall.path("user"), grant));
+                            httpCall.respond(admin -> admin.accounts().grant(httpCall.path("user"), grant));
                         }),
                 Operation.delete(GRANTS, "Revokes a user's grant on a name.")
                         .with(KIND, PATTERN)
                         .requires(RequiredRole.ADMIN)
+                        .audited()
                         .responds(ResponseSchema.of(AccountView.class), httpCall -> {
                             Grant.Kind kind = httpCall.require(KIND);
                             String pattern = httpCall.require(PATTERN);
-                            httpCall.respond(adminService -> adminService
-                                    .accounts()
-                                    .revoke(httpCall.path("user"), new Grant.Resource(kind, pattern)));
+                            httpCall.respond(admin ->
+                                    admin.accounts().revoke(httpCall.path("user"), new Grant.Resource(kind, pattern)));
                         }),
                 Operation.get(TOKENS, "Lists API tokens, oldest first, without their secret values.")
                         .with(OF_USER)
                         .requires(RequiredRole.ADMIN)
                         .responds(ResponseSchema.list(TokenView.class), httpCall -> {
                             String user = httpCall.get(OF_USER);
-                            httpCall.respondList(
-                                    adminService -> adminService.accounts().tokens(user));
+                            httpCall.respondList(admin -> admin.accounts().tokens(user));
                         }),
                 Operation.post(
                                 TOKENS,
@@ -179,21 +179,22 @@ public final class UserResource {
                                         + "shown only once.")
                         .accepts(TokenBody.class)
                         .requires(RequiredRole.ADMIN)
+                        .audited()
                         .responds(ResponseSchema.of(NewToken.class), UserResource::createToken),
                 Operation.delete(
                                 TOKENS + "/{token}",
                                 "Deletes a token by its id; requests that use it are rejected immediately.")
                         .requires(RequiredRole.ADMIN)
+                        .audited()
                         .responds(
                                 ResponseSchema.NOTHING,
                                 httpCall -> httpCall.respondNoContent(
-                                        adminService -> adminService.accounts().deleteToken(httpCall.path("token")))));
+                                        admin -> admin.accounts().deleteToken(httpCall.path("token")))));
     }
 
     private static void put(HttpCall httpCall) {
         AccountChange change = httpCall.body(UserBody.class).change();
-        httpCall.respond(
-                adminService -> adminService.accounts().put(httpCall.path("user"), change, AccountAdmin.Mode.PUT));
+        httpCall.respond(admin -> admin.accounts().put(httpCall.path("user"), change, AccountAdmin.Mode.PUT));
     }
 
     private static void createToken(HttpCall httpCall) {
@@ -208,8 +209,8 @@ public final class UserResource {
                 ? null
                 : Instant.ofEpochMilli(httpCall.timeMs()).plus(lifetime);
         httpCall.execute(
-                adminService -> {
-                    AccountAdmin.NewToken created = adminService.accounts().createToken(user, label, end);
+                admin -> {
+                    AccountAdmin.NewToken created = admin.accounts().createToken(user, label, end);
                     return new NewToken(
                             created.token(),
                             created.view().id(),

@@ -1,80 +1,82 @@
 package io.ternmq.http.call;
 
-import io.ternmq.broker.admin.AdminExecutor;
-import io.ternmq.broker.admin.AdminService;
-import io.ternmq.broker.request.Callback;
-import io.ternmq.broker.request.Client;
+import io.ternmq.admin.ServerAdmin;
+import io.ternmq.node.admin.AdminCaller;
+import io.ternmq.node.admin.NodeAdmin;
 import io.ternmq.shard.command.RejectedException;
 import io.vertx.core.Context;
+import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 
 /**
- * Runs requests on the admin threads, no faster than the event loop consumes their results. Reading a page of messages
- * is quicker than encoding it, so unconsumed pages would otherwise fill the heap. Thread-safe.
+ * Runs requests on the admin threads. Reads start no faster than the event loop consumes their results: reading a page
+ * of messages is quicker than encoding it, so unconsumed pages would otherwise fill the heap. Thread-safe.
  */
 public final class AdminRequests {
-    private static final int RESULTS_MAX = 2;
-    private static final long WAIT_MS_MAX = 10_000;
+    private static final int READS_MAX = 2;
+    private static final int WAITING_MAX = 1_024;
 
-    private final AdminExecutor adminExecutor;
-    private final Semaphore results = new Semaphore(RESULTS_MAX);
+    private final NodeAdmin admin;
+    private final LongSupplier clockMs;
+    private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
+    private int readCount;
 
-    public AdminRequests(AdminExecutor adminExecutor) {
-        this.adminExecutor = adminExecutor;
+    public AdminRequests(NodeAdmin admin, LongSupplier clockMs) {
+        this.admin = admin;
+        this.clockMs = clockMs;
     }
 
     long timeMs() {
-        return adminExecutor.timeMs();
+        return clockMs.getAsLong();
     }
 
-    /** @param loop consumes the result, in a task that is scheduled when the returned future completes */
-    <T> CompletableFuture<T> submit(Client client, Context loop, Function<AdminService, T> request) {
+    /**
+     * @param isPaced whether the request waits for earlier results to be consumed
+     * @param consumer receives the future at once; must schedule what consumes the result on {@code loop}
+     */
+    <T> void submit(
+            AdminCaller caller,
+            Context loop,
+            boolean isPaced,
+            Function<ServerAdmin, T> request,
+            Consumer<CompletableFuture<T>> consumer) {
+        if (!isPaced) {
+            consumer.accept(admin.submit(caller, request));
+            return;
+        }
         CompletableFuture<T> result = new CompletableFuture<>();
-        AtomicBoolean hasPermit = new AtomicBoolean();
-        Runnable release = () -> loop.runOnContext(consumed -> {
-            if (hasPermit.getAndSet(false)) {
-                results.release();
-            }
-        });
-        Function<AdminService, T> throttled = adminService -> {
-            acquire();
-            hasPermit.set(true);
-            return request.apply(adminService);
+        consumer.accept(result);
+        Runnable read = () -> {
+            var unused = admin.submit(caller, request).whenComplete((value, failure) -> {
+                boolean unusedDone = failure == null ? result.complete(value) : result.completeExceptionally(failure);
+                loop.runOnContext(consumed -> startNext());
+            });
         };
-        adminExecutor.submit(client, throttled, new Callback<T>() {
-            @Override
-            public void onSuccess(T value) {
-                result.complete(value);
-                release.run();
+        synchronized (this) {
+            if (waiting.size() == WAITING_MAX) {
+                result.completeExceptionally(RejectedException.busy());
+                return;
             }
-
-            @Override
-            public void onRejected(RejectedException rejection) {
-                result.completeExceptionally(rejection);
-                release.run();
+            if (readCount == READS_MAX) {
+                waiting.add(read);
+                return;
             }
-
-            @Override
-            public void onUnknown(String detail) {
-                result.completeExceptionally(new IllegalStateException(detail));
-                release.run();
-            }
-        });
-        return result;
+            readCount++;
+        }
+        read.run();
     }
 
-    private void acquire() {
-        try {
-            if (!results.tryAcquire(WAIT_MS_MAX, TimeUnit.MILLISECONDS)) {
-                throw RejectedException.busy();
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw RejectedException.busy();
+    private void startNext() {
+        Runnable next;
+        synchronized (this) {
+            next = waiting.poll();
+            readCount -= next == null ? 1 : 0;
+        }
+        if (next != null) {
+            next.run();
         }
     }
 }

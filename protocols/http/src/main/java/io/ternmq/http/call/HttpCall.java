@@ -1,12 +1,12 @@
 package io.ternmq.http.call;
 
 import io.netty.buffer.Unpooled;
+import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.AdminException;
-import io.ternmq.admin.AuditAdmin;
 import io.ternmq.admin.Page;
-import io.ternmq.broker.admin.AdminService;
 import io.ternmq.broker.request.Callback;
 import io.ternmq.broker.request.Client;
+import io.ternmq.node.admin.AdminCaller;
 import io.ternmq.shard.command.RejectedException;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -40,6 +40,8 @@ public final class HttpCall {
     public static final Parameter<Integer> LIMIT =
             Parameter.number("limit", 1, Page.LIMIT_MAX, "Maximum number of items; 50 by default.");
 
+    public static final Parameter<String> BROKER =
+            Parameter.text("broker", "Only the shard with this broker name; all shards by default.");
     public static final int LIMIT_DEFAULT = 50;
 
     private static final int EMPTY_BODY_BYTES_MAX = 64;
@@ -55,8 +57,7 @@ public final class HttpCall {
     private final Incoming incoming;
     private final Query query;
     private final ResponseWriter writer;
-    private boolean isAudited;
-    private @Nullable ClusterReader cluster;
+    private List<String> missing = List.of();
 
     /**
      * A fully read request.
@@ -89,12 +90,24 @@ public final class HttpCall {
     /** Runs the operation's handler. Exceptions become problem responses. */
     public void run() {
         try {
-            operation.requiredRole().check(client.principal());
+            if (!operation.isAudited()) {
+                operation.requiredRole().check(client.principal());
+            }
             query.validate();
             rejectUnexpectedBody();
             operation.handler().accept(this);
         } catch (RuntimeException failed) {
-            problem(problemOf(failed));
+            problem(problemOf(deniedOr(failed)));
+        }
+    }
+
+    /** A caller without the role is told that, rather than what else is wrong. */
+    private RuntimeException deniedOr(RuntimeException failure) {
+        try {
+            operation.requiredRole().check(client.principal());
+            return failure;
+        } catch (RejectedException denied) {
+            return denied;
         }
     }
 
@@ -155,16 +168,6 @@ public final class HttpCall {
         return writer.write(part);
     }
 
-    /** Makes the handler read from the whole cluster instead of the local shard. */
-    public void setClusterReader(ClusterReader reader) {
-        cluster = reader;
-    }
-
-    /** Returns the reader for all shards; null if the local shard has all the data. */
-    public @Nullable ClusterReader cluster() {
-        return cluster;
-    }
-
     /** Returns a path parameter. */
     public String path(String name) {
         String value = context.pathParam(name);
@@ -183,18 +186,6 @@ public final class HttpCall {
     public <T> T get(Parameter<T> parameter, T otherwise) {
         T value = get(parameter);
         return value == null ? otherwise : value;
-    }
-
-    /** Returns the raw values of those parameters that are present, by name. */
-    public Map<String, String> rawParameters(List<Parameter<?>> parameters) {
-        Map<String, String> values = new LinkedHashMap<>();
-        for (Parameter<?> parameter : parameters) {
-            String value = query.read(parameter.name());
-            if (value != null) {
-                values.put(parameter.name(), value);
-            }
-        }
-        return values;
     }
 
     /** Returns the page selected by {@link #CURSOR} and {@link #LIMIT}. */
@@ -223,12 +214,6 @@ public final class HttpCall {
     /** Returns the current time in epoch milliseconds. */
     public long timeMs() {
         return admin.timeMs();
-    }
-
-    /** Returns a path parameter, or null if the path has none of that name. */
-    @Nullable
-    String optionalPath(String name) {
-        return context.pathParam(name);
     }
 
     public HttpServerRequest request() {
@@ -261,27 +246,27 @@ public final class HttpCall {
     }
 
     /** Runs an admin request and responds with its result as JSON. */
-    public void respond(Function<AdminService, ?> request) {
+    public void respond(Function<AdminAreas, ?> request) {
         execute(request, this::json);
     }
 
     /** Runs an admin request that has no result and responds with 204 No Content. */
-    public void respondNoContent(Consumer<AdminService> request) {
+    public void respondNoContent(Consumer<AdminAreas> request) {
         execute(
-                adminService -> {
-                    request.accept(adminService);
+                areas -> {
+                    request.accept(areas);
                     return true;
                 },
                 done -> noContent());
     }
 
     /** Runs an admin request and responds with the resulting list. */
-    public void respondList(Function<AdminService, List<?>> request) {
+    public void respondList(Function<AdminAreas, List<?>> request) {
         execute(request, items -> json(Map.of("items", items)));
     }
 
     /** Runs an admin request and responds with the resulting page. */
-    public <T> void respondPage(Function<AdminService, Page<T>> request) {
+    public <T> void respondPage(Function<AdminAreas, Page<T>> request) {
         execute(request, this::page);
     }
 
@@ -299,14 +284,49 @@ public final class HttpCall {
      * Runs an admin request and passes its result to {@code next} on this event loop; a rejection becomes a problem
      * response.
      */
-    public <T> void execute(Function<AdminService, T> request, Consumer<T> next) {
+    public <T> void execute(Function<AdminAreas, T> request, Consumer<T> next) {
         execute(request, next, this::problem);
     }
 
     /** Runs an admin request and passes its result or problem to a callback on this event loop. */
-    public <T> void execute(Function<AdminService, T> request, Consumer<T> next, Consumer<Problem> otherwise) {
+    public <T> void execute(Function<AdminAreas, T> request, Consumer<T> next, Consumer<Problem> otherwise) {
+        execute(operation.method().equals(HttpMethod.GET), request, next, otherwise);
+    }
+
+    /** Like {@link #respond}, for a read that waits for another process and must not hold up other reads. */
+    public void respondSlowly(Function<AdminAreas, ?> request) {
+        execute(false, request, this::json, this::problem);
+    }
+
+    private record Result<T>(T value, List<String> missing) {}
+
+    private <T> void execute(
+            boolean isPaced, Function<AdminAreas, T> request, Consumer<T> next, Consumer<Problem> otherwise) {
+        String broker = get(BROKER);
         requireParametersRead();
-        then(admin.submit(client, loop, request), next, otherwise);
+        admin.submit(
+                new AdminCaller(
+                        client.principal(), origin().address(), caller.name().isEmpty() ? "http" : caller.name()),
+                loop,
+                isPaced,
+                all -> new Result<>(request.apply(broker == null ? all : all.shard(broker)), all.missingShards()),
+                future -> then(
+                        future,
+                        result -> {
+                            missing = result.missing;
+                            next.accept(result.value);
+                        },
+                        otherwise));
+    }
+
+    /** Returns whether the operation covers several shards. */
+    public boolean hasShards() {
+        return operation.parameters().contains(BROKER);
+    }
+
+    /** Returns the unreachable shards that the latest admin result leaves out. */
+    public List<String> missingShards() {
+        return missing;
     }
 
     /** Passes a future's result to {@code next} on this event loop; a failure becomes a problem response. */
@@ -365,7 +385,7 @@ public final class HttpCall {
     }
 
     public void json(int status, Object value) {
-        end(status, "application/json", Json.line(value));
+        end(status, "application/json", Json.line(Json.withMissing(value, missing)));
     }
 
     public void text(int status, String type, String text) {
@@ -379,17 +399,12 @@ public final class HttpCall {
 
     /** Relays the response of another shard. */
     public void respond(int status, String type, Buffer responseBody) {
-        end(status, type.isEmpty() ? null : type, responseBody, "done");
+        write(status, type.isEmpty() ? null : type, responseBody);
     }
 
     /** Responds with 204 No Content. */
     public void noContent() {
-        end(204, null, Buffer.buffer(), "done");
-    }
-
-    /** Skips the audit entry, for a request that changes nothing. */
-    public void skipAudit() {
-        isAudited = true;
+        write(204, null, Buffer.buffer());
     }
 
     /** Responds with a problem. */
@@ -397,40 +412,12 @@ public final class HttpCall {
         if (!response().headWritten()) {
             problem.putHeaders(response());
         }
-        end(
-                problem.status(),
-                Problem.MEDIA_TYPE,
-                Buffer.buffer(Json.bytes(problem)).appendString("\n"),
-                "refused: " + problem.detail());
+        write(problem.status(), Problem.MEDIA_TYPE, Json.line(problem));
     }
 
     private void end(int status, String type, Buffer responseBody) {
         requireParametersRead();
-        end(status, type, responseBody, "done");
-    }
-
-    /** Writes the audit entry, if there is one, before the response. */
-    private void end(int status, @Nullable String type, Buffer responseBody, String outcome) {
-        if (operation.audit() == null || isAudited) {
-            write(status, type, responseBody);
-            return;
-        }
-        isAudited = true;
-        AuditLine line = AuditLine.of(operation.audit(), this, outcome);
-        var unused = admin.submit(client, loop, adminService -> {
-                    adminService.audit().append(line.action(), line.subject(), line.bytes());
-                    return true;
-                })
-                .whenComplete((written, failure) -> loop.runOnContext(nothing -> {
-                    if (failure != null) {
-                        LOG.warn(
-                                "Failed to write the audit entry to {}: {}: {}",
-                                AuditAdmin.TOPIC,
-                                line,
-                                failure.toString());
-                    }
-                    write(status, type, responseBody);
-                }));
+        write(status, type, responseBody);
     }
 
     private void write(int status, @Nullable String type, Buffer responseBody) {

@@ -47,6 +47,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
@@ -100,6 +101,16 @@ public final class Json {
             throw new UncheckedIOException("Failed to serialize the response as JSON", e);
         }
         return BufferInternal.buffer(json.writeByte('\n'));
+    }
+
+    /** Adds the names of the shards that an object leaves out, if there are any. */
+    public static Object withMissing(Object object, List<String> shards) {
+        if (shards.isEmpty()) {
+            return object;
+        }
+        String json = new String(bytes(object), StandardCharsets.UTF_8);
+        String missing = ",\"missing\":" + new String(bytes(shards), StandardCharsets.UTF_8) + "}";
+        return RawJson.ofDocument((json.substring(0, json.length() - 1) + missing).getBytes(StandardCharsets.UTF_8));
     }
 
     /** Returns the mapper for building trees. It must not be used to parse client input. */

@@ -1,5 +1,6 @@
 package io.ternmq.http.call;
 
+import io.ternmq.admin.Merges;
 import io.vertx.core.http.HttpMethod;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param body the type of the request body; null for none, {@link Object} for any
  * @param acceptsRawBody whether a non-JSON body is accepted as is
  * @param requiredRole the minimum role
- * @param audit how the operation is audited; null if it is not
+ * @param isAudited whether the admin interface checks the role, so that it can audit a refusal
+ * @param isPerShard whether it can be restricted to one shard
  * @param response the response schema
  * @param handler runs on the connection's event loop
  */
@@ -29,17 +31,10 @@ public record Operation(
         @Nullable Class<?> body,
         boolean acceptsRawBody,
         RequiredRole requiredRole,
-        @Nullable Deed audit,
+        boolean isAudited,
+        boolean isPerShard,
         ResponseSchema response,
         Consumer<HttpCall> handler) {
-    /**
-     * How an operation is recorded in the audit log.
-     *
-     * @param action such as {@code group reset}
-     * @param subject the path parameter or body property that names the affected object; empty for the whole server
-     * @param isDetailed whether the request's fields are recorded too; false if they contain secrets
-     */
-    public record Deed(String action, String subject, boolean isDetailed) {}
 
     public Operation {
         parameters = List.copyOf(parameters);
@@ -56,9 +51,32 @@ public record Operation(
                 body,
                 acceptsRawBody,
                 requiredRole,
-                audit,
+                isAudited,
+                isPerShard,
                 response,
                 otherHandler);
+    }
+
+    /** Returns a copy that a client can restrict to one shard with {@link HttpCall#BROKER}. */
+    public Operation perShard() {
+        return new Operation(
+                method,
+                path,
+                group,
+                summary,
+                parameters,
+                body,
+                acceptsRawBody,
+                requiredRole,
+                isAudited,
+                true,
+                response,
+                handler);
+    }
+
+    /** Returns the operation as a server with several shards offers it. */
+    public Operation withShards() {
+        return isPerShard ? with(Merges.concat(parameters, List.of(HttpCall.BROKER)), handler) : this;
     }
 
     public static Builder get(String path, String summary) {
@@ -85,7 +103,7 @@ public record Operation(
         private final List<Parameter<?>> parameters = new ArrayList<>();
         private @Nullable Class<?> body;
         private boolean acceptsRawBody;
-        private @Nullable Deed audit;
+        private boolean isAudited;
         private RequiredRole requiredRole;
 
         private Builder(HttpMethod method, String path, String summary) {
@@ -119,15 +137,9 @@ public record Operation(
             return this;
         }
 
-        /** Records calls in the audit log; see {@link Deed} for the parameters. */
-        public Builder audited(String action, String subject) {
-            audit = new Deed(action, subject, true);
-            return this;
-        }
-
-        /** Records calls in the audit log without the request's fields, which contain secrets. */
-        public Builder auditedWithoutDetails(String action, String subject) {
-            audit = new Deed(action, subject, false);
+        /** Leaves the role check to the admin interface, which also writes a refusal to the audit log. */
+        public Builder audited() {
+            isAudited = true;
             return this;
         }
 
@@ -144,7 +156,8 @@ public record Operation(
                     body,
                     acceptsRawBody,
                     requiredRole,
-                    audit,
+                    isAudited,
+                    false,
                     response,
                     handler);
         }

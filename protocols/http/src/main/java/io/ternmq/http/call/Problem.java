@@ -1,5 +1,6 @@
 package io.ternmq.http.call;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.ternmq.admin.AdminException;
 import io.ternmq.broker.admin.AdminErrors;
 import io.ternmq.shard.command.RejectedException;
@@ -54,6 +55,9 @@ public record Problem(
     }
 
     public static Problem of(AdminException rejection) {
+        if (rejection.code().equals(AdminException.INTERNAL_ERROR)) {
+            return of(500, "failed", "Internal server error", rejection.detail());
+        }
         String detail =
                 rejection.detail().replaceFirst("^queueId: ", "partition: "); // this API calls queues partitions
         Matcher validationError = VALIDATION_ERROR.matcher(detail);
@@ -69,6 +73,7 @@ public record Problem(
     }
 
     /** Returns whether the request may succeed if retried shortly. */
+    @JsonIgnore
     public boolean isRetriable() {
         return status == 429 || status == 503;
     }

@@ -1,38 +1,41 @@
 package io.ternmq.http.metrics;
 
-import io.micrometer.core.instrument.Tags;
-import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
-import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
-import io.micrometer.core.instrument.binder.system.DiskSpaceMetrics;
-import io.micrometer.core.instrument.binder.system.FileDescriptorMetrics;
-import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
-import io.micrometer.core.instrument.binder.system.UptimeMetrics;
-import io.micrometer.core.instrument.config.MeterFilter;
-import io.micrometer.prometheusmetrics.PrometheusConfig;
-import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufOutputStream;
 import io.netty.buffer.Unpooled;
-import io.prometheus.metrics.expositionformats.ExpositionFormatWriter;
 import io.prometheus.metrics.expositionformats.ExpositionFormats;
-import io.ternmq.broker.admin.AdminService;
-import io.ternmq.broker.core.Broker;
+import io.ternmq.admin.MetricsSnapshot;
+import io.ternmq.admin.MetricsSnapshot.Family;
+import io.ternmq.admin.MetricsSnapshot.Sample;
+import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.OutputStreamWriter;
 import java.io.UncheckedIOException;
-import java.nio.file.Path;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
-/** Serves Prometheus scrapes. The registry is created on the first scrape, so it costs nothing without Prometheus. */
+/**
+ * Formats metrics for Prometheus. Each series has its shard's broker name as {@code node_id}, whichever node is
+ * scraped. Process metrics appear once for each node that leads a shard. Thread-safe.
+ */
 public final class Metrics {
     private static final String OPEN_METRICS = "application/openmetrics-text";
+    private static final double EXACT_MAX = 1e15;
 
-    private final BrokerSeries series;
-    private final String[] common;
-    private final Path dataDirectory;
-    private @Nullable PrometheusMeterRegistry registry;
+    private final String cluster;
+    private final List<String> shards;
 
     /**
      * The response to a scrape.
@@ -42,47 +45,96 @@ public final class Metrics {
      */
     public record Exposition(String type, boolean isCompressed, ByteBuf text) {}
 
+    /** A family's series from one shard. */
+    private record Part(String broker, Family family) {}
+
     /**
      * @param cluster the cluster name, a label of every series
-     * @param node the broker name, a label of every series
-     * @param dataDirectory the directory whose disk is monitored
+     * @param shards the broker names of all shards
      */
-    public Metrics(Broker broker, String cluster, String node, Path dataDirectory) {
-        this.series = new BrokerSeries(broker);
-        this.common = new String[] {"cluster", cluster, "node_type", "broker", "node_id", node};
-        this.dataDirectory = dataDirectory;
+    public Metrics(String cluster, List<String> shards) {
+        this.cluster = cluster;
+        this.shards = shards;
     }
 
     /**
-     * Writes all metrics on an admin thread. Compression happens here too, because compressing megabytes would block
-     * an event loop.
+     * Call on an admin thread, because compressing megabytes would block an event loop.
      *
+     * @param isOfAllShards whether a shard without a snapshot is down
      * @param accept the Accept header; null for the Prometheus text format
-     * @param acceptsGzip whether the scraper accepts gzip
      */
-    public synchronized Exposition scrape(AdminService adminService, @Nullable String accept, boolean acceptsGzip) {
-        if (registry == null) {
-            registry = open();
-        }
+    public Exposition scrape(
+            List<MetricsSnapshot> snapshots, boolean isOfAllShards, @Nullable String accept, boolean acceptsGzip) {
         // Not findWriter: it prefers protobuf, whose writer is not shipped. Scrapers that request protobuf accept text
         // too.
         ExpositionFormats formats = ExpositionFormats.init();
-        ExpositionFormatWriter writer = formats.getOpenMetricsTextFormatWriter().accepts(accept)
-                ? formats.getOpenMetricsTextFormatWriter()
-                : formats.getPrometheusTextFormatWriter();
-        String type = writer.getContentType();
+        String type = formats.getOpenMetricsTextFormatWriter().accepts(accept)
+                ? formats.getOpenMetricsTextFormatWriter().getContentType()
+                : formats.getPrometheusTextFormatWriter().getContentType();
+        boolean isOpenMetrics = type.startsWith(OPEN_METRICS);
         ByteBuf text = Unpooled.compositeBuffer(Integer.MAX_VALUE); // grows without copying
-        try (OutputStream out =
-                acceptsGzip ? new FastGzip(new ByteBufOutputStream(text)) : new ByteBufOutputStream(text)) {
-            MetricText brokerMetrics = new MetricText(out, type.startsWith(OPEN_METRICS), common);
-            series.writeTo(brokerMetrics, adminService);
-            brokerMetrics.flush();
-            writer.write(
-                    out, registry.getPrometheusRegistry().scrape()); // must come last, because it writes the EOF marker
+        try (OutputStream bytes =
+                        acceptsGzip ? new FastGzip(new ByteBufOutputStream(text)) : new ByteBufOutputStream(text);
+                Writer out = new BufferedWriter(new OutputStreamWriter(bytes, StandardCharsets.UTF_8))) {
+            for (List<Part> family : families(snapshots, isOfAllShards)) {
+                write(out, family, isOpenMetrics);
+            }
+            out.write(isOpenMetrics ? "# EOF\n" : "");
         } catch (IOException e) {
             throw new UncheckedIOException("Failed to write metrics", e);
         }
         return new Exposition(type, acceptsGzip, text);
+    }
+
+    /** The series of a family must be contiguous. A family without series is omitted. */
+    private Collection<List<Part>> families(List<MetricsSnapshot> snapshots, boolean isOfAllShards) {
+        List<Part> parts = new ArrayList<>();
+        for (String shard : isOfAllShards && shards.size() > 1 ? shards : List.<String>of()) {
+            boolean isUp =
+                    snapshots.stream().anyMatch(snapshot -> snapshot.broker().equals(shard));
+            parts.add(new Part(
+                    shard,
+                    new Family(
+                            "ternmq_shard_up",
+                            MetricsSnapshot.Type.GAUGE,
+                            "1 while the shard is reachable",
+                            List.of(new Sample("", "", isUp ? 1 : 0)))));
+        }
+        Set<String> processes = new HashSet<>();
+        for (MetricsSnapshot snapshot : snapshots) {
+            snapshot.families().forEach(family -> parts.add(new Part(snapshot.broker(), family)));
+            if (processes.add(snapshot.process())) {
+                snapshot.processFamilies().forEach(family -> parts.add(new Part(snapshot.broker(), family)));
+            }
+        }
+        return parts.stream()
+                .filter(part -> !part.family.samples().isEmpty())
+                .collect(Collectors.groupingBy(part -> part.family.name(), LinkedHashMap::new, Collectors.toList()))
+                .values();
+    }
+
+    private void write(Writer out, List<Part> parts, boolean isOpenMetrics) throws IOException {
+        Family family = parts.get(0).family;
+        String name = family.type() == MetricsSnapshot.Type.COUNTER && !isOpenMetrics
+                ? family.name() + "_total"
+                : family.name();
+        out.write("# HELP " + name + " " + family.help() + "\n");
+        out.write("# TYPE " + name + " " + family.type().name().toLowerCase(Locale.ROOT) + "\n");
+        for (Part part : parts) {
+            String common = MetricsSnapshot.labels("cluster", cluster, "node_type", "broker", "node_id", part.broker)
+                    .substring(1);
+            for (Sample sample : part.family.samples()) {
+                out.write(family.name() + sample.suffix() + "{" + common + sample.labels() + "} "
+                        + number(sample.value()) + "\n");
+            }
+        }
+    }
+
+    private static String number(double value) {
+        if (value == Math.rint(value) && Math.abs(value) < EXACT_MAX) {
+            return Long.toString((long) value);
+        }
+        return Double.toString(value).replace("Infinity", value > 0 ? "+Inf" : "Inf");
     }
 
     /** Takes a third of the default level's time, for slightly larger output. */
@@ -91,20 +143,5 @@ public final class Metrics {
             super(out);
             def.setLevel(Deflater.BEST_SPEED);
         }
-    }
-
-    private PrometheusMeterRegistry open() {
-        PrometheusMeterRegistry opened = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-        opened.config().commonTags(common);
-        // promtool rejects these names, and other metrics carry the same data
-        opened.config().meterFilter(MeterFilter.denyNameStartsWith("process.cpu.time"));
-        opened.config().meterFilter(MeterFilter.denyNameStartsWith("system.cpu.count"));
-        new JvmMemoryMetrics().bindTo(opened);
-        new JvmThreadMetrics().bindTo(opened);
-        new ProcessorMetrics().bindTo(opened);
-        new UptimeMetrics().bindTo(opened);
-        new FileDescriptorMetrics().bindTo(opened);
-        new DiskSpaceMetrics(dataDirectory.toFile(), Tags.empty()).bindTo(opened);
-        return opened;
     }
 }

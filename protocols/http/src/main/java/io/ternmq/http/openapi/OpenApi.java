@@ -1,5 +1,7 @@
 package io.ternmq.http.openapi;
 
+import io.ternmq.admin.AlertAdmin;
+import io.ternmq.admin.ClusterAdmin;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
@@ -27,6 +29,19 @@ import java.util.regex.Pattern;
 public final class OpenApi {
     private static final Pattern PATH_PARAMETER = Pattern.compile("\\{(\\w+)}");
     private static final String JSON = "application/json";
+
+    /** Generated clients have classes of these names, which differ from those of the records. */
+    private static final Map<Class<?>, String> SCHEMA_NAMES = Map.of(
+            AlertAdmin.ActiveAlert.class,
+            "AlertJson",
+            AlertAdmin.ChannelChange.class,
+            "ChannelBody",
+            AlertAdmin.ChannelStatus.class,
+            "ChannelJson",
+            AlertAdmin.Silence.class,
+            "SilenceJson",
+            ClusterAdmin.NodeStatus.class,
+            "Node");
 
     private final Map<String, Object> schemas = new TreeMap<>();
 
@@ -189,14 +204,14 @@ public final class OpenApi {
         }
         Class<?> plain = (Class<?>) type;
         if (plain.isRecord()) {
-            Class<?> existing = schemaTypes.putIfAbsent(
-                    plain.getSimpleName(), plain); // register first, since the type may be recursive
+            Class<?> existing =
+                    schemaTypes.putIfAbsent(name(plain), plain); // register first, since the type may be recursive
             if (existing == null) {
-                schemas.put(plain.getSimpleName(), object(plain));
+                schemas.put(name(plain), object(plain));
             } else if (existing != plain) {
                 throw new IllegalStateException("two schemas have one name: " + existing + " and " + plain);
             }
-            return reference(plain.getSimpleName());
+            return reference(name(plain));
         }
         if (plain.isEnum()) {
             return Map.of(
@@ -224,12 +239,16 @@ public final class OpenApi {
         Map<String, Object> members = new LinkedHashMap<>();
         for (RecordComponent component : type.getRecordComponents()) {
             Map<String, Object> member = new TreeMap<>(schema(component.getGenericType()));
-            String description = descriptions.ofProperty(type.getSimpleName(), component.getName());
+            String description = descriptions.ofProperty(name(type), component.getName());
             if (description != null) {
                 member.put("description", description);
             }
             members.put(component.getName(), member);
         }
         return Map.of("type", "object", "properties", members);
+    }
+
+    private static String name(Class<?> type) {
+        return SCHEMA_NAMES.getOrDefault(type, type.getSimpleName());
     }
 }

@@ -1,6 +1,5 @@
 package io.ternmq.http.shards;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -34,19 +33,5 @@ final class ShardResponses {
     static List<ShardResponse> successful(List<ShardResponse> responses) {
         check(responses);
         return responses.stream().filter(ShardResponse::isSuccess).toList();
-    }
-
-    /** Merges the successful responses into one object. */
-    static ObjectNode merged(List<ShardResponse> responses, Merge merge) {
-        ObjectNode all = null;
-        for (ShardResponse response : successful(responses)) {
-            ObjectNode one = response.json();
-            merge.label(one, response.from().broker());
-            all = all == null ? one : merge.apply(all, one);
-        }
-        if (all == null) {
-            throw new IllegalStateException("no response");
-        }
-        return all;
     }
 }

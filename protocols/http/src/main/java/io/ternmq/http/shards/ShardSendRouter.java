@@ -69,7 +69,7 @@ final class ShardSendRouter implements SendRouter {
 
     @Override
     public void route(HttpCall httpCall, HttpSendRequest sendRequest, Consumer<HttpSendRequest> storeLocally) {
-        List<ShardAddress> candidates = candidates(httpCall.get(ClusterApi.BROKER, ""), sendRequest);
+        List<ShardAddress> candidates = candidates(httpCall.get(HttpCall.BROKER, ""), sendRequest);
         if (candidates.get(0).equals(local)) {
             storeLocally.accept(sendRequest);
             return;

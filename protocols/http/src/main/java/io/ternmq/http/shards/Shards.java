@@ -9,7 +9,6 @@ import io.ternmq.shard.command.RejectedException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -42,26 +41,6 @@ record Shards(List<ShardAddress> shards, int localNumber, ShardClient client, Br
     /** Returns all broker names, for error messages. */
     String brokers() {
         return shards.stream().map(ShardAddress::broker).collect(Collectors.joining(", "));
-    }
-
-    /** Returns all shards except the metadata shard. */
-    List<ShardAddress> others() {
-        return shards.subList(1, shards.size());
-    }
-
-    /** Sends a request to all shards and merges their responses. */
-    CompletableFuture<ClusterResponse> requestAll(
-            ShardRequest request, Function<List<ShardResponse>, ClusterResponse> merge) {
-        return client.request(shards, request).thenApplyAsync(merge, executor);
-    }
-
-    /** Identifies a shard's leader node by that node's address for the local shard. */
-    String leaderNode(ShardAddress shard) {
-        return broker.peerShards().stream()
-                .filter(other -> other.brokerName().equals(shard.broker()))
-                .findFirst()
-                .map(other -> MergedNodes.shiftPort(other.address(), -other.portOffset()))
-                .orElseGet(() -> broker.replicas().leader());
     }
 
     /** Returns this node's copy of a shard's topics and groups. */

@@ -1,0 +1,16 @@
+package io.ternmq.node.admin;
+
+import io.ternmq.broker.account.Principal;
+import io.ternmq.protocol.message.HostAddress;
+
+/**
+ * Who makes an admin request.
+ *
+ * @param name recorded in the audit log: the user's name, or a label if the principal has none
+ * @param address the port is 0 if it is unknown
+ */
+public record AdminCaller(Principal principal, HostAddress address, String name) {
+    /** The server itself. */
+    public static final AdminCaller OWNER =
+            new AdminCaller(Principal.OWNER, HostAddress.of(new byte[] {127, 0, 0, 1}, 0), "owner");
+}

@@ -1,0 +1,173 @@
+package io.ternmq.node.admin;
+
+import io.ternmq.admin.AdminCall;
+import io.ternmq.admin.AdminException;
+import io.ternmq.admin.AdminOperation;
+import io.ternmq.admin.AuditAdmin;
+import io.ternmq.broker.account.Principal;
+import io.ternmq.broker.admin.AdminExecutor;
+import io.ternmq.broker.request.Callback;
+import io.ternmq.broker.request.Client;
+import io.ternmq.node.Caller;
+import io.ternmq.node.DetachedCaller;
+import io.ternmq.node.LocalShard;
+import io.ternmq.node.Node;
+import io.ternmq.node.ShardHandle;
+import io.ternmq.node.admin.local.AdminSettings;
+import io.ternmq.node.admin.local.LocalAdmin;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Executes admin calls on one shard: directly if this node leads it, otherwise by a request to its leader. */
+final class AdminDispatcher implements AutoCloseable {
+    /** Longer than a shard waits for one command. */
+    private static final long RESPONSE_S_MAX = 40;
+
+    private static final Logger LOG = LoggerFactory.getLogger(AdminDispatcher.class);
+
+    private final Node node;
+    private final AdminSettings settings;
+    private final String process = Long.toHexString(ThreadLocalRandom.current().nextLong());
+
+    /** Separate from the threads that wait for other nodes, so that two nodes never wait for each other. */
+    private final AdminThreads forwarded = new AdminThreads("tern-admin-forwarded");
+
+    /** The shards whose last call got no response. Reads do not wait for them to elect a leader. */
+    private final Set<Integer> unreachable = ConcurrentHashMap.newKeySet();
+
+    AdminDispatcher(Node node, AdminSettings settings) {
+        this.node = node;
+        this.settings = settings;
+    }
+
+    /** Executes calls on a shard that this node leads. */
+    final class Server {
+        private final LocalShard shard;
+
+        Server(LocalShard shard) {
+            this.shard = shard;
+        }
+
+        @Nullable
+        Object invoke(Principal principal, AdminCall call) {
+            authorize(principal, call.operation());
+            return shard.service(AdminExecutor.class)
+                    .<@Nullable Object>callAs(
+                            principal, service -> call.applyTo(new LocalAdmin(shard, service, settings, process)));
+        }
+
+        /** Runs another node's request, which may block, and responds on the client's event loop. */
+        <T> void serve(Client client, Callback<T> callback, Function<Server, T> request) {
+            var unused = forwarded
+                    .submit(() -> request.apply(this))
+                    .whenComplete((result, failure) -> client.replies().run(() -> {
+                        if (failure == null) {
+                            callback.onSuccess(result);
+                        } else {
+                            callback.onUnknown(String.valueOf(failure.getMessage()));
+                        }
+                    }));
+        }
+    }
+
+    static void authorize(Principal principal, AdminOperation operation) {
+        switch (operation.requiredRole()) {
+            case APPLICATION -> principal.requireAuthenticated();
+            case READER -> principal.requireRead();
+            case OPERATOR -> principal.requireOperator();
+            case ADMIN -> principal.requireAdmin();
+        }
+    }
+
+    /** Starts a call. The supplier blocks for its result, and throws only {@link AdminException}. */
+    Supplier<@Nullable Object> start(ShardHandle shard, AdminCaller caller, AdminCall call) {
+        LocalShard local = shard.local();
+        if (local != null) {
+            return () -> invokeLocal(shard, local, caller, call);
+        }
+        if (call.operation().isRead()
+                && shard.state() == ShardHandle.State.LEADERLESS
+                && unreachable.contains(shard.number())) {
+            return () -> {
+                throw unreachable(shard, "still electing one");
+            };
+        }
+        Caller internal = node.internalCaller();
+        Caller origin =
+                new DetachedCaller("", caller.principal(), caller.address(), internal.memory(), internal.callerLoop());
+        CompletableFuture<AdminRequest.Response> response = node.callAsync(shard, origin, AdminRequest.of(call));
+        return () -> await(shard, response).decode(call.operation());
+    }
+
+    private @Nullable Object invokeLocal(ShardHandle shard, LocalShard local, AdminCaller caller, AdminCall call) {
+        try {
+            unreachable.remove(shard.number());
+            return local.service(Server.class).invoke(caller.principal(), call);
+        } catch (RuntimeException failure) {
+            if (shard.local() != local && call.operation().isRead()) { // leadership moved during the call
+                return start(shard, caller, call).get();
+            }
+            throw AdminThreads.translate(failure);
+        }
+    }
+
+    private <T> T await(ShardHandle shard, CompletableFuture<T> response) {
+        try {
+            T result = response.get(RESPONSE_S_MAX, TimeUnit.SECONDS);
+            unreachable.remove(shard.number());
+            return result;
+        } catch (ExecutionException e) {
+            AdminException rejection = AdminThreads.translate(Objects.requireNonNullElse(e.getCause(), e));
+            throw rejection.kind() == AdminException.Kind.UNAVAILABLE
+                    ? unreachable(shard, rejection.detail())
+                    : rejection;
+        } catch (TimeoutException e) {
+            throw unreachable(shard, "no response within " + RESPONSE_S_MAX + " s");
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw unreachable(shard, "the server is stopping");
+        } finally {
+            response.cancel(false);
+        }
+    }
+
+    private AdminException unreachable(ShardHandle shard, String reason) {
+        unreachable.add(shard.number());
+        return new AdminException(
+                AdminException.Kind.UNAVAILABLE,
+                AdminException.SHARD_UNREACHABLE,
+                shard.brokerName() + ": no leader, or the leader is unreachable (" + reason + ")");
+    }
+
+    /** Stores an entry in the nearest shard. The change has happened by now, so a failure is only logged, and yields false. */
+    boolean audit(AuditRequest entry) {
+        ShardHandle shard = Collections.min(node.router().shards(), Comparator.comparing(ShardHandle::state));
+        LocalShard local = shard.local();
+        try {
+            return local == null
+                    ? await(shard, node.callAsync(shard, node.internalCaller(), entry))
+                    : entry.appendTo(local);
+        } catch (RuntimeException failure) {
+            LOG.warn("Failed to write the audit entry to {}: {}: {}", AuditAdmin.TOPIC, entry, failure.toString());
+            return false;
+        }
+    }
+
+    @Override
+    public void close() {
+        forwarded.close();
+    }
+}

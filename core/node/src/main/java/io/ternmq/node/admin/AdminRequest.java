@@ -1,0 +1,84 @@
+package io.ternmq.node.admin;
+
+import io.ternmq.admin.AdminCall;
+import io.ternmq.admin.AdminException;
+import io.ternmq.admin.AdminOperation;
+import io.ternmq.broker.account.Principal;
+import io.ternmq.broker.request.Callback;
+import io.ternmq.broker.request.Client;
+import io.ternmq.node.LocalShard;
+import io.ternmq.node.ShardRequest;
+import io.ternmq.protocol.codec.RecordCodec;
+import java.lang.reflect.Method;
+import java.lang.reflect.Type;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An {@link AdminCall} on its way to the leader of a shard.
+ *
+ * @param arguments each encoded by {@link RecordCodec}
+ */
+record AdminRequest(String operation, List<byte[]> arguments) implements ShardRequest<AdminRequest.Response> {
+    /** The encoded result, or a rejection if {@code kind} is set. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Response(byte[] result, AdminException.@Nullable Kind kind, String code, String detail) {
+        static Response of(AdminException rejection) {
+            return new Response(new byte[0], rejection.kind(), rejection.code(), rejection.detail());
+        }
+
+        @Nullable
+        Object decode(AdminOperation operation) {
+            if (kind != null) {
+                throw new AdminException(kind, code, detail);
+            }
+            Method method = operation.method();
+            return method.getReturnType() == void.class
+                    ? null
+                    : RecordCodec.decode(result, method.getGenericReturnType());
+        }
+    }
+
+    static AdminRequest of(AdminCall call) {
+        return new AdminRequest(
+                call.operation().name(),
+                call.arguments().stream().map(RecordCodec::encode).toList());
+    }
+
+    AdminCall decode() {
+        AdminOperation named = AdminOperation.named(operation);
+        Type[] types = named.method().getGenericParameterTypes();
+        if (types.length != arguments.size()) {
+            throw AdminException.unsupported(
+                    operation + ": " + arguments.size() + " arguments (expected: " + types.length + ")");
+        }
+        List<@Nullable Object> values = new ArrayList<>();
+        for (int i = 0; i < types.length; i++) {
+            values.add(RecordCodec.decode(arguments.get(i), types[i]));
+        }
+        return new AdminCall(named, values);
+    }
+
+    @Override
+    public boolean isIdempotent() {
+        return AdminOperation.named(operation).isRead();
+    }
+
+    @Override
+    public boolean changesCatalog() {
+        return !isIdempotent();
+    }
+
+    @Override
+    public void execute(LocalShard shard, Client client, Callback<Response> callback) {
+        Principal principal = client.principal();
+        shard.service(AdminDispatcher.Server.class).serve(client, callback, server -> {
+            try {
+                return new Response(RecordCodec.encode(server.invoke(principal, decode())), null, "", "");
+            } catch (RuntimeException failure) {
+                return Response.of(AdminThreads.translate(failure));
+            }
+        });
+    }
+}

@@ -1,0 +1,76 @@
+package io.ternmq.node.admin;
+
+import io.ternmq.admin.AdminException;
+import io.ternmq.broker.admin.AdminErrors;
+import io.ternmq.broker.admin.AdminExecutor;
+import io.ternmq.shard.command.RejectedException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A few threads that may block, and that exit when idle. Thread-safe. */
+final class AdminThreads implements AutoCloseable {
+    private static final int THREADS = 4;
+    private static final long IDLE_S = 5;
+    private static final Logger LOG = LoggerFactory.getLogger(AdminThreads.class);
+
+    private final ThreadPoolExecutor threads;
+
+    AdminThreads(String name) {
+        this.threads = new ThreadPoolExecutor(
+                THREADS,
+                THREADS,
+                IDLE_S,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(AdminExecutor.WAITING_MAX),
+                work -> {
+                    Thread thread = new Thread(work, name);
+                    thread.setDaemon(true);
+                    return thread;
+                });
+        threads.allowCoreThreadTimeOut(true);
+    }
+
+    /** Returns a future that fails only with an {@link AdminException}. */
+    <T> CompletableFuture<T> submit(Supplier<T> work) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        try {
+            threads.execute(() -> {
+                try {
+                    result.complete(work.get());
+                } catch (Throwable failure) { // the caller needs a response even after running out of memory
+                    result.completeExceptionally(translate(failure));
+                }
+            });
+        } catch (RejectedExecutionException full) {
+            result.completeExceptionally(AdminErrors.of(RejectedException.busy()));
+        }
+        return result;
+    }
+
+    /** Converts any failure of an operation, and logs it unless it is a rejection. */
+    static AdminException translate(Throwable failure) {
+        if (failure instanceof AdminException rejection) {
+            return rejection;
+        }
+        if (failure instanceof RejectedException rejection) {
+            return AdminErrors.of(rejection);
+        }
+        if (failure instanceof IllegalArgumentException invalid) {
+            return AdminException.invalid(String.valueOf(invalid.getMessage()));
+        }
+        LOG.error("An admin request failed", failure);
+        return new AdminException(AdminException.Kind.UNAVAILABLE, AdminException.INTERNAL_ERROR, "see the server log");
+    }
+
+    /** Does not interrupt, because that would close the file channels shared with a shard. */
+    @Override
+    public void close() {
+        threads.shutdown();
+    }
+}

@@ -1,0 +1,87 @@
+package io.ternmq.node.admin;
+
+import io.ternmq.admin.AdminCall;
+import io.ternmq.admin.Audited;
+import io.ternmq.broker.account.Principal;
+import io.ternmq.broker.admin.AdminExecutor;
+import io.ternmq.broker.request.Callback;
+import io.ternmq.broker.request.Client;
+import io.ternmq.node.LocalShard;
+import io.ternmq.node.ShardRequest;
+import io.ternmq.protocol.message.HostAddress;
+import java.lang.reflect.RecordComponent;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Appends an entry to the audit log of a shard. Only nodes send it. */
+record AuditRequest(String action, String subject, String who, Map<String, String> details)
+        implements ShardRequest<Boolean> {
+    private static final int SUBJECT_CHARS_MAX = 500;
+    private static final int VALUE_CHARS_MAX = 200;
+    private static final String SUBJECT = "subject";
+
+    /** Builds the entry of a call from the parameters that its {@link Audited} annotation names. */
+    static AuditRequest of(AdminCall call, Audited audited, AdminCaller caller, String outcome) {
+        Map<String, String> values = new LinkedHashMap<>();
+        String[] names = audited.parameters();
+        for (int i = 0; i < Math.min(names.length, call.arguments().size()); i++) {
+            Object argument = call.arguments().get(i);
+            if (names[i].equals("*") && argument instanceof Record components) {
+                addComponents(values, components);
+            } else if (!names[i].isEmpty()) {
+                add(values, names[i], argument);
+            }
+        }
+        String subject = Objects.requireNonNullElse(values.remove(values.containsKey(SUBJECT) ? SUBJECT : "name"), "");
+        HostAddress from = caller.address();
+        Map<String, String> details = new LinkedHashMap<>();
+        details.put("from", from.port() == 0 ? ip(from) : from.toString());
+        details.put("outcome", outcome);
+        values.values().removeIf(value -> value.length() > VALUE_CHARS_MAX);
+        values.forEach(details::putIfAbsent);
+        return new AuditRequest(
+                audited.value(),
+                subject.substring(0, Math.min(subject.length(), SUBJECT_CHARS_MAX)),
+                caller.name(),
+                details);
+    }
+
+    static String ip(HostAddress address) {
+        return address.toSocketAddress().getAddress().getHostAddress();
+    }
+
+    private static void addComponents(Map<String, String> values, Record components) {
+        for (RecordComponent component : components.getClass().getRecordComponents()) {
+            try {
+                add(values, component.getName(), component.getAccessor().invoke(components));
+            } catch (ReflectiveOperationException e) {
+                throw new IllegalStateException(component + " is not accessible", e);
+            }
+        }
+    }
+
+    /** Message bodies are never written to the audit log. */
+    private static void add(Map<String, String> values, String name, @Nullable Object value) {
+        if (value instanceof Enum<?> constant) {
+            values.putIfAbsent(name, constant.name().toLowerCase(Locale.ROOT).replace('_', '-'));
+        } else if (value != null && !(value instanceof byte[])) {
+            values.putIfAbsent(name, value.toString());
+        }
+    }
+
+    @Override
+    public void execute(LocalShard shard, Client client, Callback<Boolean> callback) {
+        client.principal().requireAdmin();
+        shard.service(AdminDispatcher.Server.class).serve(client, callback, server -> appendTo(shard));
+    }
+
+    boolean appendTo(LocalShard shard) {
+        return shard.service(AdminExecutor.class).callAs(Principal.OWNER, service -> {
+            service.appendAudit(action, subject, who, details);
+            return true;
+        });
+    }
+}

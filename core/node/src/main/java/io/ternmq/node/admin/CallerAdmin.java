@@ -1,0 +1,89 @@
+package io.ternmq.node.admin;
+
+import io.ternmq.admin.AdminAreas;
+import io.ternmq.admin.AdminCall;
+import io.ternmq.admin.AdminException;
+import io.ternmq.admin.Audited;
+import io.ternmq.admin.Capability;
+import io.ternmq.admin.ForwardingAdmin;
+import io.ternmq.admin.ServerAdmin;
+import io.ternmq.node.Node;
+import io.ternmq.node.ShardHandle;
+import io.ternmq.node.ShardRouter;
+import io.ternmq.node.admin.merge.AllShards;
+import io.ternmq.node.admin.merge.ShardCalls;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The server as one caller sees it. Every call of every protocol passes here, and is authorized and audited. */
+final class CallerAdmin extends ForwardingAdmin implements ServerAdmin {
+    private final ShardRouter router;
+    private final AdminDispatcher dispatcher;
+    private final AdminCaller caller;
+    private final ShardCalls calls;
+    private final AdminAreas all;
+
+    CallerAdmin(Node node, AdminDispatcher dispatcher, AdminCaller caller, int portsApart) {
+        this.router = node.router();
+        this.dispatcher = dispatcher;
+        this.caller = caller;
+        this.calls = new ShardCalls(router.shards(), (shard, call) -> dispatcher.start(shard, caller, call));
+        this.all = router.count() == 1 ? calls.metadata() : new AllShards(calls, node::timeMs, portsApart);
+    }
+
+    @Override
+    protected @Nullable Object invoke(AdminCall call) {
+        return invoke(call, all);
+    }
+
+    private @Nullable Object invoke(AdminCall call, AdminAreas target) {
+        String outcome = "failed";
+        try {
+            AdminDispatcher.authorize(caller.principal(), call.operation());
+            Object result = call.applyTo(target);
+            outcome = "done";
+            return result;
+        } catch (RuntimeException failure) {
+            AdminException rejection = AdminThreads.translate(failure);
+            outcome = "refused: " + rejection.detail();
+            throw rejection;
+        } finally {
+            Audited audited = call.operation().audited();
+            if (audited != null && caller.principal().isAuthenticated()) { // strangers must not fill the disk
+                boolean unused = dispatcher.audit(AuditRequest.of(call, audited, caller, outcome));
+            }
+        }
+    }
+
+    @Override
+    public Set<Capability> capabilities() {
+        return EnumSet.allOf(Capability.class);
+    }
+
+    @Override
+    public List<String> shards() {
+        return router.shards().stream().map(ShardHandle::brokerName).toList();
+    }
+
+    @Override
+    public AdminAreas shard(String broker) {
+        ShardHandle shard = router.byBrokerName(broker);
+        if (shard == null) {
+            throw AdminException.invalid(
+                    "broker: " + broker + " (expected: one of " + String.join(", ", shards()) + ")");
+        }
+        return new ForwardingAdmin() {
+            @Override
+            protected @Nullable Object invoke(AdminCall call) {
+                return CallerAdmin.this.invoke(call, calls.of(shard));
+            }
+        };
+    }
+
+    @Override
+    public List<String> missingShards() {
+        return calls.missing();
+    }
+}

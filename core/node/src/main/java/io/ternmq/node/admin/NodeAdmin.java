@@ -1,0 +1,102 @@
+package io.ternmq.node.admin;
+
+import io.ternmq.admin.ServerAdmin;
+import io.ternmq.broker.admin.AdminExecutor;
+import io.ternmq.broker.schedule.ScheduleService;
+import io.ternmq.node.LocalShard;
+import io.ternmq.node.Node;
+import io.ternmq.node.ShardHandle;
+import io.ternmq.node.admin.history.History;
+import io.ternmq.node.admin.local.AdminSettings;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** Runs admin requests for all protocols, on whichever shards they concern. One per node. Thread-safe. */
+public final class NodeAdmin implements AutoCloseable {
+    private static final long LOGIN_REPORT_MS = 10_000;
+
+    /** The limit on entries per report, so that guessing names cannot fill the disk. */
+    private static final int LOGIN_ENTRIES_MAX = 20;
+
+    private final Node node;
+    private final AdminSettings settings;
+    private final AdminDispatcher dispatcher;
+    private final AdminThreads threads = new AdminThreads("tern-admin");
+
+    /** Registers the admin services with the node, whose creator must also provide {@code ShardAlerts}. */
+    public NodeAdmin(Node node, AdminSettings settings) {
+        this.node = node;
+        this.settings = settings;
+        this.dispatcher = new AdminDispatcher(node, settings);
+        node.register(AdminRequest.class, AuditRequest.class);
+        node.provide(AdminDispatcher.Server.class, shard -> dispatcher.new Server(shard));
+        node.provide(
+                AdminExecutor.class,
+                shard -> new AdminExecutor(
+                        shard.broker(),
+                        shard.identity().produceOptions(),
+                        shard.identity().brokerName(),
+                        shard.identity().creation()));
+        node.provide(
+                ScheduleService.class,
+                shard -> new ScheduleService(shard.broker(), shard.identity().produceOptions()));
+        node.provide(
+                History.class,
+                shard -> new History(
+                        shard.broker(),
+                        settings.shardDirectory().apply(shard.number()).resolve("history")));
+        scheduleLoginReport();
+        if (settings.recordsHistory()) {
+            node.onLead(shard -> shard.service(AdminExecutor.class)
+                    .schedulePeriodic(History.EVERY_MS, shard.service(History.class)::sample));
+        }
+    }
+
+    /** Writes failed logins to the audit log, aggregated by address and user name. */
+    private void scheduleLoginReport() {
+        node.internalCaller().callerLoop().later(LOGIN_REPORT_MS, () -> {
+            scheduleLoginReport();
+            node.authentication().loginThrottle().report().stream()
+                    .limit(LOGIN_ENTRIES_MAX)
+                    .forEach(failure -> {
+                        var entry = new AuditRequest(
+                                "login failed",
+                                failure.name(),
+                                AuditRequest.ip(failure.address()),
+                                Map.of("count", Integer.toString(failure.count())));
+                        var unused = threads.submit(() -> dispatcher.audit(entry));
+                    });
+        });
+    }
+
+    /** Returns the caller's view of the server, for a thread that may block. */
+    public ServerAdmin as(AdminCaller caller) {
+        return new CallerAdmin(node, dispatcher, caller, settings.portsApart());
+    }
+
+    /**
+     * Runs a request on an admin thread.
+     *
+     * @return completes on that thread; fails with an {@link io.ternmq.admin.AdminException} if the request is rejected
+     */
+    public <T> CompletableFuture<T> submit(AdminCaller caller, Function<ServerAdmin, T> request) {
+        return threads.submit(() -> request.apply(as(caller)));
+    }
+
+    /** Returns whether any shard accepts requests. Does not block. */
+    public boolean isReady() {
+        return node.router().shards().stream().anyMatch(handle -> {
+            LocalShard local = handle.local();
+            return local == null
+                    ? handle.state() == ShardHandle.State.REMOTE
+                    : local.broker().stats().stoppedReason() == null;
+        });
+    }
+
+    @Override
+    public void close() {
+        threads.close();
+        dispatcher.close();
+    }
+}

@@ -1,0 +1,25 @@
+package io.ternmq.node.admin.local;
+
+import io.ternmq.admin.MetricsSnapshot;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+
+/**
+ * What administration needs to know about its node.
+ *
+ * @param shardDirectory returns a shard's data directory, by shard number
+ * @param reserveBytes sends are rejected when the data disk has less free space than this
+ * @param isRemotelyReachable whether other machines can connect
+ * @param recordsHistory whether the key metrics are sampled and stored
+ * @param portsApart the distance between the ports of consecutive shards
+ * @param processMetrics supplies the metrics of this process
+ */
+public record AdminSettings(
+        IntFunction<Path> shardDirectory,
+        long reserveBytes,
+        boolean isRemotelyReachable,
+        boolean recordsHistory,
+        int portsApart,
+        Supplier<List<MetricsSnapshot.Family>> processMetrics) {}

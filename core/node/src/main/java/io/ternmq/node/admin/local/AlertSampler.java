@@ -1,0 +1,147 @@
+package io.ternmq.node.admin.local;
+
+import io.ternmq.admin.AlertMetric;
+import io.ternmq.admin.Reading;
+import io.ternmq.admin.Reading.GroupLag;
+import io.ternmq.admin.Reading.Sent;
+import io.ternmq.admin.Reading.State;
+import io.ternmq.broker.admin.AdminService;
+import io.ternmq.broker.admin.Backlog;
+import io.ternmq.broker.core.Broker;
+import io.ternmq.broker.traffic.Meter;
+import io.ternmq.broker.traffic.Traffic;
+import io.ternmq.shard.Shard;
+import io.ternmq.shard.ShardStats;
+import io.ternmq.shard.catalog.Names;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.command.RejectedException;
+import java.io.IOException;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Samples the metrics that rules evaluate. Admin threads only. */
+final class AlertSampler {
+    private static final int PERCENT = 100;
+
+    private final String shard;
+    private final Broker broker;
+    private final Path dataDirectory;
+
+    /**
+     * @param shard the broker name
+     * @param dataDirectory the data directory, whose disk is monitored
+     */
+    AlertSampler(String shard, Broker broker, Path dataDirectory) {
+        this.shard = shard;
+        this.broker = broker;
+        this.dataDirectory = dataDirectory;
+    }
+
+    /**
+     * Takes a sample.
+     *
+     * @param metrics the metrics that rules use; others may be omitted
+     */
+    Reading read(AdminService adminService, Set<AlertMetric> metrics) {
+        boolean wantsLags = metrics.contains(AlertMetric.LAG_MESSAGES)
+                || metrics.contains(AlertMetric.LAG_SECONDS)
+                || metrics.contains(AlertMetric.NO_CONSUMER);
+        return new Reading(
+                shard,
+                wantsLags ? lags(adminService) : Map.of(),
+                deadLetters(),
+                metrics.contains(AlertMetric.RATE_DROP) ? sent() : Map.of(),
+                disk(),
+                corruption());
+    }
+
+    /** Returns null if the lag is unknown because the server has stopped. */
+    private static @Nullable Map<String, GroupLag> lags(AdminService adminService) {
+        Map<String, GroupLag> lags = new HashMap<>();
+        List<Backlog.Lag> all;
+        try {
+            all = adminService.backlog().lags();
+        } catch (RejectedException unknown) {
+            return null;
+        }
+        for (Backlog.Lag lag : all) {
+            if (!lag.isRetry() && lag.messages() > 0) {
+                int members = adminService.members().consumerCount(lag.group());
+                lags.merge(
+                        lag.group(),
+                        new GroupLag(lag.messages(), lag.waitingMs(), lag.topic(), members),
+                        GroupLag::merge);
+            }
+        }
+        return lags;
+    }
+
+    private Map<String, Long> deadLetters() {
+        Shard log = broker.shard();
+        Map<String, Long> counts = new HashMap<>();
+        for (Topic topic : log.catalog().topics()) {
+            if (Names.isDeadLetterTopic(topic.name())) {
+                counts.put(
+                        topic.name().substring(Names.DEAD_LETTER_PREFIX.length()),
+                        IntStream.of(topic.queueNos())
+                                .mapToLong(log.queues()::maxOffset)
+                                .sum());
+            }
+        }
+        return counts;
+    }
+
+    private Map<String, Sent> sent() {
+        Set<String> topics = new HashSet<>();
+        broker.traffic().forEachTotal((direction, topic, group, messages, bytes) -> {
+            if (direction == Traffic.Direction.SENT) {
+                topics.add(topic);
+            }
+        });
+        Map<String, Sent> sent = new HashMap<>();
+        for (String topic : topics) {
+            Meter.Windows throughput = broker.traffic().stats(Traffic.Direction.SENT, topic, "");
+            sent.put(
+                    topic,
+                    new Sent(
+                            throughput.minute().messages(),
+                            throughput.hour().messages(),
+                            throughput.day().messages()));
+        }
+        return sent;
+    }
+
+    private State disk() {
+        try {
+            FileStore disk = Files.getFileStore(dataDirectory);
+            long total = Math.max(1, disk.getTotalSpace());
+            long free = disk.getUsableSpace();
+            long used = PERCENT - (long) ((double) free * PERCENT / total);
+            return new State(used, "the data disk is " + used + " % full: " + free / (1024 * 1024) + " MiB free");
+        } catch (IOException unreadable) {
+            return new State(Long.MAX_VALUE, "the data disk cannot be checked: " + unreadable.getMessage());
+        }
+    }
+
+    private State corruption() {
+        ShardStats stats = broker.shard().stats();
+        String readOnly = broker.shard().readOnlyReason();
+        if (stats.stoppedReason() != null) {
+            return new State(Long.MAX_VALUE, "the server has stopped: " + stats.stoppedReason());
+        }
+        if (readOnly != null) {
+            return new State(Long.MAX_VALUE, "the log is read-only: " + readOnly);
+        }
+        long count = stats.corruptionCount();
+        return new State(
+                count, count + " ranges of the log are corrupt or unreadable; see the server log for their positions");
+    }
+}

@@ -1,0 +1,310 @@
+package io.ternmq.node.admin.local;
+
+import io.ternmq.admin.MetricsSnapshot;
+import io.ternmq.broker.admin.AdminService;
+import io.ternmq.broker.admin.Backlog;
+import io.ternmq.broker.admin.ServerStats;
+import io.ternmq.broker.core.Broker;
+import io.ternmq.broker.core.Follower;
+import io.ternmq.broker.core.Replicas;
+import io.ternmq.broker.member.ConsumerGroupView;
+import io.ternmq.broker.member.Member;
+import io.ternmq.broker.traffic.Traffic;
+import io.ternmq.shard.ShardStats;
+import io.ternmq.shard.catalog.Catalog;
+import io.ternmq.shard.catalog.Names;
+import io.ternmq.shard.catalog.SettingKey;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.ToLongFunction;
+
+/** Converts broker state to series with RocketMQ's names and labels. Admin threads only. */
+final class BrokerSeries {
+    /** Maximum number of group and topic pairs reported individually; the rest are summed under {@value #REST}. */
+    static final int PAIRS_MAX = 10_000;
+
+    static final String REST = "_rest";
+
+    private static final long[] NONE = {0, 0};
+
+    private final Broker broker;
+
+    BrokerSeries(Broker broker) {
+        this.broker = broker;
+    }
+
+    List<MetricsSnapshot.Family> read(AdminService adminService) {
+        MetricFamilies metrics = new MetricFamilies();
+        traffic(metrics);
+        metrics.histogram(
+                "ternmq_send_latency_seconds",
+                "Latency of send requests until their messages were stored",
+                broker.traffic().sendLatencies());
+        metrics.histogram(
+                "ternmq_delivery_latency_seconds",
+                "Age of the oldest message in a response when it was delivered to a consumer",
+                broker.traffic().deliveryLatencies());
+        lags(metrics, adminService.backlog().recent().lags());
+        clients(metrics);
+        waiting(metrics, adminService.serverStats().waiting());
+        storage(metrics, adminService.serverStats().stats());
+        replicas(metrics, broker.replicas());
+        return metrics.list();
+    }
+
+    private static void replicas(MetricFamilies metrics, Replicas replicas) {
+        if (replicas.leader().isEmpty()) {
+            return;
+        }
+        metrics.gauge("ternmq_cluster_leader", "1 for the cluster's leader").value(1, "leader", replicas.leader());
+        metrics.gauge("ternmq_cluster_term", "The Raft term, which increases with each leader change")
+                .value(replicas.term());
+        List<Follower> followers = replicas.followers();
+        metrics.gauge("ternmq_follower_behind_batches", "Follower lag in Raft log entries");
+        followers.forEach(follower -> metrics.value(follower.behind(), "follower", follower.address()));
+        metrics.gauge(
+                "ternmq_follower_behind_milliseconds", "Age of the oldest Raft log entry that a follower is missing");
+        followers.forEach(follower -> metrics.value(follower.behindMs(), "follower", follower.address()));
+        metrics.gauge("ternmq_follower_silent_milliseconds", "Time since the last contact with a follower");
+        followers.forEach(follower -> metrics.value(follower.silentMs(), "follower", follower.address()));
+    }
+
+    /**
+     * Traffic in one direction.
+     *
+     * @param labels formatted by {@link MetricsSnapshot#labels}
+     */
+    private record Throughput(String labels, long messages, long bytes) {}
+
+    private void traffic(MetricFamilies metrics) {
+        Traffic traffic = broker.traffic();
+        List<Throughput> in = new ArrayList<>();
+        List<Throughput> out = new ArrayList<>();
+        List<Throughput> nacked = new ArrayList<>();
+        long[] rest = {traffic.sentCount(), traffic.sentBytes(), traffic.deliveredCount(), traffic.deliveredBytes()};
+        Map<String, long[]> special = new HashMap<>();
+        traffic.forEachKind((topic, kind, messages, bytes) -> {
+            in.add(in(topic, kind.name().toLowerCase(Locale.ROOT), messages, bytes));
+            long[] sum = special.computeIfAbsent(topic, missing -> new long[2]);
+            sum[0] += messages;
+            sum[1] += bytes;
+        });
+        traffic.forEachTotal((direction, topic, group, messages, bytes) -> {
+            switch (direction) {
+                case SENT -> {
+                    long[] others = special.getOrDefault(topic, NONE);
+                    if (messages > others[0] || others == NONE) {
+                        in.add(in(topic, "normal", messages - others[0], Math.max(0, bytes - others[1])));
+                    }
+                    rest[0] -= messages;
+                    rest[1] -= bytes;
+                }
+                case GIVEN -> {
+                    out.add(out(topic, group, messages, bytes));
+                    rest[2] -= messages;
+                    rest[3] -= bytes;
+                }
+                case HANDED_BACK ->
+                    nacked.add(new Throughput(
+                            MetricsSnapshot.labels("topic", topic, "consumer_group", group), messages, bytes));
+            }
+        });
+        if (rest[0] > 0) {
+            in.add(in(REST, "normal", rest[0], Math.max(0, rest[1])));
+        }
+        if (rest[2] > 0) {
+            out.add(out(REST, REST, rest[2], Math.max(0, rest[3])));
+        }
+        metrics.counter("rocketmq_messages_in", "Messages sent by producers");
+        in.forEach(throughput -> metrics.value(throughput.messages, throughput.labels));
+        metrics.counter("rocketmq_throughput_in", "Bytes sent by producers");
+        in.forEach(throughput -> metrics.value(throughput.bytes, throughput.labels));
+        metrics.counter("rocketmq_messages_out", "Messages delivered to consumers");
+        out.forEach(throughput -> metrics.value(throughput.messages, throughput.labels));
+        metrics.counter("rocketmq_throughput_out", "Bytes delivered to consumers");
+        out.forEach(throughput -> metrics.value(throughput.bytes, throughput.labels));
+        metrics.counter("ternmq_messages_handed_back", "Messages that consumers sent back (nacked)");
+        nacked.forEach(throughput -> metrics.value(throughput.messages, throughput.labels));
+    }
+
+    private static Throughput in(String topic, String type, long messages, long bytes) {
+        return new Throughput(
+                MetricsSnapshot.labels("topic", topic, "message_type", type, "is_system", isSystem(topic)),
+                messages,
+                bytes);
+    }
+
+    private static Throughput out(String topic, String group, long messages, long bytes) {
+        return new Throughput(
+                MetricsSnapshot.labels(
+                        "topic",
+                        topic,
+                        "consumer_group",
+                        group,
+                        "is_system",
+                        isSystem(topic),
+                        "is_retry",
+                        isRetry(topic)),
+                messages,
+                bytes);
+    }
+
+    private static void lags(MetricFamilies metrics, List<Backlog.Lag> lags) {
+        List<Backlog.Lag> shown = lags;
+        if (lags.size() > PAIRS_MAX) {
+            List<Backlog.Lag> sorted = lags.stream()
+                    .sorted(Comparator.comparingLong(Backlog.Lag::messages).reversed())
+                    .toList();
+            shown = new ArrayList<>(sorted.subList(0, PAIRS_MAX));
+            shown.add(sum(sorted.subList(PAIRS_MAX, sorted.size())));
+        }
+        List<String> labels = shown.stream().map(BrokerSeries::labels).toList(); // formatted once, used by five metrics
+        metrics.gauge("rocketmq_consumer_lag_messages", "Messages that a group has not acknowledged");
+        each(metrics, shown, labels, Backlog.Lag::messages);
+        metrics.gauge("rocketmq_consumer_ready_messages", "Messages waiting for delivery to a group");
+        each(metrics, shown, labels, Backlog.Lag::ready);
+        metrics.gauge("rocketmq_consumer_inflight_messages", "Messages delivered to a group but not acknowledged");
+        each(metrics, shown, labels, Backlog.Lag::inFlight);
+        metrics.gauge("rocketmq_consumer_lag_latency_milliseconds", "Age of a group's oldest unacknowledged message");
+        each(metrics, shown, labels, Backlog.Lag::waitingMs);
+        metrics.gauge("rocketmq_consumer_queueing_latency_milliseconds", "Age of a group's oldest undelivered message");
+        each(metrics, shown, labels, lag -> lag.ready() == 0 ? 0 : lag.waitingMs());
+        metrics.gauge("ternmq_consumer_lag_summed_up", "Group and topic pairs whose lag is summed under " + REST);
+        metrics.value(Math.max(0, lags.size() - PAIRS_MAX));
+    }
+
+    private static void each(
+            MetricFamilies metrics, List<Backlog.Lag> lags, List<String> labels, ToLongFunction<Backlog.Lag> metric) {
+        for (int i = 0; i < labels.size(); i++) {
+            metrics.value(metric.applyAsLong(lags.get(i)), labels.get(i));
+        }
+    }
+
+    private static String labels(Backlog.Lag lag) {
+        return MetricsSnapshot.labels(
+                "consumer_group",
+                lag.group(),
+                "topic",
+                lag.topic(),
+                "is_retry",
+                Boolean.toString(lag.isRetry()),
+                "is_system",
+                isSystem(lag.topic()));
+    }
+
+    private static Backlog.Lag sum(List<Backlog.Lag> rest) {
+        return new Backlog.Lag(
+                REST,
+                REST,
+                rest.stream().mapToLong(Backlog.Lag::ready).sum(),
+                rest.stream().mapToLong(Backlog.Lag::inFlight).sum(),
+                rest.stream().mapToLong(Backlog.Lag::waitingMs).max().orElse(0));
+    }
+
+    private void clients(MetricFamilies metrics) {
+        Map<List<String>, Integer> producers = new HashMap<>();
+        broker.membership()
+                .producerGroups()
+                .values()
+                .forEach(members -> members.forEach(member -> producers.merge(client(member), 1, Integer::sum)));
+        metrics.gauge("rocketmq_producer_connections", "Connected producers");
+        producers.forEach((client, count) -> metrics.value(
+                count, "language", client.get(0), "version", client.get(1), "protocol_type", client.get(2)));
+        metrics.gauge("rocketmq_consumer_connections", "Connected consumers");
+        for (ConsumerGroupView group : broker.membership().consumerGroups()) {
+            Map<List<String>, Integer> consumers = new HashMap<>();
+            group.members().forEach(member -> consumers.merge(client(member), 1, Integer::sum));
+            String mode = group.kind().fetch().name().toLowerCase(Locale.ROOT);
+            consumers.forEach((client, count) -> metrics.value(
+                    count,
+                    "consumer_group",
+                    group.name(),
+                    "language",
+                    client.get(0),
+                    "version",
+                    client.get(1),
+                    "protocol_type",
+                    client.get(2),
+                    "consume_mode",
+                    mode));
+        }
+        pollers(metrics);
+    }
+
+    private void pollers(MetricFamilies metrics) {
+        Map<List<String>, Integer> counts = new HashMap<>();
+        broker.membership()
+                .pollers()
+                .all()
+                .forEach(active -> counts.merge(
+                        List.of(active.poller().group(), active.poller().protocol()), 1, Integer::sum));
+        counts.forEach((labels, count) -> metrics.value(
+                count,
+                "consumer_group",
+                labels.get(0),
+                "language",
+                labels.get(1),
+                "version",
+                "0",
+                "protocol_type",
+                labels.get(1),
+                "consume_mode",
+                "lease"));
+    }
+
+    private static List<String> client(Member member) {
+        return List.of(
+                member.language().toLowerCase(Locale.ROOT),
+                Integer.toString(member.version()),
+                member.connection().protocol());
+    }
+
+    private void waiting(MetricFamilies metrics, ServerStats.Waiting waiting) {
+        metrics.gauge("rocketmq_timing_messages", "Scheduled messages that are not due yet");
+        waiting.timed().forEach((topic, count) -> metrics.value(count, "topic", topic));
+        metrics.gauge("rocketmq_half_messages", "Pending transactional messages")
+                .value(waiting.undecided());
+        metrics.gauge("ternmq_dead_letters", "Stored dead letters");
+        waiting.deadLetters().forEach((group, count) -> metrics.value(count, "consumer_group", group));
+        metrics.counter("rocketmq_send_to_dlq_messages", "Messages that became dead letters");
+        waiting.buried().forEach((group, count) -> metrics.value(count, "consumer_group", group));
+        Catalog catalog = broker.catalog();
+        metrics.gauge("rocketmq_topic_number", "Application topics")
+                .value(catalog.topics().stream()
+                        .filter(topic -> !Names.isSystemTopic(topic.name())
+                                && !topic.name().startsWith(SettingKey.MQTT))
+                        .count());
+        metrics.gauge("rocketmq_consumer_group_number", "Consumer groups")
+                .value(catalog.groups().size());
+    }
+
+    private static void storage(MetricFamilies metrics, ShardStats stats) {
+        metrics.gauge("rocketmq_storage_size_bytes", "Size of the log")
+                .value(
+                        stats.committedPosition() - stats.startPosition(),
+                        "storage_type",
+                        "local",
+                        "storage_medium",
+                        "disk");
+        metrics.counter("ternmq_log_damages", "Corrupt or unreadable ranges found in the log")
+                .value(stats.corruptionCount());
+        metrics.gauge("ternmq_waiting_consumers", "Consumer long polls waiting for a message")
+                .value(stats.waitingConsumers());
+        metrics.gauge("ternmq_waiting_commands", "Commands queued for the shard")
+                .value(stats.mailboxCount());
+        metrics.gauge("ternmq_writable", "1 while messages can be written")
+                .value(stats.stoppedReason() == null ? 1 : 0);
+    }
+
+    private static String isSystem(String topic) {
+        return Boolean.toString(Names.isSystemTopic(topic));
+    }
+
+    private static String isRetry(String topic) {
+        return Boolean.toString(Names.isRetryTopic(topic));
+    }
+}

@@ -1,0 +1,133 @@
+package io.ternmq.node.admin.local;
+
+import io.ternmq.admin.AccountAdmin;
+import io.ternmq.admin.AdminAreas;
+import io.ternmq.admin.AdminException;
+import io.ternmq.admin.AlertAdmin;
+import io.ternmq.admin.AuditAdmin;
+import io.ternmq.admin.ClusterAdmin;
+import io.ternmq.admin.DeadLetterAdmin;
+import io.ternmq.admin.DefinitionAdmin;
+import io.ternmq.admin.GroupAdmin;
+import io.ternmq.admin.JobAdmin;
+import io.ternmq.admin.KeyValueAdmin;
+import io.ternmq.admin.MemberAdmin;
+import io.ternmq.admin.MessageAdmin;
+import io.ternmq.admin.MonitorAdmin;
+import io.ternmq.admin.OffsetAdmin;
+import io.ternmq.admin.ScheduleAdmin;
+import io.ternmq.admin.TimerAdmin;
+import io.ternmq.admin.TopicAdmin;
+import io.ternmq.admin.TransactionAdmin;
+import io.ternmq.broker.admin.AdminService;
+import io.ternmq.broker.schedule.ScheduleService;
+import io.ternmq.node.LocalShard;
+
+/** The operations of one local shard for one principal, whose role was checked already. Admin threads only. */
+public final class LocalAdmin implements AdminAreas {
+    private final LocalShard shard;
+    private final AdminService service;
+    private final AdminSettings settings;
+    private final String process;
+
+    /** @param process distinguishes this node's process in metrics */
+    public LocalAdmin(LocalShard shard, AdminService service, AdminSettings settings, String process) {
+        this.shard = shard;
+        this.service = service;
+        this.settings = settings;
+        this.process = process;
+    }
+
+    @Override
+    public TopicAdmin topics() {
+        return service.topics();
+    }
+
+    @Override
+    public GroupAdmin groups() {
+        return service.groups();
+    }
+
+    @Override
+    public MemberAdmin members() {
+        return service.members();
+    }
+
+    @Override
+    public OffsetAdmin offsets() {
+        return service.offsets();
+    }
+
+    @Override
+    public MessageAdmin messages() {
+        return service.messages();
+    }
+
+    @Override
+    public DeadLetterAdmin deadLetters() {
+        return service.deadLetters();
+    }
+
+    @Override
+    public JobAdmin jobs() {
+        return service.jobs();
+    }
+
+    @Override
+    public TimerAdmin timers() {
+        return service.timers();
+    }
+
+    @Override
+    public TransactionAdmin transactions() {
+        return service.transactions();
+    }
+
+    @Override
+    public AccountAdmin accounts() {
+        return service.accounts();
+    }
+
+    @Override
+    public KeyValueAdmin keyValues() {
+        return service.keyValues();
+    }
+
+    @Override
+    public ScheduleAdmin schedules() {
+        return new ShardSchedules(ofMetadataShard("schedules", ScheduleService.class));
+    }
+
+    @Override
+    public AlertAdmin alerts() {
+        return ofMetadataShard("alerts", ShardAlerts.class);
+    }
+
+    @Override
+    public AuditAdmin audit() {
+        return new AuditReader(messages());
+    }
+
+    @Override
+    public DefinitionAdmin definitions() {
+        return new ShardDefinitions(service.definitions(), schedules(), shard.service(ShardAlerts.class));
+    }
+
+    @Override
+    public MonitorAdmin monitor() {
+        return new ShardMonitor(shard, service, settings, process);
+    }
+
+    @Override
+    public ClusterAdmin cluster() {
+        return new ShardCluster(shard);
+    }
+
+    private <S> S ofMetadataShard(String subject, Class<S> type) {
+        if (shard.number() != 0) {
+            throw AdminException.invalid(subject + ": not stored in this shard (expected: a request to "
+                    + shard.node().router().metadata().brokerName() + ")");
+        }
+        return shard.service(type);
+    }
+}

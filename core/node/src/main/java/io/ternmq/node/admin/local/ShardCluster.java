@@ -1,0 +1,75 @@
+package io.ternmq.node.admin.local;
+
+import io.ternmq.admin.AdminException;
+import io.ternmq.admin.ClusterAdmin;
+import io.ternmq.broker.admin.ShardAccess;
+import io.ternmq.broker.core.Broker;
+import io.ternmq.node.LocalShard;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The cluster as the leader of one shard sees it. Admin threads only. */
+final class ShardCluster implements ClusterAdmin {
+    /** A transfer closes the leader's connections, so the audit entry and the response go first. */
+    private static final long TRANSFER_DELAY_MS = 500;
+
+    private static final Logger LOG = LoggerFactory.getLogger(ShardCluster.class);
+
+    private final LocalShard shard;
+    private final Broker broker;
+
+    ShardCluster(LocalShard shard) {
+        this.shard = shard;
+        this.broker = shard.broker();
+    }
+
+    @Override
+    public List<NodeStatus> nodes() {
+        return ShardAccess.await(broker.cluster().nodes()).stream()
+                .map(node -> new NodeStatus(
+                        node.address(), node.role(), node.behind(), node.logBytes(), node.problem(), null, null))
+                .toList();
+    }
+
+    @Override
+    public NodeStatus transferLeadership(String address) {
+        List<NodeStatus> nodes = nodes();
+        NodeStatus target = nodes.stream()
+                .filter(node -> node.address().equals(address) && !node.role().equals("silent"))
+                .findFirst()
+                .orElseThrow(() -> AdminException.invalid("node: " + address + " (expected: a reachable node of "
+                        + nodes.stream().map(NodeStatus::address).toList() + ")"));
+        if (!target.role().equals("leader")) {
+            shard.node().internalCaller().callerLoop().later(TRANSFER_DELAY_MS, () -> transfer(address));
+        }
+        return target;
+    }
+
+    private void transfer(String address) {
+        var unused = broker.cluster().transferLeadership(address).whenComplete((done, failure) -> {
+            if (failure != null) {
+                LOG.warn("Leadership transfer to {} failed: {}", address, failure.getMessage());
+            }
+        });
+    }
+
+    @Override
+    public void removeNode(String address) {
+        boolean unused = ShardAccess.await(broker.cluster().remove(address).thenApply(done -> true));
+    }
+
+    @Override
+    public boolean offersWrites() {
+        return broker.writes().isOpen();
+    }
+
+    @Override
+    public void offerWrites(boolean offered) {
+        if (offered) {
+            broker.writes().open();
+        } else {
+            broker.writes().close();
+        }
+    }
+}

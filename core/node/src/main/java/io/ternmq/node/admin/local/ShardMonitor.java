@@ -1,0 +1,90 @@
+package io.ternmq.node.admin.local;
+
+import io.ternmq.admin.AlertMetric;
+import io.ternmq.admin.HistoryMetric;
+import io.ternmq.admin.MetricsSnapshot;
+import io.ternmq.admin.MonitorAdmin;
+import io.ternmq.admin.Reading;
+import io.ternmq.broker.admin.AdminService;
+import io.ternmq.broker.admin.Backlog;
+import io.ternmq.broker.admin.ServerStats;
+import io.ternmq.broker.core.Broker;
+import io.ternmq.node.LocalShard;
+import io.ternmq.node.admin.history.History;
+import io.ternmq.shard.ShardStats;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+
+/** The health, statistics and metrics of one shard. Admin threads only. */
+final class ShardMonitor implements MonitorAdmin {
+    private final LocalShard shard;
+    private final AdminService service;
+    private final AdminSettings settings;
+    private final String process;
+    private final Path directory;
+    private final ShardHealth health;
+
+    ShardMonitor(LocalShard shard, AdminService service, AdminSettings settings, String process) {
+        this.shard = shard;
+        this.service = service;
+        this.settings = settings;
+        this.process = process;
+        this.directory = settings.shardDirectory().apply(shard.number());
+        this.health =
+                new ShardHealth(shard.broker(), directory, settings.reserveBytes(), settings.isRemotelyReachable());
+    }
+
+    @Override
+    public Health health() {
+        return health.withWarnings();
+    }
+
+    @Override
+    public List<Attention> attention() {
+        return new AttentionList(health).list(service);
+    }
+
+    @Override
+    public Stats stats() {
+        Broker broker = shard.broker();
+        List<Backlog.Lag> lags = service.backlog().recent().lags();
+        ServerStats.Waiting waiting = service.serverStats().waiting();
+        ShardStats shardStats = service.serverStats().stats();
+        return new Stats(
+                broker.traffic().sentCount(),
+                broker.traffic().deliveredCount(),
+                broker.traffic().allSent().minute().messagesPerSecond(),
+                broker.traffic().allDelivered().minute().messagesPerSecond(),
+                service.topics().ofApplications().size(),
+                broker.catalog().groups().size(),
+                lags.stream().mapToLong(Backlog.Lag::messages).sum(),
+                lags.stream().mapToLong(Backlog.Lag::waitingMs).max().orElse(0) / 1_000,
+                waiting.deadLetters().values().stream()
+                        .mapToLong(Long::longValue)
+                        .sum(),
+                waiting.timed().values().stream().mapToLong(Long::longValue).sum(),
+                waiting.undecided(),
+                shardStats.committedPosition() - shardStats.startPosition());
+    }
+
+    @Override
+    public List<Point> history(HistoryMetric metric, String topic, String group, Duration span) {
+        return shard.service(History.class).points(metric, new History.Subject(topic, group), span);
+    }
+
+    @Override
+    public List<MetricsSnapshot> metrics() {
+        return List.of(new MetricsSnapshot(
+                shard.identity().brokerName(),
+                process,
+                new BrokerSeries(shard.broker()).read(service),
+                settings.processMetrics().get()));
+    }
+
+    @Override
+    public Reading reading(Set<AlertMetric> metrics) {
+        return new AlertSampler(shard.identity().brokerName(), shard.broker(), directory).read(service, metrics);
+    }
+}

@@ -1,0 +1,89 @@
+package io.ternmq.node.admin.merge;
+
+import io.ternmq.admin.AdminException;
+import io.ternmq.admin.DeadLetterAdmin;
+import io.ternmq.admin.JobAdmin;
+import io.ternmq.admin.Merges;
+import io.ternmq.admin.MessageAdmin;
+import io.ternmq.admin.MessageQuery;
+import io.ternmq.admin.Page;
+import io.ternmq.broker.admin.Jobs;
+import io.ternmq.node.ShardHandle;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** The dead letters of all shards. */
+record AllDeadLetters(ShardCalls calls, LongSupplier clockMs) implements DeadLetterAdmin {
+    @Override
+    public List<Summary> summaries() {
+        return Merges.byKey(calls.items(admin -> admin.deadLetters().summaries()), Summary::group, Summary::merge);
+    }
+
+    @Override
+    public Page<DeadLetter> list(
+            String group, boolean newestFirst, MessageQuery.Filter filter, Page.Request page, int bodyBytesMax) {
+        return new MessagePages<>(calls, DeadLetter::message, newestFirst)
+                .merge((admin, part) -> admin.deadLetters().list(group, newestFirst, filter, part, bodyBytesMax), page);
+    }
+
+    @Override
+    public Page<DeadLetter> search(@Nullable String group, MessageQuery.Filter filter, Page.Request page) {
+        return new MessagePages<>(calls, DeadLetter::message, true)
+                .merge((admin, part) -> admin.deadLetters().search(group, filter, part), page);
+    }
+
+    @Override
+    public DeadLetter get(String group, String id) {
+        return find(group, id).value();
+    }
+
+    @Override
+    public DeadLetter redrive(String group, String id, MessageAdmin.Edit edit) {
+        return calls.of(find(group, id).shard()).deadLetters().redrive(group, id, edit);
+    }
+
+    @Override
+    public JobAdmin.Job startRedrive(String group, Redrive redrive) {
+        long jobId = Jobs.clusterWideId(clockMs.getAsLong());
+        Map<ShardHandle, List<String>> ids = new LinkedHashMap<>();
+        for (String id : Objects.requireNonNullElse(redrive.ids(), List.<String>of())) {
+            ids.computeIfAbsent(shardOf(group, id), shard -> new ArrayList<>()).add(id);
+        }
+        List<ShardHandle> targets = ids.isEmpty() ? calls.shards() : List.copyOf(ids.keySet());
+        return calls
+                .successful(calls.each(
+                        targets,
+                        (shard, admin) -> admin.deadLetters()
+                                .startRedrive(group, new Redrive(ids.get(shard), redrive.perSecond(), jobId))))
+                .stream()
+                .map(ShardCalls.Part::value)
+                .reduce(JobAdmin.Job::merge)
+                .orElseThrow();
+    }
+
+    @Override
+    public Summary purge(String group) {
+        return calls.broadcast(admin -> admin.deadLetters().purge(group), Summary::merge);
+    }
+
+    private ShardCalls.Part<DeadLetter> find(String group, String id) {
+        return new AllMessages(calls).find(id, admin -> admin.deadLetters().get(group, id), DeadLetter::message);
+    }
+
+    /** An unknown id goes to the metadata shard, whose job reports it as a failure. */
+    private ShardHandle shardOf(String group, String id) {
+        try {
+            return find(group, id).shard();
+        } catch (AdminException rejection) {
+            if (rejection.kind() != AdminException.Kind.NOT_FOUND) {
+                throw rejection;
+            }
+            return calls.shards().get(0);
+        }
+    }
+}

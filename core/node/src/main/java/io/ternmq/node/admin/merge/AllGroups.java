@@ -1,0 +1,87 @@
+package io.ternmq.node.admin.merge;
+
+import io.ternmq.admin.AdminAreas;
+import io.ternmq.admin.GroupAdmin;
+import io.ternmq.admin.GroupView;
+import io.ternmq.admin.Merges;
+import io.ternmq.admin.Page;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.BiFunction;
+
+/** The groups of all shards. */
+final class AllGroups implements GroupAdmin {
+    private final ShardCalls calls;
+    private final Replicated<GroupView> groups;
+
+    AllGroups(ShardCalls calls) {
+        this.calls = calls;
+        this.groups = new Replicated<>(calls, GroupView::name, GroupView::merge);
+    }
+
+    @Override
+    public Page<GroupView> list(String text, Sort sort, Page.Request page) {
+        BiFunction<AdminAreas, Page.Request, Page<GroupView>> byName =
+                (admin, part) -> admin.groups().list(text, Sort.NAME, part);
+        return switch (sort) {
+            case NAME -> groups.byName(byName, page);
+            case LAG -> groups.byValue(byName, GroupView::lagMessages, page);
+        };
+    }
+
+    @Override
+    public GroupView get(String name) {
+        return calls.merged(admin -> admin.groups().get(name), GroupView::merge);
+    }
+
+    @Override
+    public List<LaneView> lanes(String name) {
+        return calls.items(admin -> admin.groups().lanes(name))
+                .distinct()
+                .sorted(Comparator.comparing(LaneView::topic).thenComparing(LaneView::lane))
+                .toList();
+    }
+
+    @Override
+    public GroupView put(String name, Change change) {
+        return groups.changed(
+                calls.metadata().groups().put(name, change),
+                admin -> admin.groups().settings(name),
+                admin -> admin.groups().get(name));
+    }
+
+    @Override
+    public GroupView delete(String name) {
+        GroupView deleted = calls.broadcast(admin -> admin.groups().delete(name), GroupView::merge);
+        awaitReplication(name);
+        return deleted;
+    }
+
+    @Override
+    public boolean remove(String name, boolean withOffsets) {
+        boolean existed = calls.broadcast(admin -> admin.groups().remove(name, withOffsets), Boolean::logicalOr);
+        awaitReplication(name);
+        return existed;
+    }
+
+    @Override
+    public Settings settings(String name) {
+        return calls.merged(admin -> admin.groups().settings(name), (first, other) -> first);
+    }
+
+    @Override
+    public List<Settings> allSettings() {
+        return Merges.byKey(
+                calls.items(admin -> admin.groups().allSettings()), Settings::name, (first, other) -> first);
+    }
+
+    @Override
+    public void replace(Settings settings) {
+        calls.metadata().groups().replace(settings);
+        awaitReplication(settings.name());
+    }
+
+    private void awaitReplication(String name) {
+        boolean unused = groups.awaitReplication(admin -> admin.groups().settings(name));
+    }
+}

@@ -1,0 +1,107 @@
+package io.ternmq.node.admin.merge;
+
+import io.ternmq.admin.AdminAreas;
+import io.ternmq.admin.MessageAdmin;
+import io.ternmq.admin.MessageQuery;
+import io.ternmq.admin.MessageTrace;
+import io.ternmq.admin.MessageView;
+import io.ternmq.admin.Page;
+import io.ternmq.admin.SentMessage;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** The messages of all shards. */
+record AllMessages(ShardCalls calls) implements MessageAdmin {
+    private static final Comparator<MessageView> OLDEST_FIRST = Comparator.comparing(MessageView::stored);
+
+    /** An offset id ends with a log position, which is not unique across shards, and starts with the broker's address. */
+    private static final int POSITION_CHARS = 16;
+
+    @Override
+    public Page<MessageView> browse(MessageQuery query, Page.Request page) {
+        if (query.offset() != null) {
+            throw calls.shardRequired();
+        }
+        return new MessagePages<MessageView>(calls, message -> message, query.newestFirst())
+                .merge((admin, part) -> admin.messages().browse(query, part), page);
+    }
+
+    @Override
+    public Tail tail(MessageQuery query, String cursor, int limit) {
+        List<String> cursors = MessagePages.split(cursor, calls.shards().size());
+        List<MessageView> items = new ArrayList<>();
+        for (var part : calls.successful(calls.each(
+                calls.shards(), (shard, admin) -> admin.messages().tail(query, cursors.get(shard.number()), limit)))) {
+            items.addAll(part.value().items());
+            cursors.set(part.shard().number(), part.value().cursor());
+        }
+        items.sort(OLDEST_FIRST);
+        return new Tail(items, String.join(MessagePages.SEPARATOR, cursors));
+    }
+
+    @Override
+    public MessageView get(String topic, String id) {
+        return find(id, admin -> admin.messages().get(topic, id), message -> message)
+                .value();
+    }
+
+    @Override
+    public List<MessageView> byKey(String topic, String key, int countMax, int bodyBytesMax) {
+        return newest(admin -> admin.messages().byKey(topic, key, countMax, bodyBytesMax), countMax);
+    }
+
+    @Override
+    public List<MessageView> search(String text, int countMax, int bodyBytesMax) {
+        return newest(admin -> admin.messages().search(text, countMax, bodyBytesMax), countMax);
+    }
+
+    @Override
+    public MessageTrace trace(String topic, String id) {
+        return shardOf(topic, id).messages().trace(topic, id);
+    }
+
+    @Override
+    public SentMessage resend(String topic, String id, Edit edit) {
+        return shardOf(topic, id).messages().resend(topic, id, edit);
+    }
+
+    private List<MessageView> newest(Function<AdminAreas, List<MessageView>> search, int countMax) {
+        return calls.items(search)
+                .sorted(OLDEST_FIRST.reversed())
+                .limit(countMax)
+                .toList();
+    }
+
+    AdminAreas shardOf(String topic, String id) {
+        return calls.of(find(id, admin -> admin.messages().get(topic, id), message -> message)
+                .shard());
+    }
+
+    /** Returns the result of the shard that has the message, or throws if none has it or one might. */
+    <T> ShardCalls.Part<T> find(String id, Function<AdminAreas, T> lookup, Function<T, MessageView> message) {
+        List<ShardCalls.Part<T>> parts = calls.each(lookup);
+        for (ShardCalls.Part<T> part : parts) {
+            if (part.isSuccess() && hasId(message.apply(part.value()), id)) {
+                return part;
+            }
+        }
+        return Stream.concat(
+                        parts.stream().filter(ShardCalls.Part::isUnreachable),
+                        parts.stream().filter(part -> !part.isSuccess()))
+                .findFirst()
+                .<ShardCalls.Part<T>>map(part -> {
+                    throw part.failure();
+                })
+                .orElse(parts.get(0));
+    }
+
+    private static boolean hasId(MessageView message, String id) {
+        String offsetId = message.offsetId();
+        return message.id().equals(id)
+                || (id.length() == offsetId.length()
+                        && id.regionMatches(true, 0, offsetId, 0, offsetId.length() - POSITION_CHARS));
+    }
+}

@@ -1,0 +1,53 @@
+package io.ternmq.node.admin.merge;
+
+import io.ternmq.admin.ClusterAdmin;
+import io.ternmq.admin.Merges;
+import io.ternmq.node.ShardHandle;
+import java.util.List;
+
+/** The nodes of all shards. Each is listed once, with the shards that it replicates and leads. */
+record AllNodes(ShardCalls calls, int portsApart) implements ClusterAdmin {
+    @Override
+    public List<NodeStatus> nodes() {
+        return Merges.byKey(
+                calls.successful(calls.each(admin -> admin.cluster().nodes())).stream()
+                        .flatMap(part -> part.value().stream().map(node -> inShard(node, part.shard()))),
+                NodeStatus::address,
+                NodeStatus::merge);
+    }
+
+    @Override
+    public NodeStatus transferLeadership(String address) {
+        return calls.metadata().cluster().transferLeadership(address);
+    }
+
+    @Override
+    public void removeNode(String address) {
+        calls.metadata().cluster().removeNode(address);
+    }
+
+    @Override
+    public boolean offersWrites() {
+        return calls.merged(admin -> admin.cluster().offersWrites(), Boolean::logicalOr);
+    }
+
+    @Override
+    public void offerWrites(boolean offered) {
+        calls.broadcast(admin -> admin.cluster().offerWrites(offered));
+    }
+
+    /** A node serves each shard on a separate port, and is known by that of the metadata shard. */
+    private NodeStatus inShard(NodeStatus node, ShardHandle shard) {
+        int colon = node.address().lastIndexOf(':') + 1;
+        int port = Integer.parseInt(node.address().substring(colon)) - shard.number() * portsApart;
+        List<String> name = List.of(shard.brokerName());
+        return new NodeStatus(
+                node.address().substring(0, colon) + port,
+                node.role(),
+                node.behind(),
+                node.logBytes(),
+                node.problem(),
+                node.role().equals("copies") ? List.of() : name,
+                node.role().equals("leader") ? name : List.of());
+    }
+}

@@ -1,0 +1,53 @@
+package io.ternmq.node.admin.merge;
+
+import io.ternmq.admin.AdminAreas;
+import io.ternmq.admin.OffsetAdmin;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The offsets in all shards. Each shard numbers its partitions itself. */
+record AllOffsets(ShardCalls calls) implements OffsetAdmin {
+    @Override
+    public Reset preview(String group, Target target) {
+        return reset(target, admin -> admin.offsets().preview(group, target));
+    }
+
+    @Override
+    public Reset reset(String group, Target target) {
+        return reset(target, admin -> admin.offsets().reset(group, target));
+    }
+
+    @Override
+    public Reset forceReset(String group, Target target, boolean maySkip) {
+        return reset(target, admin -> admin.offsets().forceReset(group, target, maySkip));
+    }
+
+    @Override
+    public void copy(String group, String source, @Nullable String topic) {
+        calls.broadcast(admin -> admin.offsets().copy(group, source, topic));
+    }
+
+    @Override
+    public List<Given> inFlight(String group, int countMax) {
+        return calls.items(admin -> admin.offsets().inFlight(group, countMax))
+                .sorted(Comparator.comparing(given -> Objects.requireNonNullElse(given.since(), Instant.MAX)))
+                .limit(countMax)
+                .toList();
+    }
+
+    @Override
+    public void skip(String group, String topic, int partition, long offset) {
+        throw calls.shardRequired();
+    }
+
+    private Reset reset(Target target, Function<AdminAreas, Reset> reset) {
+        if (target.partition() != null) {
+            throw calls.shardRequired();
+        }
+        return calls.broadcast(reset, Reset::merge);
+    }
+}

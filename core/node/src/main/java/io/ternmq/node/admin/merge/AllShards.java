@@ -1,0 +1,121 @@
+package io.ternmq.node.admin.merge;
+
+import io.ternmq.admin.AccountAdmin;
+import io.ternmq.admin.AdminAreas;
+import io.ternmq.admin.AlertAdmin;
+import io.ternmq.admin.AuditAdmin;
+import io.ternmq.admin.ClusterAdmin;
+import io.ternmq.admin.DeadLetterAdmin;
+import io.ternmq.admin.DefinitionAdmin;
+import io.ternmq.admin.GroupAdmin;
+import io.ternmq.admin.JobAdmin;
+import io.ternmq.admin.KeyValueAdmin;
+import io.ternmq.admin.MemberAdmin;
+import io.ternmq.admin.MessageAdmin;
+import io.ternmq.admin.MonitorAdmin;
+import io.ternmq.admin.OffsetAdmin;
+import io.ternmq.admin.ScheduleAdmin;
+import io.ternmq.admin.TimerAdmin;
+import io.ternmq.admin.TopicAdmin;
+import io.ternmq.admin.TransactionAdmin;
+import io.ternmq.node.admin.local.AuditReader;
+import java.util.function.LongSupplier;
+
+/** Presents several shards as one queue. What exists once in a cluster is in the metadata shard. */
+public final class AllShards implements AdminAreas {
+    private final ShardCalls calls;
+    private final LongSupplier clockMs;
+    private final int portsApart;
+
+    /** @param portsApart the distance between the ports of consecutive shards */
+    public AllShards(ShardCalls calls, LongSupplier clockMs, int portsApart) {
+        this.calls = calls;
+        this.clockMs = clockMs;
+        this.portsApart = portsApart;
+    }
+
+    @Override
+    public TopicAdmin topics() {
+        return new AllTopics(calls);
+    }
+
+    @Override
+    public GroupAdmin groups() {
+        return new AllGroups(calls);
+    }
+
+    @Override
+    public MemberAdmin members() {
+        return new AllMembers(calls);
+    }
+
+    @Override
+    public OffsetAdmin offsets() {
+        return new AllOffsets(calls);
+    }
+
+    @Override
+    public MessageAdmin messages() {
+        return new AllMessages(calls);
+    }
+
+    @Override
+    public DeadLetterAdmin deadLetters() {
+        return new AllDeadLetters(calls, clockMs);
+    }
+
+    @Override
+    public JobAdmin jobs() {
+        return new AllJobs(calls);
+    }
+
+    @Override
+    public TimerAdmin timers() {
+        return new AllTimers(calls);
+    }
+
+    @Override
+    public TransactionAdmin transactions() {
+        return new AllTransactions(calls);
+    }
+
+    @Override
+    public AccountAdmin accounts() {
+        return calls.metadata().accounts();
+    }
+
+    @Override
+    public KeyValueAdmin keyValues() {
+        return calls.metadata().keyValues();
+    }
+
+    @Override
+    public ScheduleAdmin schedules() {
+        return calls.metadata().schedules();
+    }
+
+    @Override
+    public AlertAdmin alerts() {
+        return calls.metadata().alerts();
+    }
+
+    @Override
+    public AuditAdmin audit() {
+        return new AuditReader(messages());
+    }
+
+    @Override
+    public DefinitionAdmin definitions() {
+        return calls.metadata().definitions();
+    }
+
+    @Override
+    public MonitorAdmin monitor() {
+        return new AllMonitors(calls);
+    }
+
+    @Override
+    public ClusterAdmin cluster() {
+        return new AllNodes(calls, portsApart);
+    }
+}

@@ -1,0 +1,55 @@
+package io.ternmq.node.admin.merge;
+
+import io.ternmq.admin.TimerAdmin;
+import io.ternmq.shard.timer.RecallHandle;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** The timed messages of all shards. */
+record AllTimers(ShardCalls calls) implements TimerAdmin {
+    @Override
+    public Map<String, Long> counts() {
+        Map<String, Long> counts = new TreeMap<>();
+        calls.all(admin -> admin.timers().counts())
+                .forEach(part -> part.forEach((topic, count) -> counts.merge(topic, count, Long::sum)));
+        return counts;
+    }
+
+    @Override
+    public Listing next(String topic, String id, int countMax) {
+        List<Listing> parts =
+                calls.all(admin -> admin.timers().next(topic, id, countMax)).toList();
+        return new Listing(
+                parts.stream()
+                        .flatMap(part -> part.messages().stream())
+                        .sorted(Comparator.comparing(TimedMessage::deliverAt))
+                        .limit(countMax)
+                        .toList(),
+                parts.stream().allMatch(Listing::complete));
+    }
+
+    @Override
+    public void cancel(String handle) {
+        shardOf(handle).cancel(handle);
+    }
+
+    @Override
+    public void move(String handle, @Nullable Instant deliverAt) {
+        shardOf(handle).move(handle, deliverAt);
+    }
+
+    /** A malformed handle goes to the metadata shard, which rejects it. */
+    private TimerAdmin shardOf(String handle) {
+        RecallHandle decoded = RecallHandle.decode(handle);
+        return calls.shards().stream()
+                .filter(shard -> decoded != null && shard.brokerName().equals(decoded.brokerName()))
+                .findFirst()
+                .map(calls::of)
+                .orElseGet(calls::metadata)
+                .timers();
+    }
+}

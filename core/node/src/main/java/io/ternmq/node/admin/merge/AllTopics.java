@@ -1,0 +1,135 @@
+package io.ternmq.node.admin.merge;
+
+import io.ternmq.admin.AdminAreas;
+import io.ternmq.admin.AdminException;
+import io.ternmq.admin.Merges;
+import io.ternmq.admin.Page;
+import io.ternmq.admin.PartitionView;
+import io.ternmq.admin.TopicAdmin;
+import io.ternmq.admin.TopicView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BiFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The topics of all shards. */
+final class AllTopics implements TopicAdmin {
+    /** A shard number and that shard's cursor. */
+    private static final Pattern PARTITION_CURSOR = Pattern.compile("(\\d{1,3})~(.*)");
+
+    private final ShardCalls calls;
+    private final Replicated<TopicView> topics;
+
+    AllTopics(ShardCalls calls) {
+        this.calls = calls;
+        this.topics = new Replicated<>(calls, TopicView::name, TopicView::merge);
+    }
+
+    @Override
+    public Page<TopicView> list(Selection selection, Sort sort, Page.Request page) {
+        BiFunction<AdminAreas, Page.Request, Page<TopicView>> byName =
+                (admin, part) -> admin.topics().list(selection, Sort.NAME, part);
+        return switch (sort) {
+            case NAME -> topics.byName(byName, page);
+            case RATE -> topics.byValue(byName, TopicView::sentPerSecond, page);
+            case MESSAGES -> topics.byValue(byName, TopicView::messages, page);
+            case WAITING -> topics.byValue(byName, TopicView::waiting, page);
+        };
+    }
+
+    @Override
+    public TopicView get(String name) {
+        return calls.merged(admin -> admin.topics().get(name), TopicView::merge);
+    }
+
+    @Override
+    public Page<PartitionView> partitions(String name, Page.Request page) {
+        Matcher start = PARTITION_CURSOR.matcher(page.after().isEmpty() ? "0~" : page.after());
+        if (!start.matches()
+                || Integer.parseInt(start.group(1)) >= calls.shards().size()) {
+            throw AdminException.invalidCursor(page.after());
+        }
+        int number = Integer.parseInt(start.group(1));
+        String cursor = start.group(2);
+        List<PartitionView> items = new ArrayList<>();
+        List<ShardCalls.Part<Page<PartitionView>>> parts = new ArrayList<>();
+        while (number < calls.shards().size() && items.size() < page.limit()) {
+            Page.Request rest = new Page.Request(cursor, page.limit() - items.size());
+            var part = calls.each(
+                            List.of(calls.shards().get(number)),
+                            (shard, admin) -> admin.topics().partitions(name, rest))
+                    .get(0);
+            parts.add(part);
+            Page<PartitionView> found = part.isSuccess() ? part.value() : new Page<>(List.of(), null);
+            items.addAll(found.items());
+            cursor = Objects.requireNonNullElse(found.next(), "");
+            number += cursor.isEmpty() ? 1 : 0;
+        }
+        var unused = calls.successful(parts);
+        return new Page<>(items, number < calls.shards().size() ? number + "~" + cursor : null);
+    }
+
+    @Override
+    public List<TopicGroup> groups(String name) {
+        return Merges.byKey(calls.items(admin -> admin.topics().groups(name)), TopicGroup::group, TopicGroup::merge);
+    }
+
+    @Override
+    public TopicView create(String name, Change change) {
+        return changed(calls.metadata().topics().create(name, change));
+    }
+
+    @Override
+    public TopicView put(String name, Change change) {
+        return changed(calls.metadata().topics().put(name, change));
+    }
+
+    @Override
+    public TopicView update(String name, Change change) {
+        return changed(calls.metadata().topics().update(name, change));
+    }
+
+    @Override
+    public TopicView delete(String name) {
+        TopicView deleted = calls.broadcast(admin -> admin.topics().delete(name), TopicView::merge);
+        awaitReplication(name);
+        return deleted;
+    }
+
+    @Override
+    public boolean remove(String name) {
+        boolean existed = calls.broadcast(admin -> admin.topics().remove(name), Boolean::logicalOr);
+        awaitReplication(name);
+        return existed;
+    }
+
+    @Override
+    public Settings settings(String name) {
+        return calls.merged(admin -> admin.topics().settings(name), (first, other) -> first);
+    }
+
+    @Override
+    public List<Settings> allSettings() {
+        return Merges.byKey(
+                calls.items(admin -> admin.topics().allSettings()), Settings::name, (first, other) -> first);
+    }
+
+    @Override
+    public void replace(Settings settings) {
+        calls.metadata().topics().replace(settings);
+        awaitReplication(settings.name());
+    }
+
+    private TopicView changed(TopicView topic) {
+        return topics.changed(
+                topic,
+                admin -> admin.topics().settings(topic.name()),
+                admin -> admin.topics().get(topic.name()));
+    }
+
+    private void awaitReplication(String name) {
+        boolean unused = topics.awaitReplication(admin -> admin.topics().settings(name));
+    }
+}

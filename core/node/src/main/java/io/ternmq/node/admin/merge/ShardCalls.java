@@ -1,0 +1,195 @@
+package io.ternmq.node.admin.merge;
+
+import io.ternmq.admin.AdminAreas;
+import io.ternmq.admin.AdminCall;
+import io.ternmq.admin.AdminException;
+import io.ternmq.admin.ForwardingAdmin;
+import io.ternmq.admin.Merges;
+import io.ternmq.node.ShardHandle;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BiFunction;
+import java.util.function.BinaryOperator;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Calls shards on behalf of one caller, and remembers those that results leave out. Not thread-safe. */
+public final class ShardCalls {
+    private final List<ShardHandle> shards;
+    private final Starter starter;
+    private final Set<ShardHandle> missing = new TreeSet<>(Comparator.comparingInt(ShardHandle::number));
+
+    /** Starts a call at a shard. */
+    public interface Starter {
+        /** Returns a supplier that blocks for the result, and throws {@link AdminException} if there is none. */
+        Supplier<@Nullable Object> start(ShardHandle shard, AdminCall call);
+    }
+
+    /** A shard's result or rejection. */
+    record Part<T>(
+            ShardHandle shard, @Nullable T result, @Nullable AdminException rejection) {
+        boolean isSuccess() {
+            return rejection == null;
+        }
+
+        boolean isUnreachable() {
+            return rejection != null
+                    && (rejection.code().equals(AdminException.SHARD_UNREACHABLE)
+                            || rejection.code().equals("stopped"));
+        }
+
+        boolean isNotFound() {
+            return rejection != null && rejection.kind() == AdminException.Kind.NOT_FOUND;
+        }
+
+        T value() {
+            return Objects.requireNonNull(result);
+        }
+
+        AdminException failure() {
+            return Objects.requireNonNull(rejection);
+        }
+    }
+
+    public ShardCalls(List<ShardHandle> shards, Starter starter) {
+        this.shards = shards;
+        this.starter = starter;
+    }
+
+    public List<String> missing() {
+        return missing.stream().map(ShardHandle::brokerName).toList();
+    }
+
+    void addMissing(ShardHandle shard) {
+        missing.add(shard);
+    }
+
+    List<ShardHandle> shards() {
+        return shards;
+    }
+
+    public AdminAreas metadata() {
+        return of(shards.get(0));
+    }
+
+    public AdminAreas of(ShardHandle shard) {
+        return new ForwardingAdmin() {
+            @Override
+            protected @Nullable Object invoke(AdminCall call) {
+                return starter.start(shard, call).get();
+            }
+        };
+    }
+
+    /** Calls the shards at the same time. The function must call exactly one operation and return its result. */
+    @SuppressWarnings("unchecked")
+    <T> List<Part<T>> each(List<ShardHandle> targets, BiFunction<ShardHandle, AdminAreas, T> operation) {
+        List<Supplier<@Nullable Object>> started = targets.stream()
+                .map(shard -> starter.start(shard, AdminCall.of(admin -> operation.apply(shard, admin))))
+                .toList();
+        List<Part<T>> parts = new ArrayList<>();
+        for (int i = 0; i < targets.size(); i++) {
+            try {
+                parts.add(new Part<>(targets.get(i), (T) started.get(i).get(), null));
+            } catch (AdminException rejection) {
+                parts.add(new Part<>(targets.get(i), null, rejection));
+            }
+        }
+        return parts;
+    }
+
+    <T> List<Part<T>> each(Function<AdminAreas, T> operation) {
+        return each(shards, (shard, admin) -> operation.apply(admin));
+    }
+
+    /**
+     * Returns the successful parts, at least one. Throws the first rejection, except that a shard which is unreachable
+     * or lacks the resource counts only if no shard succeeded.
+     */
+    <T> List<Part<T>> successful(List<Part<T>> parts) {
+        for (Part<T> part : parts) {
+            if (!part.isSuccess() && !part.isUnreachable() && !part.isNotFound()) {
+                throw part.failure();
+            }
+        }
+        List<Part<T>> successful = parts.stream().filter(Part::isSuccess).toList();
+        if (successful.isEmpty()) {
+            throw parts.stream()
+                    .filter(Part::isUnreachable)
+                    .findFirst()
+                    .orElse(parts.get(0))
+                    .failure();
+        }
+        parts.stream().filter(Part::isUnreachable).forEach(part -> missing.add(part.shard));
+        return successful;
+    }
+
+    /** Returns the results of all shards, as {@link #successful} selects them. */
+    <T> Stream<T> all(Function<AdminAreas, T> operation) {
+        return successful(each(operation)).stream().map(Part::value);
+    }
+
+    <T> T merged(Function<AdminAreas, T> operation, BinaryOperator<T> merge) {
+        return all(operation).reduce(merge).orElseThrow();
+    }
+
+    <T> Stream<T> items(Function<AdminAreas, List<T>> operation) {
+        return all(operation).flatMap(List::stream);
+    }
+
+    /** Applies a change that every shard makes itself, and merges the results. */
+    <T> T broadcast(Function<AdminAreas, T> change, BinaryOperator<T> merge) {
+        return applyEverywhere(change).stream().map(Part::value).reduce(merge).orElseThrow();
+    }
+
+    void broadcast(Consumer<AdminAreas> change) {
+        var unused = applyEverywhere(admin -> {
+            change.accept(admin);
+            return true;
+        });
+    }
+
+    /** The metadata shard goes last, because the others replicate topics and groups from it. */
+    private <T> List<Part<T>> applyEverywhere(Function<AdminAreas, T> change) {
+        List<Part<T>> parts = each(shards.subList(1, shards.size()), (shard, admin) -> change.apply(admin));
+        requireApplied(parts);
+        parts = Merges.concat(each(shards.subList(0, 1), (shard, admin) -> change.apply(admin)), parts);
+        requireApplied(parts);
+        return successful(parts);
+    }
+
+    /** A shard that lacks the resource has nothing to change. */
+    private static <T> void requireApplied(List<Part<T>> parts) {
+        String applied = parts.stream()
+                .filter(Part::isSuccess)
+                .map(part -> part.shard.brokerName())
+                .collect(Collectors.joining(", "));
+        for (Part<T> part : parts) {
+            if (!part.isSuccess() && !part.isNotFound()) {
+                AdminException failure = part.failure();
+                String name = part.shard.brokerName() + ": ";
+                throw applied.isEmpty()
+                        ? failure
+                        : new AdminException(
+                                failure.kind(),
+                                AdminException.PARTLY_DONE,
+                                (failure.detail().startsWith(name) ? "" : name) + failure.detail() + " (applied by "
+                                        + applied + ")");
+            }
+        }
+    }
+
+    /** Returns the rejection of an operation that concerns one shard but does not say which. */
+    AdminException shardRequired() {
+        return AdminException.invalid("broker: missing (expected: one of "
+                + shards.stream().map(ShardHandle::brokerName).collect(Collectors.joining(", ")) + ")");
+    }
+}

@@ -1,0 +1,308 @@
+package io.ternmq.node.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ternmq.admin.AccountAdmin;
+import io.ternmq.admin.AccountChange;
+import io.ternmq.admin.AdminException;
+import io.ternmq.admin.AuditAdmin;
+import io.ternmq.admin.MessageAdmin;
+import io.ternmq.admin.MessageQuery;
+import io.ternmq.admin.MessageView;
+import io.ternmq.admin.Page;
+import io.ternmq.admin.Role;
+import io.ternmq.admin.ServerAdmin;
+import io.ternmq.admin.TimerAdmin;
+import io.ternmq.admin.TopicAdmin;
+import io.ternmq.broker.account.AccessMode;
+import io.ternmq.broker.account.PasswordHashing;
+import io.ternmq.broker.account.Principal;
+import io.ternmq.broker.account.SecretKeys;
+import io.ternmq.broker.admin.AdminExecutor;
+import io.ternmq.broker.admin.MetadataReplicator;
+import io.ternmq.broker.admin.MetadataShardView;
+import io.ternmq.broker.core.Broker;
+import io.ternmq.broker.core.CreationRules;
+import io.ternmq.broker.core.PeerShard;
+import io.ternmq.broker.member.Membership;
+import io.ternmq.broker.request.CommittedReplies;
+import io.ternmq.log.LogSettings;
+import io.ternmq.log.storage.FaultyDisk;
+import io.ternmq.node.LocalShard;
+import io.ternmq.node.Node;
+import io.ternmq.node.ShardHandle;
+import io.ternmq.node.ShardIdentity;
+import io.ternmq.node.ShardRouter;
+import io.ternmq.node.admin.local.AdminSettings;
+import io.ternmq.protocol.message.HostAddress;
+import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.shard.Shard;
+import io.ternmq.shard.ShardListener;
+import io.ternmq.shard.ShardSettings;
+import io.ternmq.shard.catalog.Catalog;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Real shards, administered from the node that leads them and from a node that leads none. */
+class NodeAdminTest {
+    private static final HostAddress HOST = HostAddress.of(new byte[] {127, 0, 0, 1}, 10_911);
+    private static final TopicAdmin.Change TWO_PARTITIONS = new TopicAdmin.Change(2, null, null, null, null, null);
+    private static final Page.Request ALL = Page.Request.first(Page.LIMIT_MAX);
+
+    @TempDir
+    private Path directory;
+
+    private final List<Broker> brokers = new ArrayList<>();
+    private final ArrayDeque<Runnable> closers = new ArrayDeque<>();
+    private final List<LocalShard> led = new ArrayList<>();
+    private Node node;
+    private NodeAdmin admin;
+
+    @AfterEach
+    void close() {
+        closers.forEach(Runnable::run);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, false", "1, true", "3, false", "3, true"})
+    void pagesHaveEachMessageOnceAndInOrder(int shards, boolean isRemote) throws IOException {
+        start(shards, isRemote);
+        List<String> sent = fill(11);
+        assertThat(owner().topics().get("orders").messages()).isEqualTo(sent.size());
+        for (boolean newestFirst : new boolean[] {true, false}) {
+            for (int limit : new int[] {1, 4, 11, 100}) {
+                var query =
+                        new MessageQuery("orders", null, newestFirst, null, null, null, MessageQuery.Filter.ALL, 100);
+                List<MessageView> seen = pages(page -> owner().messages().browse(query, page), limit);
+                assertThat(seen)
+                        .extracting(message -> new String(message.body(), StandardCharsets.UTF_8))
+                        .containsExactlyInAnyOrderElementsOf(sent);
+                Comparator<MessageView> oldestFirst = Comparator.comparing(MessageView::stored);
+                assertThat(seen).isSortedAccordingTo(newestFirst ? oldestFirst.reversed() : oldestFirst);
+            }
+        }
+        assertThat(pages(page -> owner().topics().partitions("orders", page), 3))
+                .hasSize(2 * shards)
+                .doesNotHaveDuplicates();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, false", "1, true", "3, false", "3, true"})
+    void aChangeIsAuditedOnceAndSoIsItsRefusal(int shards, boolean isRemote) throws IOException {
+        start(shards, isRemote);
+        owner().topics().create("orders", TWO_PARTITIONS);
+        owner().accounts()
+                .put(
+                        "root",
+                        new AccountChange(Role.ADMIN, null, "a good password", null, null),
+                        AccountAdmin.Mode.CREATE);
+        owner().accounts().put("eve", new AccountChange(Role.READER, null, null, null, null), AccountAdmin.Mode.CREATE);
+        ServerAdmin eve = admin.as(new AdminCaller(node.authentication().currentPrincipal("eve"), HOST, "eve"));
+        assertThat(eve.topics().get("orders").partitions()).isEqualTo(2);
+        assertRejected(() -> eve.topics().delete("orders"), "not-permitted");
+        assertRejected(() -> eve.shard("broker-0").cluster().offerWrites(false), "not-permitted");
+        ServerAdmin stranger = admin.as(new AdminCaller(Principal.UNAUTHENTICATED, HOST, "stranger"));
+        assertRejected(() -> stranger.topics().delete("orders"), "unauthenticated");
+        assertRejected(() -> stranger.monitor().health(), "unauthenticated");
+        owner().topics().delete("orders");
+
+        assertThat(owner().audit().list(null, ALL).items())
+                .extracting(entry -> entry.json()
+                        .replaceAll(
+                                ".*who\":\"(.*?)\",\"action\":\"(.*?)\",\"subject\":\"(.*?)\".*outcome\":\"(\\w+).*",
+                                "$1 $2 $3 $4"))
+                .containsExactly(
+                        "owner topic delete orders done",
+                        "eve server writes  refused",
+                        "eve topic delete orders refused",
+                        "owner user put eve done",
+                        "owner user put root done",
+                        "owner topic create orders done");
+        assertThat(owner().audit().list("a good password", ALL).items()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, false", "3, true"})
+    void movingATimerToItsOwnTimeKeepsIt(int shards, boolean isRemote) throws IOException {
+        start(shards, isRemote);
+        fill(1);
+        Instant due = Instant.ofEpochMilli(node.timeMs()).plus(Duration.ofHours(1));
+        MessageView last = owner().messages()
+                .browse(new MessageQuery("orders", null, true, null, null, null, MessageQuery.Filter.ALL, 100), ALL)
+                .items()
+                .get(0);
+        owner().messages()
+                .resend(
+                        "orders",
+                        last.id(),
+                        new MessageAdmin.Edit(
+                                null, null, Map.of(PropertyNames.TIMER_DELIVER_MS, "" + due.toEpochMilli())));
+        for (Instant to : List.of(due, due.plusSeconds(60))) {
+            owner().timers()
+                    .move(owner().timers().next("", "", 10).messages().get(0).handle(), to);
+            assertThat(owner().timers().next("", "", 10).messages())
+                    .extracting(TimerAdmin.TimedMessage::deliverAt)
+                    .containsExactly(to);
+        }
+    }
+
+    @Test
+    void aShardWithoutALeaderIsNamedAsMissing() throws IOException {
+        start(3, true);
+        fill(2);
+        node.router().shard(1).follow(null);
+        ServerAdmin owner = owner();
+        assertThat(owner.topics().get("orders").messages()).isEqualTo(4);
+        assertThat(owner.missingShards()).containsExactly("broker-1");
+        assertThat(owner.monitor().health().reasons())
+                .singleElement()
+                .asString()
+                .startsWith("broker-1: ");
+        assertRejected(() -> owner.messages().get("orders", "unknown"), AdminException.SHARD_UNREACHABLE);
+        assertRejected(() -> owner.topics().delete("orders"), AdminException.PARTLY_DONE);
+        assertThat(owner.shard("broker-0").topics().get("orders").messages())
+                .as("the metadata shard goes last")
+                .isEqualTo(2);
+    }
+
+    private static void assertRejected(Runnable call, String code) {
+        assertThatThrownBy(call::run)
+                .isInstanceOfSatisfying(
+                        AdminException.class,
+                        rejection -> assertThat(rejection.code()).isEqualTo(code));
+    }
+
+    private static <T> List<T> pages(Function<Page.Request, Page<T>> read, int limit) {
+        List<T> all = new ArrayList<>();
+        for (String cursor = ""; cursor != null; ) {
+            Page<T> page = read.apply(new Page.Request(cursor, limit));
+            assertThat(page.items()).hasSizeLessThanOrEqualTo(limit);
+            all.addAll(page.items());
+            cursor = page.next();
+        }
+        return all;
+    }
+
+    private ServerAdmin owner() {
+        return admin.as(AdminCaller.OWNER);
+    }
+
+    /** Stores messages in each shard, as edited copies of one of its audit entries, and returns their bodies. */
+    private List<String> fill(int each) {
+        owner().topics().create("orders", TWO_PARTITIONS);
+        led.forEach(new AuditRequest("seed", "seed", "test", Map.of())::appendTo);
+        List<String> bodies = new ArrayList<>();
+        for (int i = 0; i < each; i++) {
+            for (String broker : owner().shards()) {
+                MessageAdmin messages = owner().shard(broker).messages();
+                String seed =
+                        messages.byKey(AuditAdmin.TOPIC, "seed", 1, 0).get(0).id();
+                String body = broker + " " + i;
+                messages.resend(
+                        AuditAdmin.TOPIC,
+                        seed,
+                        new MessageAdmin.Edit("orders", body.getBytes(StandardCharsets.UTF_8), null));
+                bodies.add(body);
+            }
+        }
+        return bodies;
+    }
+
+    private void start(int shards, boolean isRemote) throws IOException {
+        for (int number = 0; number < shards; number++) {
+            brokers.add(open(number, shards));
+        }
+        brokers.get(0).authentication().configure(AccessMode.AUTO, SecretKeys.NONE, new PlainHashing());
+        admin = start(IntStream.range(0, shards)
+                .mapToObj(number -> ShardHandle.unreplicated(number, "broker-" + number))
+                .toList());
+        for (int number = 0; number < shards; number++) {
+            var host = HostAddress.of(new byte[] {127, 0, 0, 1}, HOST.port() + 10 * number);
+            led.add(node.lead(
+                    number,
+                    brokers.get(number),
+                    new ShardIdentity("c", "broker-" + number, host.toString(), host, new CreationRules(true, true))));
+        }
+        for (LocalShard shard : led.subList(1, shards)) {
+            shard.service(AdminExecutor.class).schedulePeriodic(20, new MetadataReplicator(new MetadataShardView() {
+                @Override
+                public Catalog catalog() {
+                    return brokers.get(0).catalog();
+                }
+
+                @Override
+                public long position() {
+                    return brokers.get(0).stats().committedPosition();
+                }
+            })::work);
+        }
+        if (isRemote) {
+            admin = start(IntStream.range(0, shards)
+                    .mapToObj(
+                            number -> ShardHandle.replicated(number, "broker-" + number, brokers.get(number)::catalog))
+                    .toList());
+            led.forEach(shard -> node.router().shard(shard.number()).follow(shard));
+        }
+    }
+
+    private NodeAdmin start(List<ShardHandle> handles) {
+        Broker first = brokers.get(0);
+        node = new Node(
+                new ShardRouter(handles), first.authentication(), first.memory(), first.readers(), first.clock());
+        NodeAdmin started = new NodeAdmin(node, new AdminSettings(number -> directory, 0, false, false, 10, List::of));
+        closers.push(node::close);
+        closers.push(started::close);
+        return started;
+    }
+
+    private Broker open(int number, int shards) throws IOException {
+        CommittedReplies replies = new CommittedReplies();
+        Shard shard = Shard.open(
+                ShardSettings.of(LogSettings.defaults().withSizes(1 << 20, 16_384, 4_096), ShardSettings.Flush.ASYNC),
+                new FaultyDisk(number).root(),
+                System::currentTimeMillis,
+                System::nanoTime,
+                new ShardListener() {
+                    @Override
+                    public void batchCompleted() {
+                        replies.flush();
+                    }
+                });
+        shard.start();
+        Broker broker = new Broker(shard, new Membership(System::nanoTime), replies, System::currentTimeMillis);
+        if (shards > 1) {
+            broker.setPeerShards(() -> List.of(new PeerShard(number + 1, "peer", "", "", 0, broker.catalog())));
+        }
+        closers.push(shard::close);
+        closers.push(broker::close);
+        return broker;
+    }
+
+    private static final class PlainHashing implements PasswordHashing {
+        @Override
+        public String hash(String password) {
+            return Integer.toString(password.hashCode());
+        }
+
+        @Override
+        public boolean matches(String password, String hash) {
+            return hash(password).equals(hash);
+        }
+    }
+}

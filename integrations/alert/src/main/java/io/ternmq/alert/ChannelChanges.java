@@ -1,0 +1,75 @@
+package io.ternmq.alert;
+
+import io.ternmq.admin.AdminException;
+import io.ternmq.admin.AlertAdmin;
+import io.ternmq.admin.ChannelKind;
+import io.ternmq.admin.MailSecurity;
+import io.ternmq.alert.channel.Channel;
+import io.ternmq.alert.channel.MailServer;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Applies a change to a notification channel. */
+final class ChannelChanges {
+    private static final int MAIL_PORT = 587;
+
+    private ChannelChanges() {}
+
+    static Channel apply(AlertAdmin.ChannelChange change, String channelName, @Nullable Channel existing) {
+        if (change.kind() == null) {
+            throw AdminException.invalid("kind: missing (expected: webhook, email, dingtalk, feishu, wecom or slack)");
+        }
+        MailServer mail = change.kind() == ChannelKind.EMAIL ? mail(change) : null;
+        String address = change.kind() == ChannelKind.EMAIL ? null : emptyToNull(change.url());
+        String newSecret = emptyToNull(change.secret());
+        if (existing != null && existing.kind() == change.kind()) {
+            address = address == null || address.equals(existing.shownUrl()) ? existing.url() : address;
+            if (change.secret() == null
+                    && Objects.equals(address, existing.url())
+                    && isSameServer(mail, existing.mail())) {
+                newSecret = existing.secret();
+            }
+        }
+        return new Channel(
+                channelName,
+                change.kind(),
+                address,
+                newSecret,
+                emptyToNull(change.keyword()),
+                mail,
+                Objects.requireNonNullElse(change.enabled(), true));
+    }
+
+    /** A stored password is never sent to a different mail server than the one it was set for. */
+    private static boolean isSameServer(@Nullable MailServer mail, @Nullable MailServer existing) {
+        if (mail == null || existing == null) {
+            return true;
+        }
+        return mail.host().equals(existing.host())
+                && mail.port() == existing.port()
+                && mail.security() == existing.security()
+                && Objects.equals(mail.user(), existing.user());
+    }
+
+    private static MailServer mail(AlertAdmin.ChannelChange change) {
+        return new MailServer(
+                require("host", change.host(), "the name of a mail server"),
+                Objects.requireNonNullElse(change.port(), MAIL_PORT),
+                Objects.requireNonNullElse(change.security(), MailSecurity.STARTTLS),
+                emptyToNull(change.user()),
+                require("from", change.from(), "an address such as ops@example.org"),
+                Objects.requireNonNullElse(change.to(), List.of()));
+    }
+
+    private static @Nullable String emptyToNull(@Nullable String text) {
+        return text == null || text.isEmpty() ? null : text;
+    }
+
+    private static String require(String field, @Nullable String value, String expected) {
+        if (value == null || value.isEmpty()) {
+            throw AdminException.invalid(field + ": missing (expected: " + expected + ")");
+        }
+        return value;
+    }
+}

@@ -1,0 +1,77 @@
+package io.ternmq.http.metrics;
+
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
+import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
+import io.micrometer.core.instrument.binder.system.DiskSpaceMetrics;
+import io.micrometer.core.instrument.binder.system.FileDescriptorMetrics;
+import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
+import io.micrometer.core.instrument.binder.system.UptimeMetrics;
+import io.micrometer.core.instrument.config.MeterFilter;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot;
+import io.prometheus.metrics.model.snapshots.DataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
+import io.prometheus.metrics.model.snapshots.MetricSnapshot;
+import io.ternmq.admin.MetricsSnapshot;
+import io.ternmq.admin.MetricsSnapshot.Family;
+import io.ternmq.admin.MetricsSnapshot.Sample;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The metrics of the JVM, the process and the data disk. Costs nothing before the first scrape. Thread-safe. */
+public final class ProcessMetrics implements Supplier<List<Family>> {
+    private final Path dataDirectory;
+    private @Nullable PrometheusMeterRegistry registry;
+
+    public ProcessMetrics(Path dataDirectory) {
+        this.dataDirectory = dataDirectory;
+    }
+
+    @Override
+    public synchronized List<Family> get() {
+        if (registry == null) {
+            registry = open();
+        }
+        return registry.getPrometheusRegistry().scrape().stream()
+                .map(ProcessMetrics::family)
+                .toList();
+    }
+
+    private static Family family(MetricSnapshot metric) {
+        return new Family(
+                metric.getMetadata().getPrometheusName(),
+                metric instanceof CounterSnapshot ? MetricsSnapshot.Type.COUNTER : MetricsSnapshot.Type.GAUGE,
+                Objects.requireNonNullElse(metric.getMetadata().getHelp(), ""),
+                metric.getDataPoints().stream().map(ProcessMetrics::sample).toList());
+    }
+
+    /** The bound meters are all counters and gauges. */
+    private static Sample sample(DataPointSnapshot point) {
+        String labels = point.getLabels().stream()
+                .map(label -> MetricsSnapshot.labels(label.getName(), label.getValue()))
+                .collect(Collectors.joining());
+        return point instanceof CounterSnapshot.CounterDataPointSnapshot counter
+                ? new Sample("_total", labels, counter.getValue())
+                : new Sample("", labels, ((GaugeSnapshot.GaugeDataPointSnapshot) point).getValue());
+    }
+
+    private PrometheusMeterRegistry open() {
+        PrometheusMeterRegistry opened = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+        // promtool rejects these names, and other metrics carry the same data
+        opened.config().meterFilter(MeterFilter.denyNameStartsWith("process.cpu.time"));
+        opened.config().meterFilter(MeterFilter.denyNameStartsWith("system.cpu.count"));
+        new JvmMemoryMetrics().bindTo(opened);
+        new JvmThreadMetrics().bindTo(opened);
+        new ProcessorMetrics().bindTo(opened);
+        new UptimeMetrics().bindTo(opened);
+        new FileDescriptorMetrics().bindTo(opened);
+        new DiskSpaceMetrics(dataDirectory.toFile(), Tags.empty()).bindTo(opened);
+        return opened;
+    }
+}
