@@ -36,10 +36,11 @@ public final class ConsolePages implements Pages {
             "core/load.js",
             "core/message.js",
             "core/route.js",
+            "core/session.js",
             "core/text.js",
             "pages/alerts.js",
             "pages/all.js",
-            "pages/changes.js",
+            "pages/audit.js",
             "pages/clients.js",
             "pages/dead-letters.js",
             "pages/find.js",
@@ -61,6 +62,7 @@ public final class ConsolePages implements Pages {
             "parts/dialog.js",
             "parts/export.js",
             "parts/filter.js",
+            "parts/grants.js",
             "parts/jobs.js",
             "parts/login.js",
             "parts/search.js",
@@ -68,6 +70,8 @@ public final class ConsolePages implements Pages {
             "parts/table.js",
             "tern.svg",
             "theme.js",
+            "words/zh-server.js",
+            "words/zh-settings.js",
             "words/zh.js");
 
     /** Library files: the name that pages use, the WebJar, and the path in it. */

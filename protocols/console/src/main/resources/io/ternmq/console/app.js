@@ -1,43 +1,61 @@
 // The frame around all pages: what one can go to, the search, how the server is.
-import { createApp, defineComponent, h, nextTick, ref, watch } from './lib/vue.js';
+import { createApp, defineComponent, h, nextTick, onUnmounted, ref, watch } from './lib/vue.js';
 import { del, get, server } from './core/api.js';
 import { listen, needs, stats, useLoaded } from './core/load.js';
 import { route, to } from './core/route.js';
+import { hasRole, session } from './core/session.js';
 import { language, number, setLanguage, t } from './core/text.js';
+import { problemBox } from './parts/basics.js';
 import { Dialog, Notice } from './parts/dialog.js';
 import { Login } from './parts/login.js';
 import { Search } from './parts/search.js';
-import { pageOf, pages, shown } from './pages/all.js';
+import { allowedPages, pageOf, shown } from './pages/all.js';
 
 /** Of alerts that say more than is said anyway, so many stand on the overview. */
 const ALERTS_MAX = 10;
+const SESSION_REFRESH_MS = 30000;
 
 const BIRD = 'M1.500 11.500c4.200.2 6-3.600 10-5.600 2.300-1.100 4.800-.9 7-2.400-.7 3.600-3 5.800-5.800 7.100l4.300 3.400c-3-.4-5.500-.5-8.200-.1-2.800.4-5.300.2-7.300-2.400z';
 
+const outage = () => server.isLost && h('div', { class: 'lost', role: 'alert' },
+  t('The server is unreachable. This page shows the last known data and reconnects automatically.'));
+
+/** Shows the sign-in form, or the frame. Each user gets a new frame, so nothing of the previous user remains. */
 const App = defineComponent(() => {
-  const identity = useLoaded(() => server.needsToken, (signal) => get('server', {}, signal));
-  const looked = useLoaded(() => server.needsToken, async (signal) => {
+  const login = useLoaded(() => 0, async (signal) => {
+    session.value = await get('login', {}, signal);
+    server.needsToken = !session.value.mayAsk;
+  }, { every: SESSION_REFRESH_MS });
+  return () => {
+    if (server.needsToken) return [outage(), h(Login)];
+    if (!session.value) return [outage(), h('main', { class: 'login' }, problemBox(login.problem, login.reload))];
+    return h(Frame, { key: session.value.name + ' ' + session.value.role });
+  };
+});
+
+const Frame = defineComponent(() => {
+  const isReader = hasRole('reader');
+  const identity = useLoaded(() => 0, (signal) => (isReader ? get('server', {}, signal) : null));
+  const issues = useLoaded(() => 0, async (signal) => {
+    if (!isReader) return null;
     const [attention, alerts] = await Promise.all([get('attention', {}, signal), get('alerts', {}, signal)]);
-    const isSaid = ({ subject }) => attention.items.some((item) => item.group === subject);
+    const isListed = ({ subject }) => attention.items.some((item) => item.group === subject);
     needs.value = [
       ...attention.items,
-      ...alerts.items.filter((alert) => !alert.silenced && !isSaid(alert)).slice(0, ALERTS_MAX).map((alert) => ({ kind: 'alert', severity: 'warn', ...alert })),
+      ...alerts.items.filter((alert) => !alert.silenced && !isListed(alert)).slice(0, ALERTS_MAX).map((alert) => ({ kind: 'alert', severity: 'warn', ...alert })),
     ];
     return { alerts: alerts.items.filter((alert) => !alert.silenced).length };
   }, { every: 5000 });
-  const session = useLoaded(() => server.needsToken, (signal) => get('login', {}, signal));
   const theme = ref(document.documentElement.dataset.theme);
-  listen();
+  if (isReader) onUnmounted(listen());
 
   watch(() => route.parts.join('/'), async () => {
     await nextTick();
     window.scrollTo(0, 0);
-    const entry = document.querySelector('.menu [aria-current]');
-    if (entry) entry.scrollIntoView({ block: 'nearest', inline: 'center' }); // on phones the menu is a strip
     const title = document.querySelector('h1');
     if (title) title.focus({ preventScroll: true }); // so that a screen reader says where one is
   });
-  watch(() => [route.parts.join('/'), language.value, server.needsToken], () => {
+  watch(() => [route.parts.join('/'), language.value], () => {
     const page = pageOf(route.parts);
     document.title = [...route.parts.slice(1), t(page.title), 'TernMQ'].filter(Boolean).join(' · ');
   }, { immediate: true });
@@ -56,7 +74,7 @@ const App = defineComponent(() => {
   function top() {
     const count = needs.value.length;
     const isBad = needs.value.some((item) => item.severity === 'bad');
-    const health = count === 0 ? t('All is well') : t('{n} need{n:s|} attention', { n: count });
+    const health = count === 0 ? t('No issues') : t('{n} issue{n:s}', { n: count });
     return h('header', { class: 'top' }, [
       h('a', { class: 'brand', href: '#/', 'aria-label': 'TernMQ' }, [
         h('svg', { width: 20, height: 20, viewBox: '0 0 20 20', 'aria-hidden': 'true' }, h('path', { d: BIRD, fill: 'currentColor' })),
@@ -64,16 +82,16 @@ const App = defineComponent(() => {
       ]),
       h(Search),
       h('div', { class: 'state' }, [
-        looked.data && h('a', { href: '#/', class: 'muted', 'aria-label': health }, [
+        issues.data && h('a', { href: '#/', class: 'muted', 'aria-label': health }, [
           h('i', { class: ['dot', { warn: count > 0, bad: isBad }] }),
           h('span', { class: 'wide' }, health),
         ]),
         identity.data && h('span', { class: 'wide', title: 'TernMQ ' + identity.data.version }, identity.data.broker + ' · ' + identity.data.address),
-        session.data && session.data.name && (session.data.hasUsers || session.data.needsToken)
-          && h('button', { type: 'button', onClick: signOut, title: session.data.name }, t('Sign out')),
+        session.value.name && (session.value.hasUsers || session.value.needsToken)
+          && h('button', { type: 'button', onClick: signOut, title: session.value.name }, t('Sign out')),
         h('button', { type: 'button', lang: language.value === 'zh' ? 'en' : 'zh-CN', onClick: () => setLanguage(language.value === 'zh' ? 'en' : 'zh') },
           language.value === 'zh' ? 'English' : '中文'),
-        h('button', { type: 'button', onClick: switchTheme, 'aria-label': theme.value === 'dark' ? t('Light colours') : t('Dark colours') },
+        h('button', { type: 'button', onClick: switchTheme, 'aria-label': theme.value === 'dark' ? t('Light theme') : t('Dark theme') },
           h('span', { 'aria-hidden': 'true' }, theme.value === 'dark' ? '☀' : '☾')),
       ]),
     ]);
@@ -81,7 +99,7 @@ const App = defineComponent(() => {
 
   function menu() {
     const current = pageOf(route.parts);
-    return h('nav', { class: 'menu', 'aria-label': t('Menu') }, h('div', pages.filter((page) => page.isListed !== false).map((page) => [
+    return h('nav', { class: 'menu', 'aria-label': t('Menu') }, h('div', allowedPages().filter((page) => page.isListed !== false).map((page) => [
       page.isApart && h('hr'),
       h('a', { href: to(page.path), 'aria-current': page === current ? 'page' : undefined }, [
         h('span', t(page.title)),
@@ -91,22 +109,19 @@ const App = defineComponent(() => {
   }
 
   function badge(page) {
-    const figures = { ...stats.value, ...looked.data };
+    const figures = { ...stats.value, ...issues.data };
     const count = page.count ? page.count(figures) : 0;
     return count > 0 ? h('span', { class: ['count', { bad: page.isBad }] }, number(count)) : null;
   }
 
   return () => {
-    const outage = server.isLost && h('div', { class: 'lost', role: 'alert' },
-      t('The server does not answer. This page shows what was last known, and goes on when the server is back.'));
     const gap = server.missing.length > 0 && h('div', { class: 'lost', role: 'alert' },
-      t('A part of the cluster does not answer: {names}. Its messages and figures are missing here.', { names: server.missing.join(', ') }));
-    if (server.needsToken) return [outage, h(Login)];
+      t('Unreachable shards: {names}. Their messages and metrics are missing from this page.', { names: server.missing.join(', ') }));
     return [
-      h('a', { class: 'skip', href: '#main', onClick: skip }, t('Skip to the page')),
+      h('a', { class: 'skip', href: '#main', onClick: skip }, t('Skip to content')),
       top(),
       menu(),
-      h('main', { id: 'main', tabindex: -1 }, [outage, gap, h(shown(route.parts), { key: route.parts.join('/') })]),
+      h('main', { id: 'main', tabindex: -1 }, [outage(), gap, h(shown(route.parts), { key: route.parts.join('/') })]),
       h(Dialog),
       h(Notice),
     ];

@@ -7,11 +7,13 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.regex.Matcher;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -20,7 +22,9 @@ class ConsolePagesTest {
     private static final Path FOLDER = Path.of("src/main/resources/io/ternmq/console");
     private static final int BYTES_MAX = 500_000;
     private static final Pattern LINK = Pattern.compile("(?:src|href)=\"([^\"]+)\"");
-    private static final Pattern TEXT = Pattern.compile("\\b(?:t|rich)\\(\\s*'((?:[^'\\\\]|\\\\.)*)'");
+    private static final Pattern TEXT = Pattern.compile("\\b(?:t|rich|phrase)\\(\\s*'((?:[^'\\\\]|\\\\.)*)'");
+    private static final Pattern TRANSLATION = Pattern.compile("(?m)^  '(.+)': '(.+)',$");
+    private static final Pattern PLACEHOLDER = Pattern.compile("\\{\\w+}");
 
     private final ConsolePages pages = new ConsolePages();
 
@@ -63,18 +67,33 @@ class ConsolePagesTest {
     }
 
     @Test
-    void saysEverythingInChineseToo() throws IOException {
-        String words = Files.readString(FOLDER.resolve("words/zh.js"));
-        List<String> missing = new ArrayList<>();
+    void everyTextHasOneTranslationAndEveryTranslationIsUsed() throws IOException {
+        Set<String> used = new TreeSet<>();
         for (String name : ConsolePages.FILES) {
-            Matcher texts = TEXT.matcher(Files.readString(FOLDER.resolve(name)));
-            while (name.endsWith(".js") && texts.find()) {
-                if (!words.contains("  '" + texts.group(1) + "': '")) {
-                    missing.add(name + ": " + texts.group(1));
-                }
-            }
+            TEXT.matcher(Files.readString(FOLDER.resolve(name))).results().forEach(text -> used.add(text.group(1)));
         }
-        assertThat(missing).isEmpty();
+        assertThat(used).hasSizeGreaterThan(400);
+        assertThat(translations("words/zh.js").stream().map(entry -> entry.group(1)))
+                .containsExactlyInAnyOrderElementsOf(used);
+    }
+
+    @Test
+    void translationsKeepTheirPlaceholders() throws IOException {
+        for (String name : List.of("words/zh.js", "words/zh-server.js")) {
+            assertThat(translations(name))
+                    .isNotEmpty()
+                    .allSatisfy(entry -> assertThat(placeholders(entry.group(2)))
+                            .as(entry.group(1))
+                            .isEqualTo(placeholders(entry.group(1))));
+        }
+    }
+
+    private static List<MatchResult> translations(String name) throws IOException {
+        return TRANSLATION.matcher(Files.readString(FOLDER.resolve(name))).results().toList();
+    }
+
+    private static Set<String> placeholders(String text) {
+        return PLACEHOLDER.matcher(text).results().map(MatchResult::group).collect(Collectors.toSet());
     }
 
     private List<String> links() {

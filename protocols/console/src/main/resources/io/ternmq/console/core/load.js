@@ -2,7 +2,7 @@
 import { onUnmounted, reactive, ref, watch } from '../lib/vue.js';
 import { get, server, suspect } from './api.js';
 
-const ASK_AGAIN_MS = 10000;
+const POLL_MS = 10000;
 
 /**
  * Loads by `how(signal)`, which is run again when what it reads first changes. Until the new answer is there the old one stays, so nothing
@@ -72,30 +72,42 @@ export const stats = ref(null);
 /** What needs attention: the frame loads it for every page. */
 export const needs = ref([]);
 
-let stream = null;
+/** Keeps `stats` current. Returns a function that stops it and forgets the data. */
 export function listen() {
-  if (stream) return;
-  stream = new EventSource('api/v1/events');
-  stream.addEventListener('stats', (event) => {
-    stats.value = JSON.parse(event.data);
-  });
-  stream.onerror = () => {
-    suspect();
-    if (stream.readyState !== EventSource.CLOSED) return; // it tries again by itself
-    stream = null;
-    askInstead();
+  let stream = null;
+  let timer = 0;
+  let isStopped = false;
+
+  function open() {
+    clearTimeout(timer);
+    if (stream || isStopped) return;
+    stream = new EventSource('api/v1/events');
+    stream.addEventListener('stats', (event) => {
+      stats.value = JSON.parse(event.data);
+    });
+    stream.onerror = () => {
+      suspect();
+      if (stream.readyState !== EventSource.CLOSED) return; // it reconnects by itself
+      stream = null;
+      poll();
+    };
+  }
+
+  /** The server streams to a limited number of browsers; the others poll. */
+  async function poll() {
+    const polled = await get('stats').catch(() => null); // the pages report failures
+    if (isStopped) return;
+    stats.value = polled || stats.value;
+    timer = setTimeout(open, POLL_MS);
+  }
+
+  const stopWatching = watch(() => server.epoch, open, { immediate: true });
+  return () => {
+    isStopped = true;
+    stopWatching();
+    clearTimeout(timer);
+    if (stream) stream.close();
+    stats.value = null;
+    needs.value = [];
   };
 }
-
-/** The server tells a limited number of browsers; others ask now and then. */
-async function askInstead() {
-  try {
-    stats.value = await get('stats');
-  } catch {
-    // what is wrong is told by the pages
-  }
-  if (!server.needsToken) setTimeout(listen, ASK_AGAIN_MS);
-}
-watch(() => [server.epoch, server.needsToken], () => {
-  if (!server.needsToken) listen();
-});

@@ -1,5 +1,7 @@
 // Words and figures in the reader's language. English texts are the keys; words/zh.js has the Chinese ones.
 import { ref } from '../lib/vue.js';
+import zhServer from '../words/zh-server.js';
+import zhSettings from '../words/zh-settings.js';
 import zh from '../words/zh.js';
 
 const LANGUAGES = { en: null, zh };
@@ -38,8 +40,33 @@ const PLACE = /\{(\w+)(?::([^}|]*)(?:\|([^}]*))?)?\}/g;
 
 function pattern(text) {
   const words = LANGUAGES[language.value];
+  if (words && !words[text]) console.warn('No translation for: ' + text);
   return (words && words[text]) || text;
 }
+
+/** Marks a text that is passed to t() later, so that the translation test finds it. */
+export const phrase = (text) => text;
+
+const VALUES = { n: '\\d+', shard: '[\\w.-]+' };
+const SERVER_PATTERNS = Object.entries(zhServer).map(([english, chinese]) => {
+  const source = english.replace(/[.*+?^$()|[\]\\]/g, '\\$&').replace(/\{(\w+)\}/g, (all, name) => `(?<${name}>${VALUES[name] || '.+?'})`);
+  return [new RegExp('^' + source + '$', 's'), chinese];
+});
+/** Longer texts stay untranslated: they may quote a client, and matching them could take long. */
+const SERVER_TEXT_CHARS_MAX = 500;
+
+/** Translates an English text from the server, such as an alert. An unknown text is returned unchanged. */
+export function serverText(text) {
+  if (language.value !== 'zh' || !text || text.length > SERVER_TEXT_CHARS_MAX) return text;
+  for (const [english, chinese] of SERVER_PATTERNS) {
+    const match = english.exec(text);
+    // {text} is a server text itself; all other values are names or numbers
+    if (match) return chinese.replace(PLACE, (all, name) => (name === 'text' ? serverText(match.groups.text) : match.groups[name]));
+  }
+  return text;
+}
+
+export const settingDoc = ({ key, doc }) => (language.value === 'zh' && zhSettings[key]) || doc;
 
 function choose(count, one, many) {
   const isOne = Number(count) === 1;
@@ -102,7 +129,7 @@ export function bytes(value) {
 
 /** A span in the one unit that tells enough: 41 min. */
 export function duration(seconds) {
-  const steps = [[86400 * 2, 86400, '{n} d'], [3600 * 2, 3600, '{n} h'], [100, 60, '{n} min'], [0, 1, '{n} s']];
+  const steps = [[86400 * 2, 86400, phrase('{n} d')], [3600 * 2, 3600, phrase('{n} h')], [100, 60, phrase('{n} min')], [0, 1, phrase('{n} s')]];
   const [, size, text] = steps.find(([from]) => seconds >= from) || steps[3];
   return t(text, { n: Math.round(seconds / size) });
 }
@@ -110,10 +137,10 @@ export function duration(seconds) {
 /** The same in a sentence: 41 minutes. */
 export function span(seconds) {
   const steps = [
-    [86400 * 2, 86400, '{n} day{n:s}'],
-    [3600 * 2, 3600, '{n} hour{n:s}'],
-    [100, 60, '{n} minute{n:s}'],
-    [0, 1, '{n} second{n:s}'],
+    [86400 * 2, 86400, phrase('{n} day{n:s}')],
+    [3600 * 2, 3600, phrase('{n} hour{n:s}')],
+    [100, 60, phrase('{n} minute{n:s}')],
+    [0, 1, phrase('{n} second{n:s}')],
   ];
   const [, size, text] = steps.find(([from]) => seconds >= from) || steps[3];
   return t(text, { n: Math.round(seconds / size) });

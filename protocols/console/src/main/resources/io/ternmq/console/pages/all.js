@@ -1,6 +1,8 @@
 // Every page: where it is, what it is called, what shows it.
+import { hasRole } from '../core/session.js';
+import { phrase } from '../core/text.js';
 import { Alerts } from './alerts.js';
-import { Changes } from './changes.js';
+import { Audit } from './audit.js';
 import { Clients } from './clients.js';
 import { DeadLetters } from './dead-letters.js';
 import { Find } from './find.js';
@@ -17,20 +19,20 @@ import { Transactions } from './transactions.js';
 import { Users } from './users.js';
 
 /** Those that lead to one thing of a list have the list's place in the menu. */
-export const pages = [
-  { title: 'Overview', path: [], show: Overview },
-  { title: 'Topics', path: ['topics'] },
-  { title: 'Groups', path: ['groups'] },
-  { title: 'Dead letters', path: ['dead-letters'], show: DeadLetters, count: (stats) => stats.deadLetters, isBad: true },
-  { title: 'Timed', path: ['timed'], show: Timed, isApart: true, count: (stats) => stats.timedMessages },
-  { title: 'Schedules', path: ['schedules'], show: Schedules },
-  { title: 'Transactions', path: ['transactions'], show: Transactions, count: (stats) => stats.undecidedTransactions },
-  { title: 'Clients', path: ['clients'], show: Clients, isApart: true },
-  { title: 'Alerts', path: ['alerts'], show: Alerts, count: (stats) => stats.alerts, isBad: true },
-  { title: 'Who did what', path: ['changes'], show: Changes },
-  { title: 'Users', path: ['users'], show: Users },
-  { title: 'Settings', path: ['settings'], show: Settings },
-  { title: 'Search', path: ['find'], show: Find, isListed: false },
+const pages = [
+  { title: phrase('Overview'), path: [], show: Overview },
+  { title: phrase('Topics'), path: ['topics'], role: 'application' },
+  { title: phrase('Groups'), path: ['groups'], role: 'application' },
+  { title: phrase('Dead letters'), path: ['dead-letters'], role: 'application', show: DeadLetters, count: (stats) => stats.deadLetters, isBad: true },
+  { title: phrase('Delayed messages'), path: ['timed'], show: Timed, isApart: true, count: (stats) => stats.timedMessages },
+  { title: phrase('Schedules'), path: ['schedules'], show: Schedules },
+  { title: phrase('Transactions'), path: ['transactions'], show: Transactions, count: (stats) => stats.undecidedTransactions },
+  { title: phrase('Clients'), path: ['clients'], show: Clients, isApart: true },
+  { title: phrase('Alerts'), path: ['alerts'], show: Alerts, count: (stats) => stats.alerts, isBad: true },
+  { title: phrase('Audit log'), path: ['changes'], show: Audit },
+  { title: phrase('Users'), path: ['users'], role: 'admin', show: Users },
+  { title: phrase('Settings'), path: ['settings'], show: Settings },
+  { title: phrase('Search'), path: ['find'], show: Find, isListed: false },
 ];
 
 const deeper = {
@@ -38,13 +40,18 @@ const deeper = {
   groups: [Groups, Group],
 };
 
+/** The pages that the user's role allows. */
+export const allowedPages = () => pages.filter((page) => hasRole(page.role || 'reader'));
+
 export function pageOf(parts) {
-  return pages.find((page) => page.path[0] === parts[0]) || pages[0];
+  const allowed = allowedPages();
+  return allowed.find((page) => page.path[0] === parts[0]) || allowed[0];
 }
 
 /** What shows the address: a list, one thing of it, or a part of that. */
 export function shown(parts) {
   const page = pageOf(parts);
   const levels = deeper[page.path[0]];
-  return levels ? levels[Math.min(parts.length, levels.length) - 1] : page.show;
+  if (!levels) return page.show;
+  return levels[page.path[0] === parts[0] ? Math.min(parts.length, levels.length) - 1 : 0];
 }

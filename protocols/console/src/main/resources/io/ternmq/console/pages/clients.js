@@ -14,14 +14,14 @@ export const Clients = defineComponent(() => {
     head(t('Clients')),
     card(null, null, ...table(t('Clients'), [
       { title: t('Group'), class: 'name', cell: (client) => (client.role === 'consumer' ? link(client.group, to(['groups', client.group])) : client.group) },
-      { title: t('Does'), cell: (client) => tag(client.role === 'consumer' ? t('consumes') : t('sends')) },
+      { title: t('Role'), cell: (client) => tag(client.role === 'consumer' ? t('consumer') : t('producer')) },
       { title: t('Address'), class: 'keep', cell: (client) => mono(client.address) },
-      { title: t('Client'), optional: true, class: 'keep', cell: clientName },
-      { title: t('Since'), optional: true, class: 'keep', cell: (client) => clock(client.since) },
-      { title: t('Calls itself'), optional: true, class: 'name', cell: (client) => mono(client.clientId) },
+      { title: t('Language'), class: 'keep', cell: clientName },
+      { title: t('Connected at'), class: 'keep', cell: (client) => clock(client.since) },
+      { title: t('Client ID'), class: 'name', cell: (client) => mono(client.clientId) },
     ], list, {
       key: (client) => [client.group, client.role, client.clientId, client.address].join(' '), foot: pager(list),
-      none: empty(t('Nobody is connected'), t('RocketMQ clients, TernMQ’s own and callers of the REST API connect to this server unchanged.')),
+      none: empty(t('No clients connected'), t('Connected producers and consumers appear here.')),
     })),
   ];
 });

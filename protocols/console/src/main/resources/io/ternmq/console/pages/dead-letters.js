@@ -4,6 +4,7 @@ import { del, get, path, post } from '../core/api.js';
 import { useLoaded } from '../core/load.js';
 import { failureOf } from '../core/message.js';
 import { change, route, to } from '../core/route.js';
+import { hasRole } from '../core/session.js';
 import { fullTime, number, t } from '../core/text.js';
 import { button, card, clock, empty, head, link, mono, problemBox, segmented, tag, waiting } from '../parts/basics.js';
 import { ask, say } from '../parts/dialog.js';
@@ -21,8 +22,10 @@ const reasonOf = (dead) => failure(dead).reason;
 export const DeadLetters = defineComponent(() => {
   const groups = useLoaded(() => 0, (signal) => get('dead-letters', {}, signal), { every: 5000 });
   const filters = () => ({ text: route.query.text, sql: route.query.sql });
-  const list = useLoaded(() => [route.query.group, route.query.text, route.query.sql, route.query.cursor], (signal) =>
-    get('dead-letters/messages', { group: route.query.group, ...filters(), cursor: route.query.cursor }, signal), { every: 5000 });
+  /** Only a reader may list the dead letters of all groups at once. */
+  const group = () => route.query.group || (hasRole('reader') ? undefined : groups.data?.items[0]?.group);
+  const list = useLoaded(() => [group(), route.query.text, route.query.sql, route.query.cursor], (signal) => (group() || hasRole('reader')
+    ? get('dead-letters/messages', { group: group(), ...filters(), cursor: route.query.cursor }, signal) : null), { every: 5000 });
   const jobs = useJobs();
   const chosen = reactive(new Map());
   watch(() => route.query.group, () => chosen.clear());
@@ -39,10 +42,10 @@ export const DeadLetters = defineComponent(() => {
     const { reason } = [...chosen.values()][0];
     const alike = list.data.items.filter((dead) => reason && reasonOf(dead) === reasonOf({ reason }));
     return h('div', { class: 'selection' }, [
-      h('b', t('{n} chosen', { n: chosen.size })),
-      button(t('Send again'), () => resend([...chosen.values()], done), { kind: 'primary', isSmall: true }),
-      button(t('Choose none'), () => chosen.clear(), { isSmall: true }),
-      alike.length > chosen.size && button(t('Choose all {n} with the same error', { n: alike.length }), () => alike.forEach((dead) => chosen.set(dead.message.offsetId, dead)), { isSmall: true }),
+      h('b', t('{n} selected', { n: chosen.size })),
+      button(t('Redrive'), () => resend([...chosen.values()], done), { kind: 'primary', isSmall: true }),
+      button(t('Clear selection'), () => chosen.clear(), { isSmall: true }),
+      alike.length > chosen.size && button(t('Select all {n} with the same error', { n: alike.length }), () => alike.forEach((dead) => chosen.set(dead.message.offsetId, dead)), { isSmall: true }),
     ]);
   }
 
@@ -50,31 +53,31 @@ export const DeadLetters = defineComponent(() => {
     const summaries = groups.data ? groups.data.items : null;
     if (!summaries) return [head(t('Dead letters')), problemBox(groups.problem, groups.reload) || waiting()];
     if (summaries.length === 0) {
-      return [head(t('Dead letters')), card(null, null, empty(t('No dead letters'), t('Every message that a consumer got was handled, or is still being tried again.'))), jobCards(jobs)];
+      return [head(t('Dead letters')), card(null, null, empty(t('No dead letters'), t('Messages that fail all their retries appear here.'))), jobCards(jobs)];
     }
-    const summary = summaries.length === 1 ? summaries[0] : summaries.find((one) => one.group === route.query.group);
+    const summary = summaries.length === 1 ? summaries[0] : summaries.find((one) => one.group === group());
     const { at } = route.query;
     const dead = at && list.data && list.data.items.find((one) => one.message.offsetId === at);
     return [
-      head(t('Dead letters'), chooser(summaries), [
-        button(t('Export'), () => exportMessages('dead-letters/export', { group: route.query.group, ...filters() })),
-        summary && button(t('Delete all'), () => purge(summary, done), { kind: 'danger' }),
-        summary && button(t('Send all {n} again', { n: summary.left }), () => resendAll(summary, done), { kind: 'primary', isDisabled: summary.left === 0 }),
+      head(t('Dead letters'), chooser(summaries, group()), [
+        button(t('Export'), () => exportMessages('dead-letters/export', { group: group(), ...filters() })),
+        summary && hasRole('operator') && button(t('Purge'), () => purge(summary, done), { kind: 'danger' }),
+        summary && hasRole('operator') && button(t('Redrive all ({n})', { n: summary.left }), () => resendAll(summary, done), { kind: 'primary', isDisabled: summary.left === 0 }),
       ]),
       h('div', { class: 'filters' }, [
-        filterField(t('Text in the body'), 'text', { isWide: true }),
-        filterField(t('SQL over properties'), 'sql', { isWide: true, placeholder: "FAILURE CONTAINS 'refused'" }),
+        filterField(t('Body contains'), 'text', { isWide: true }),
+        filterField(t('SQL filter'), 'sql', { isWide: true, placeholder: "FAILURE CONTAINS 'refused'" }),
       ]),
       h('div', { class: ['split', { choosing: dead }] }, [
-        h('div', { class: 'list' }, card(null, null, selection(), ...table(t('Dead letters'), columns(chosen, summaries.length > 1 && !route.query.group), list, {
+        h('div', { class: 'list' }, card(null, null, selection(), ...table(t('Dead letters'), columns(chosen, summaries.length > 1 && !group()), list, {
           key: (one) => one.message.offsetId, chosen: (one) => one.message.offsetId === at, foot: pager(list),
-          none: empty(t('No dead letter is like that'), null, button(t('Show all'), () => change({ text: '', sql: '', cursor: '' }))),
+          none: empty(t('No matching dead letters'), null, button(t('Show all'), () => change({ text: '', sql: '', cursor: '' }))),
         }))),
         h('div', { class: 'side' }, [
           dead ? h('section', { class: 'card detail', key: at, 'aria-label': t('Message') }, [
-            h('p', { class: 'back' }, link('← ' + t('Back to the list'), to(route.parts, { ...route.query, at: '' }))),
+            h('p', { class: 'back' }, link('← ' + t('Back to list'), to(route.parts, { ...route.query, at: '' }))),
             deadView(dead, done),
-          ]) : h('div', { class: 'card optional' }, empty(t('Choose a message'), t('Why it failed and what is in it is shown here.'))),
+          ]) : h('div', { class: 'card placeholder' }, empty(t('Select a message'), t('The error, body and properties appear here.'))),
           jobCards(jobs),
         ]),
       ]),
@@ -82,11 +85,10 @@ export const DeadLetters = defineComponent(() => {
   };
 });
 
-function chooser(summaries) {
-  const name = route.query.group || '';
+function chooser(summaries, name = '') {
   const choose = (value) => change({ group: value, at: '', cursor: '' });
   const all = ['', t('All') + ' ' + number(summaries.reduce((sum, { count }) => sum + count, 0))];
-  const options = [...(summaries.length > 1 ? [all] : []), ...summaries.map(({ group, count }) => [group, group + ' ' + number(count)])];
+  const options = [...(summaries.length > 1 && hasRole('reader') ? [all] : []), ...summaries.map(({ group, count }) => [group, group + ' ' + number(count)])];
   if (summaries.length <= BUTTONS_MAX) return segmented(t('Group'), options, summaries.length === 1 ? summaries[0].group : name, choose);
   return h('select', { 'aria-label': t('Group'), onChange: (event) => choose(event.target.value) }, options.map(([value, label]) =>
     h('option', { value, selected: value === name }, label)));
@@ -94,47 +96,47 @@ function chooser(summaries) {
 
 function columns(chosen, withGroup) {
   return [
-    { title: h('span', { class: 'unseen' }, t('Chosen')), class: 'box', cell: (dead) => h('input', {
-      type: 'checkbox', checked: chosen.has(dead.message.offsetId), 'aria-label': t('Choose {key}', { key: dead.message.key || dead.message.id }),
+    hasRole('operator') && { title: h('span', { class: 'unseen' }, t('Select')), class: 'box', cell: (dead) => h('input', {
+      type: 'checkbox', checked: chosen.has(dead.message.offsetId), 'aria-label': t('Select {key}', { key: dead.message.key || dead.message.id }),
       onChange: (event) => (event.target.checked ? chosen.set(dead.message.offsetId, dead) : chosen.delete(dead.message.offsetId)),
     }) },
-    { title: t('Died'), class: 'keep', cell: (dead) => h('a', { href: to(route.parts, { ...route.query, at: dead.message.offsetId }) }, clock(dead.message.stored)) },
+    { title: t('Dead-lettered at'), class: 'keep', cell: (dead) => h('a', { href: to(route.parts, { ...route.query, at: dead.message.offsetId }) }, clock(dead.message.stored)) },
     withGroup && { title: t('Group'), class: 'name', cell: (dead) => dead.group },
     { title: t('Key'), class: 'name', cell: (dead) => mono(dead.message.key || dead.message.id) },
-    { title: t('Reason'), class: 'text', cell: (dead) => reasonOf(dead) || h('span', { class: 'muted' }, t('not told')) },
-    { title: t('Attempts'), num: true, optional: true, cell: (dead) => (dead.message.attempts > 0 ? number(dead.message.attempts) : '–') },
-    { title: h('span', { class: 'unseen' }, t('Sent again')), optional: true, class: 'keep', cell: (dead) => dead.redriven && tag(t('sent again'), 'good') },
+    { title: t('Error message'), class: 'text', cell: (dead) => reasonOf(dead) || h('span', { class: 'muted' }, t('not reported')) },
+    { title: t('Attempts'), num: true, cell: (dead) => (dead.message.attempts > 0 ? number(dead.message.attempts) : '–') },
+    { title: h('span', { class: 'unseen' }, t('Redriven')), class: 'keep', cell: (dead) => dead.redriven && tag(t('redriven'), 'good') },
   ].filter(Boolean);
 }
 
 function deadView(dead, done) {
   return messageView(dead.message, dead.message.topic, {
-    actions: [
-      button(t('Send again'), () => resend([dead], done), { kind: 'primary', isSmall: true }),
-      button(t('Edit and send'), () => edit(dead, done), { isSmall: true }),
+    actions: !hasRole('operator') ? [] : [
+      button(t('Redrive'), () => resend([dead], done), { kind: 'primary', isSmall: true }),
+      button(t('Edit and redrive'), () => edit(dead, done), { isSmall: true }),
     ],
     more: [
-      [t('Reason'), reasonOf(dead) || h('span', { class: 'muted' }, t('The consumer’s client did not tell it'))],
-      [t('Error'), failure(dead).error && mono(failure(dead).error)],
-      [t('Last member'), failure(dead).member && mono(failure(dead).member)],
-      [t('Failed last'), dead.message.properties.FAILURE_MS && fullTime(Number(dead.message.properties.FAILURE_MS))],
-      [t('From'), !dead.message.properties.ORIGIN_MESSAGE_ID && dead.originTopic && link(dead.originTopic, to(['topics', dead.originTopic]))],
-      [t('Sent again'), dead.redriven && t('yes')],
+      [t('Error message'), reasonOf(dead) || h('span', { class: 'muted' }, t('not reported'))],
+      [t('Exception'), failure(dead).error && mono(failure(dead).error)],
+      [t('Last consumer'), failure(dead).member && mono(failure(dead).member)],
+      [t('Last failed at'), dead.message.properties.FAILURE_MS && fullTime(Number(dead.message.properties.FAILURE_MS))],
+      [t('Original topic'), !dead.message.properties.ORIGIN_MESSAGE_ID && dead.originTopic && link(dead.originTopic, to(['topics', dead.originTopic]))],
+      [t('Redriven'), dead.redriven && t('yes')],
     ],
   });
 }
 
 const rate = () => ({
-  name: 'perSecond', type: 'number', min: 1, max: 100000, value: 100, label: t('At most so many a second'), hint: t('Slowly, if what failed has just recovered.'),
+  name: 'perSecond', type: 'number', min: 1, max: 100000, value: 100, label: t('Rate limit (messages per second)'), hint: t('Use a low rate if the failed service has only just recovered.'),
 });
 
 function resend(all, done) {
   const groups = [...new Set(all.map(({ group }) => group))];
   ask({
-    title: t('Send {n} message{n:s} again?', { n: all.length }),
-    text: t('{group} gets {n:it|them} as {n:a new message|new messages} of the topic that {n:it|they} came from; so do other groups of that topic.', { group: groups.join(', '), n: all.length }),
+    title: t('Redrive {n} message{n:s}?', { n: all.length }),
+    text: t('Each message is sent to its original topic again. {group} and all other groups of that topic will receive it.', { group: groups.join(', '), n: all.length }),
     fields: all.length > 1 ? [rate()] : [],
-    action: t('Send {n} message{n:s}', { n: all.length }),
+    action: t('Redrive {n} message{n:s}', { n: all.length }),
     async submit({ perSecond }) {
       for (const group of groups) {
         const ids = all.filter((dead) => dead.group === group).map((dead) => dead.message.offsetId);
@@ -148,14 +150,14 @@ function resend(all, done) {
 function edit(dead, done) {
   const { message } = dead;
   if (message.truncated) {
-    say(t('The body is too long to be edited here.'));
+    say(t('The body is too large to edit here.'));
     return;
   }
   ask({
-    title: t('Edit and send again'),
+    title: t('Edit and redrive'),
     isWide: true,
     fields: [{ name: 'topic', label: t('Topic'), value: dead.originTopic, isRequired: true }, ...messageFields(message).filter(({ name }) => name !== 'key' && name !== 'tag')],
-    action: t('Send the message'),
+    action: t('Redrive'),
     async submit(values) {
       const encoding = message.encoding === 'base64' ? 'base64' : 'text';
       await post(path`groups/${dead.group}/dead-letters/${message.offsetId}/redrive`, { topic: values.topic, body: values.body, encoding, properties: propertiesFrom(values.properties) });
@@ -167,10 +169,10 @@ function edit(dead, done) {
 
 function resendAll(summary, done) {
   ask({
-    title: t('Send all {n} dead letters of {group} again?', { n: summary.left, group: summary.group }),
-    text: t('Those that were sent again before are left out.'),
+    title: t('Redrive {n} dead letter{n:s} of {group}?', { n: summary.left, group: summary.group }),
+    text: t('Messages that were already redriven are skipped.'),
     fields: [rate()],
-    action: t('Send {n} message{n:s}', { n: summary.left }),
+    action: t('Redrive {n} message{n:s}', { n: summary.left }),
     async submit({ perSecond }) {
       await post(path`groups/${summary.group}/dead-letters/redrive`, { perSecond: Number(perSecond) });
       done();
@@ -180,14 +182,14 @@ function resendAll(summary, done) {
 
 function purge(summary, done) {
   ask({
-    title: t('Delete the dead letters of {group}?', { group: summary.group }),
-    text: t('{n} message{n:s} {n:is|are} lost, {left} of which {left:was|were} never sent again. That cannot be undone. Export them first if in doubt.', { n: summary.count, left: summary.left }),
+    title: t('Purge the dead letters of {group}?', { group: summary.group }),
+    text: t('This deletes {n} message{n:s}, of which {left} {left:was|were} never redriven. It cannot be undone, so consider exporting first.', { n: summary.count, left: summary.left }),
     typed: summary.group,
     isDanger: true,
     action: t('Delete {n} message{n:s}', { n: summary.count }),
     async submit() {
       await del(path`groups/${summary.group}/dead-letters`);
-      say(t('{n} message{n:s} deleted', { n: summary.count }));
+      say(t('Deleted {n} message{n:s}', { n: summary.count }));
       change({ group: '', at: '', cursor: '' });
       done();
     },

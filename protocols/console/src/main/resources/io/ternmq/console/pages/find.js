@@ -10,15 +10,15 @@ import { table } from '../parts/table.js';
 export const Find = defineComponent(() => {
   const found = useLoaded(() => route.query.text, (signal) => get('messages', { text: route.query.text }, signal));
   return () => [
-    head(t('Messages like “{text}”', { text: route.query.text || '' })),
+    head(t('Search results for “{text}”', { text: route.query.text || '' })),
     card(null, null, ...table(t('Messages'), [
-      { title: t('Stored'), class: 'keep', cell: (message) => link(clock(message.stored), to(['topics', message.topic, message.offsetId])) },
+      { title: t('Stored at'), class: 'keep', cell: (message) => link(clock(message.stored), to(['topics', message.topic, message.offsetId])) },
       { title: t('Topic'), class: 'name', cell: (message) => link(message.topic, to(['topics', message.topic])) },
       { title: t('Key'), class: 'name', cell: (message) => message.key && mono(message.key) },
-      { title: t('Message id'), optional: true, class: 'name', cell: (message) => mono(message.id) },
+      { title: t('Message ID'), class: 'name', cell: (message) => mono(message.id) },
     ], found, {
       key: (message) => message.offsetId,
-      none: empty(t('No message has this id or key'), h('span', t('It was never here, or its time was over and the server deleted it.'))),
+      none: empty(t('No message has this ID or key'), h('span', t('The message was never stored here, or was deleted by retention.'))),
     })),
   ];
 });

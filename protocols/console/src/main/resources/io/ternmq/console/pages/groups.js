@@ -3,6 +3,7 @@ import { defineComponent, h } from '../lib/vue.js';
 import { get, path, put } from '../core/api.js';
 import { useLoaded } from '../core/load.js';
 import { change, go, route, to } from '../core/route.js';
+import { hasRole, may } from '../core/session.js';
 import { duration, number, t } from '../core/text.js';
 import { button, card, empty, head, link, tag } from '../parts/basics.js';
 import { ask, say } from '../parts/dialog.js';
@@ -17,34 +18,35 @@ export const Groups = defineComponent(() => {
   return () => {
     const { text = '', sort = 'name' } = route.query;
     return [
-      head(t('Groups'), null, button(t('New group'), create, { kind: 'primary' })),
+      head(t('Groups'), null, may('manage', 'group') && button(t('Create group'), create, { kind: 'primary' })),
       h('div', { class: 'filters' }, filterField(t('Name contains'), 'text', { isWide: true })),
       card(null, null, ...table(t('Groups'), columns(), groups, {
         key: (group) => group.name, sort, foot: pager(groups),
         none: text
-          ? empty(t('No group has “{text}” in its name', { text }), null, button(t('Show all'), () => change({ text: '' })))
-          : empty(t('No groups yet'), t('A group is made when its first consumer connects, or here.'), button(t('New group'), create)),
+          ? empty(t('No groups match “{text}”', { text }), null, button(t('Show all'), () => change({ text: '' })))
+          : !hasRole('reader') ? empty(t('No groups'), t('Ask an administrator for a grant on a group.'))
+            : empty(t('No groups yet'), t('Create a group here, or connect a consumer to create one automatically.'), may('manage', 'group') && button(t('Create group'), create)),
       })),
     ];
   };
 });
 
 export function stateOf(group) {
-  if (!group.consumeEnabled) return tag(t('switched off'), 'warn');
-  if (group.members === 0 && group.lagMessages > 0) return tag(t('nobody consumes'), 'bad');
-  if (group.members === 0) return tag(t('nobody connected'));
-  return group.lagSeconds >= 300 ? tag(t('behind'), 'warn') : tag(t('consumes'), 'good');
+  if (!group.consumeEnabled) return tag(t('disabled'), 'warn');
+  if (group.members === 0 && group.lagMessages > 0) return tag(t('no consumers'), 'bad');
+  if (group.members === 0) return tag(t('idle'));
+  return group.lagSeconds >= 300 ? tag(t('lagging'), 'warn') : tag(t('active'), 'good');
 }
 
 function columns() {
   return [
     { title: t('Group'), sort: 'name', class: 'name', cell: (group) => link(group.name, to(['groups', group.name])) },
-    { title: t('State'), cell: stateOf },
-    { title: t('Members'), num: true, optional: true, cell: (group) => number(group.members) },
-    { title: t('Waiting'), num: true, sort: 'lag', cell: (group) => number(group.lagMessages) },
-    { title: t('Oldest'), num: true, cell: (group) => (group.lagMessages > 0 ? duration(group.lagSeconds) : '–') },
-    { title: t('Dead letters'), num: true, optional: true, cell: (group) => (group.deadLetters > 0 ? link(number(group.deadLetters), to(['dead-letters'], { group: group.name })) : '0') },
-    { title: t('Topics'), optional: true, class: 'name', cell: (group) => topicsOf(group) },
+    { title: t('Status'), cell: stateOf },
+    { title: t('Members'), num: true, cell: (group) => number(group.members) },
+    { title: t('Lag'), num: true, sort: 'lag', cell: (group) => number(group.lagMessages) },
+    { title: t('Lag time'), num: true, cell: (group) => (group.lagMessages > 0 ? duration(group.lagSeconds) : '–') },
+    { title: t('Dead letters'), num: true, cell: (group) => (group.deadLetters > 0 ? link(number(group.deadLetters), to(['dead-letters'], { group: group.name })) : '0') },
+    { title: t('Topics'), class: 'name', cell: (group) => topicsOf(group) },
   ];
 }
 
@@ -56,12 +58,12 @@ function topicsOf(group) {
 
 function create() {
   ask({
-    title: t('New group'),
+    title: t('Create group'),
     fields: [{ name: 'name', label: t('Name'), isRequired: true, placeholder: 'billing' }, ...policyFields({ retriesMax: 16, retryDelays: [] })],
-    action: t('Make the group'),
+    action: t('Create'),
     async submit(values) {
       await put(path`groups/${values.name}`, policy(values));
-      say(t('{name} is there', { name: values.name }));
+      say(t('Created {name}', { name: values.name }));
       go(['groups', values.name]);
     },
   });
@@ -69,8 +71,8 @@ function create() {
 
 export function policyFields(group) {
   return [
-    { name: 'retriesMax', type: 'number', min: 0, label: t('Retries'), value: group.retriesMax, hint: t('So often a failed message is given again before it becomes a dead letter.') },
-    { name: 'retryDelays', label: t('Wait before each retry'), value: '', placeholder: group.retryDelays.length ? group.retryDelays.map(delayText).join(' ') : '10s 1m 10m', hint: t('Such as 10s 1m 10m; the last one is that of all later retries. Empty: as it is.') },
+    { name: 'retriesMax', type: 'number', min: 0, label: t('Maximum retries'), value: group.retriesMax, hint: t('A message becomes a dead letter after this many retries.') },
+    { name: 'retryDelays', label: t('Retry delays'), value: '', placeholder: group.retryDelays.length ? group.retryDelays.map(delayText).join(' ') : '10s 1m 10m', hint: t('For example 10s 1m 10m. The last delay repeats. Leave empty to keep the current delays.') },
   ];
 }
 

@@ -4,7 +4,8 @@ import { get, path } from '../core/api.js';
 import { useLoaded } from '../core/load.js';
 import { preview, propertiesOf } from '../core/message.js';
 import { change, route, to } from '../core/route.js';
-import { fullTime, number, t } from '../core/text.js';
+import { hasRole, may } from '../core/session.js';
+import { fullTime, number, phrase, t } from '../core/text.js';
 import { button, card, clock, empty, facts, link, mono, problemBox, tag, waiting } from '../parts/basics.js';
 import { Body, SHOWN_BYTES_MAX } from '../parts/body.js';
 import { exportMessages } from '../parts/export.js';
@@ -19,7 +20,7 @@ const LIVE_MAX = 200;
 const FOLLOWED = { text: 1, key: 1, tag: 1, sql: 1 };
 
 /** What one can look for, and how that is asked for. */
-const BY = { text: 'Text in the body', key: 'Key', tag: 'Tag', id: 'Message id', sql: 'SQL over properties' };
+const BY = { text: phrase('Body contains'), key: phrase('Key'), tag: phrase('Tag'), id: phrase('Message ID'), sql: phrase('SQL filter') };
 const HINTS = { text: 'paid', key: '42', tag: 'paid', id: 'AC11…', sql: "region = 'north' AND amount > 100" };
 
 function queryOf({ order, partition, broker, from, to: until, offset, by, q, cursor }) {
@@ -54,7 +55,7 @@ async function find(topic, query, signal) {
 export const Messages = defineComponent({
   props: { topic: String, partitions: Number },
   setup(props) {
-    const isLive = () => route.query.live && !route.query.cursor;
+    const isLive = () => hasRole('reader') && route.query.live && !route.query.cursor;
     const shown = () => {
       const { at, tab, live, ...query } = route.query;
       return query;
@@ -83,8 +84,8 @@ export const Messages = defineComponent({
       const isSingle = by === 'id' && Boolean(q); // its panel has Download
       return h('span', { class: 'tools' }, [
         list.isLoading && !live && h('span', t('Searching…')),
-        h('button', {
-          type: 'button', 'aria-pressed': String(Boolean(live)), class: ['small', { primary: live }], title: t('Shows new messages as they come'),
+        hasRole('reader') && h('button', {
+          type: 'button', 'aria-pressed': String(Boolean(live)), class: ['small', { primary: live }], title: t('Show new messages as they arrive'),
           onClick: () => change({ live: live ? '' : 1, cursor: '', order: '' }),
         }, t('Live')),
         !isSingle && button(t('Export'), () => exportMessages(path`topics/${props.topic}/messages/export`, exported(route.query)), { isSmall: true }),
@@ -96,25 +97,25 @@ export const Messages = defineComponent({
       const isFiltered = q || route.query.from || route.query.to || route.query.partition || route.query.broker;
       return [
         h('div', { class: 'filters' }, [
-          filterChoice(t('First'), 'order', [['', t('the newest')], ['oldest', t('the oldest')]]),
-          h('label', [t('Look for'), h('select', { onChange: (event) => change({ by: event.target.value, cursor: '' }) },
+          filterChoice(t('Order'), 'order', [['', t('Newest first')], ['oldest', t('Oldest first')]]),
+          h('label', [t('Search by'), h('select', { onChange: (event) => change({ by: event.target.value, cursor: '' }) },
             Object.entries(BY).map(([value, text]) => h('option', { value, selected: value === by }, t(text))))]),
           filterField(t(BY[by] || BY.text), 'q', { isWide: true, placeholder: HINTS[by] }),
-          filterField(t('Stored from'), 'from', { type: 'datetime-local' }),
-          filterField(t('until'), 'to', { type: 'datetime-local' }),
+          filterField(t('Start time'), 'from', { type: 'datetime-local' }),
+          filterField(t('End time'), 'to', { type: 'datetime-local' }),
           props.partitions > 1 && props.partitions <= PARTITIONS_LISTED_MAX && filterChoice(t('Partition'), 'partition',
-            [['', t('all')], ...Array.from({ length: props.partitions }, (_, partition) => [String(partition), number(partition)])]),
-          route.query.broker && filterChoice(t('Broker'), 'broker', [['', t('all')], [route.query.broker, route.query.broker]]),
+            [['', t('All')], ...Array.from({ length: props.partitions }, (_, partition) => [String(partition), number(partition)])]),
+          route.query.broker && filterChoice(t('Broker'), 'broker', [['', t('All')], [route.query.broker, route.query.broker]]),
           route.query.partition && filterField(t('Offset'), 'offset', { type: 'number' }),
         ]),
         h('div', { class: ['split', { choosing: at }] }, [
           h('div', { class: 'list' }, card(t('Messages'), tools(), ...table(t('Messages'), columns(props.topic), list, {
             key: place, chosen: (message) => place(message) === at, foot: pager(list),
             none: isFiltered
-              ? empty(t('No message is like that'), null, button(t('Show all'), () => change({ q: '', from: '', to: '', partition: '', broker: '', offset: '', cursor: '' })))
-              : empty(t('The topic is empty'), t('Messages that consumers are done with stay until their time is over.'), button(t('Send a message'), () => sendTo(props.topic))),
+              ? empty(t('No matching messages'), null, button(t('Show all'), () => change({ q: '', from: '', to: '', partition: '', broker: '', offset: '', cursor: '' })))
+              : empty(t('The topic is empty'), t('Messages stay here until the retention period ends, even after they are consumed.'), may('send', 'topic', props.topic) && button(t('Send message'), () => sendTo(props.topic))),
           }))),
-          at ? h(Chosen, { key: at, topic: props.topic, at, class: 'side' }) : h('div', { class: 'side card optional' }, empty(t('Choose a message'), t('Its body and properties are shown here.'))),
+          at ? h(Chosen, { key: at, topic: props.topic, at, class: 'side' }) : h('div', { class: 'side card placeholder' }, empty(t('Select a message'), t('The body and properties appear here.'))),
         ]),
       ];
     };
@@ -126,14 +127,14 @@ const place = ({ partition, offset, broker }) => [partition, offset, ...(broker 
 
 function columns(topic) {
   return [
-    { title: t('Stored'), class: 'keep', cell: (message) => h('a', { href: to(['topics', topic], { ...route.query, at: place(message) }) }, clock(message.stored)) },
+    { title: t('Stored at'), class: 'keep', cell: (message) => h('a', { href: to(['topics', topic], { ...route.query, at: place(message) }) }, clock(message.stored)) },
     { title: t('Key'), class: 'name', cell: (message) => message.key && mono(message.key) },
-    { title: t('Tag'), optional: true, cell: (message) => message.tag && tag(message.tag) },
+    { title: t('Tag'), cell: (message) => message.tag && tag(message.tag) },
     { title: t('Body'), class: 'text', cell: (message) => {
       const text = preview(message);
       return text === null ? h('span', { class: 'muted' }, t('{n} byte{n:s}', { n: message.bodyBytes })) : mono(text);
     } },
-    { title: t('Place'), num: true, optional: true, cell: (message) => h('span', { class: 'muted', title: t('Partition {partition}, offset {offset}', message) }, message.partition + ' : ' + number(message.offset)) },
+    { title: t('Partition : offset'), num: true, cell: (message) => h('span', { class: 'muted', title: t('Partition {partition}, offset {offset}', message) }, message.partition + ' : ' + number(message.offset)) },
   ];
 }
 
@@ -147,10 +148,10 @@ const Chosen = defineComponent({
       return found && String(found.offset) === offset ? found : { isGone: true };
     });
     return () => h('section', { class: 'card detail', 'aria-label': t('Message') }, [
-      h('p', { class: 'back' }, link('← ' + t('Back to the list'), to(route.parts, { ...route.query, at: '' }))),
+      h('p', { class: 'back' }, link('← ' + t('Back to list'), to(route.parts, { ...route.query, at: '' }))),
       message.problem ? problemBox(message.problem, message.reload)
         : !message.data ? waiting()
-          : message.data.isGone ? empty(t('The message is not there any more'), t('Its time was over, and the server deleted it.'))
+          : message.data.isGone ? empty(t('Message not found'), t('The message was deleted by retention.'))
             : messageView(message.data, props.topic),
     ]);
   },
@@ -159,7 +160,8 @@ const Chosen = defineComponent({
 /** Retries and dead letters are copies, which say of what. */
 function origin({ properties }) {
   const topic = properties.DLQ_ORIGIN_TOPIC || properties.RETRY_TOPIC;
-  return topic && properties.ORIGIN_MESSAGE_ID && link(topic, to(['topics', topic, properties.ORIGIN_MESSAGE_ID]));
+  return topic && properties.ORIGIN_MESSAGE_ID && link(topic, hasRole('reader')
+    ? to(['topics', topic, properties.ORIGIN_MESSAGE_ID]) : to(['topics', topic], { by: 'id', q: properties.ORIGIN_MESSAGE_ID }));
 }
 
 export const loadWhole = (topic, message) => get(path`topics/${topic}/messages/${message.offsetId}`);
@@ -171,17 +173,18 @@ export function messageView(message, topic, { actions, more = [] } = {}) {
   return [
     h('h2', { class: 'wrap mono' }, message.key || message.id),
     h('div', { class: 'actions left' }, actions || [
-      button(t('Edit and send'), async () => sendTo(topic, await whole()), { isSmall: true }),
-      link(t('Its way'), to(['topics', topic, message.offsetId]), { class: 'button small' }),
+      may('send', 'topic', topic) && button(t('Edit and resend'), async () => sendTo(topic, await whole()), { isSmall: true }),
+      hasRole('reader') && link(t('Trace'), to(['topics', topic, message.offsetId]), { class: 'button small' }),
     ]),
     facts([
       ...more,
-      [t('Stored'), fullTime(message.stored)],
-      [t('Sent'), [fullTime(message.sent), h('span', { class: 'muted' }, ' ' + t('by {address}', { address: message.sender }))]],
-      [t('Place'), t('Partition {partition}, offset {offset}', message)],
+      [t('Stored at'), fullTime(message.stored)],
+      [t('Sent at'), [fullTime(message.sent), h('span', { class: 'muted' }, ' ' + t('from {address}', { address: message.sender }))]],
+      [t('Partition'), number(message.partition)],
+      [t('Offset'), number(message.offset)],
       [t('Broker'), message.broker && mono(message.broker)],
-      [t('Copy of'), origin(message)],
-      [t('Message id'), message.key && mono(message.id)],
+      [t('Original message'), origin(message)],
+      [t('Message ID'), message.key && mono(message.id)],
       [t('Key'), message.key && mono(message.key)],
       [t('Tag'), message.tag && tag(message.tag)],
       [t('Failed attempts'), message.attempts > 0 && number(message.attempts)],
@@ -189,7 +192,7 @@ export function messageView(message, topic, { actions, more = [] } = {}) {
     ]),
     h(Body, { message, loadAll: () => loadWhole(topic, message) }),
     noted.length > 0 && h('details', { style: { marginTop: '12px' } }, [
-      h('summary', { class: 'muted' }, t('{n} propert{n:y|ies} that clients and the server noted', { n: noted.length })),
+      h('summary', { class: 'muted' }, t('{n} system propert{n:y|ies}', { n: noted.length })),
       facts(noted.map(([name, value]) => [mono(name), mono(value)])),
     ]),
   ];

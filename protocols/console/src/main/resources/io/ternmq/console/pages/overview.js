@@ -4,7 +4,7 @@ import { get } from '../core/api.js';
 import { needs, stats, useLoaded } from '../core/load.js';
 import { failureOf } from '../core/message.js';
 import { change, route, to } from '../core/route.js';
-import { bytes, duration, number, percent, rate, rich, span, t } from '../core/text.js';
+import { bytes, duration, number, percent, rate, rich, serverText, span, t } from '../core/text.js';
 import { button, card, copy, head, link, segmented, tag } from '../parts/basics.js';
 import { Chart, legend, spark } from '../parts/chart.js';
 import { say } from '../parts/dialog.js';
@@ -36,16 +36,16 @@ export const Overview = defineComponent(() => {
     const now = stats.value;
     const isNew = now && now.topics === 0 && now.sentMessages === 0;
     return [
-      head(t('Overview'), null, isNew ? null : segmented(t('Span of the charts'),
+      head(t('Overview'), null, isNew ? null : segmented(t('Time range'),
         [['hour', t('1 h')], ['day', t('24 h')], ['month', t('30 d')]], chosen(), (value) => change({ span: value }, { isStep: false }))),
-      needs.value.length > 0 && h('ul', { class: 'card needs', 'aria-label': t('What needs attention') },
+      needs.value.length > 0 && h('ul', { class: 'card needs', 'aria-label': t('Issues') },
         needs.value.map(need)),
       isNew ? firstSteps() : [
         figures(now, host.data),
         charts(history.data),
         h('div', { class: 'grid two' }, [
           card(t('Busiest topics'), link(t('All topics'), to(['topics'])), ...busiest(topics, flows.data || {})),
-          card(t('Groups furthest behind'), link(t('All groups'), to(['groups'])), ...furthest(groups)),
+          card(t('Groups with the most lag'), link(t('All groups'), to(['groups'])), ...furthest(groups)),
         ]),
       ],
     ];
@@ -57,31 +57,31 @@ const strong = (text) => h('b', text);
 /** Each kind of thing that needs a person: a sentence, what there is to add, and what helps. */
 const NEEDS = {
   'nobody-consumes': (item) => [
-    rich('{group} is {time} behind on {topic}, and nobody consumes it.', behind(item)),
-    t('{n} message{n:s} {n:waits|wait}', { n: item.messages }),
-    link(t('Look at the group'), to(['groups', item.group]), { class: 'button' }),
+    rich('{group} lags by {time} on {topic} and has no consumers.', behind(item)),
+    t('Lag: {n} message{n:s}', { n: item.messages }),
+    link(t('View group'), to(['groups', item.group]), { class: 'button' }),
   ],
   behind: (item) => [
-    rich('{group} is {time} behind on {topic}.', behind(item)),
-    t('{n} message{n:s} {n:waits|wait}, although members are connected: they are slow, or one message stops them', { n: item.messages }),
-    link(t('Look at the group'), to(['groups', item.group]), { class: 'button' }),
+    rich('{group} lags by {time} on {topic}.', behind(item)),
+    t('Lag: {n} message{n:s}. The consumers are slow, or a failing message blocks them.', { n: item.messages }),
+    link(t('View group'), to(['groups', item.group]), { class: 'button' }),
   ],
   'dead-letters': (item) => [
-    rich('{group} could not handle {n} message{n:s}.', { group: strong(item.group), n: item.messages }),
-    item.detail ? t('The last one: {reason}', failureOf(item.detail)) : t('They are kept as dead letters'),
-    link(t('Send them again'), to(['dead-letters'], { group: item.group }), { class: 'button' }),
+    rich('{group} has {n} dead letter{n:s}.', { group: strong(item.group), n: item.messages }),
+    item.detail ? t('Last error: {reason}', failureOf(item.detail)) : t('The consumer reported no error message.'),
+    link(t('View dead letters'), to(['dead-letters'], { group: item.group }), { class: 'button' }),
   ],
   undecided: (item) => [
-    t('{n} transaction{n:s} {n:is|are} undecided.', { n: item.messages }),
-    t('The producers were asked several times and did not answer'),
-    link(t('Decide'), to(['transactions']), { class: 'button' }),
+    t('{n} transaction{n:s} {n:is|are} pending.', { n: item.messages }),
+    t('Several transaction checks returned no result.'),
+    link(t('View transactions'), to(['transactions']), { class: 'button' }),
   ],
   alert: (item) => [
-    item.text,
-    t('Found by the rule {rule}', item),
-    link(t('Look at the alerts'), to(['alerts']), { class: 'button' }),
+    serverText(item.text),
+    t('Alert rule: {rule}', item),
+    link(t('View alerts'), to(['alerts']), { class: 'button' }),
   ],
-  server: (item) => [item.severity === 'bad' ? t('The server is not well.') : t('The server is open to everybody.'), item.detail, null],
+  server: (item) => [item.severity === 'bad' ? t('The server is unhealthy.') : t('Authentication is off.'), serverText(item.detail), null],
 };
 
 function behind(item) {
@@ -102,9 +102,9 @@ function figures(now, host) {
   if (!now) return h('div', { class: 'grid figures' }, [1, 2, 3, 4, 5].map(() => h('div', { class: 'card figure' }, [h('small', '\u00a0'), h('b', '–'), h('small', '\u00a0')])));
   const full = host ? 1 - host.diskFreeBytes / host.diskBytes : 0;
   return h('div', { class: 'grid figures' }, [
-    figure(t('Messages in'), rate(now.sentPerSecond), t('/s'), t('{n} since the start', { n: now.sentMessages }), to(['topics'], { sort: 'rate' })),
+    figure(t('Messages in'), rate(now.sentPerSecond), t('/s'), t('{n} since startup', { n: now.sentMessages }), to(['topics'], { sort: 'rate' })),
     figure(t('Messages out'), rate(now.givenPerSecond), t('/s'), t('to {n} group{n:s}', { n: now.groups }), to(['groups'])),
-    figure(t('Waiting'), number(now.lagMessages), '', now.lagMessages > 0 ? t('the oldest for {time}', { time: duration(now.oldestWaitingSeconds) }) : t('Everybody is up to date'), to(['groups'], { sort: 'lag' })),
+    figure(t('Lag'), number(now.lagMessages), '', now.lagMessages > 0 ? t('oldest message: {time}', { time: duration(now.oldestWaitingSeconds) }) : t('No group is lagging'), to(['groups'], { sort: 'lag' })),
     figure(t('Disk'), host ? percent(full) : '–', '', host ? t('{free} free', { free: bytes(host.diskFreeBytes) }) : '', to(['settings'])),
     figure(t('Memory'), host ? percent(host.heapUsedBytes / host.heapBytes) : '–', '', host ? t('of {all}', { all: bytes(host.heapBytes) }) : '', to(['settings'])),
   ]);
@@ -116,30 +116,30 @@ function figure(name, value, unit, more, href) {
 
 function charts(data) {
   if (!data) return h('div', { class: 'grid two' }, [1, 2].map(() => h('section', { class: 'card', style: { height: '252px' } })));
-  const flow = [{ name: t('in'), points: data.sent }, { name: t('out'), points: data.given }];
-  const lag = [{ name: t('waiting'), points: data.lag }];
+  const flow = [{ name: t('In'), points: data.sent }, { name: t('Out'), points: data.given }];
+  const lag = [{ name: t('Lag'), points: data.lag }];
   return h('div', { class: 'grid two' }, [
-    card(t('Messages a second'), legend(flow), h(Chart, { series: flow, from: data.from, to: data.until })),
-    card(t('Waiting messages'), null, h(Chart, { series: lag, from: data.from, to: data.until })),
+    card(t('Messages per second'), legend(flow), h(Chart, { series: flow, from: data.from, to: data.until })),
+    card(t('Lag in messages'), null, h(Chart, { series: lag, from: data.from, to: data.until })),
   ]);
 }
 
 function busiest(topics, flows) {
   return table(t('Busiest topics'), [
     { title: t('Topic'), class: 'name', cell: (topic) => link(topic.name, to(['topics', topic.name])) },
-    { title: t('In, /s'), num: true, cell: (topic) => rate(topic.sentPerSecond) },
-    { title: t('Last hour'), optional: true, cell: (topic) => spark(flows[topic.name]) },
-    { title: t('Size'), num: true, optional: true, cell: (topic) => bytes(topic.bytes) },
-    { title: t('Waiting'), num: true, cell: (topic) => number(topic.waiting) },
+    { title: t('In/s'), num: true, cell: (topic) => rate(topic.sentPerSecond) },
+    { title: t('Last hour'), cell: (topic) => spark(flows[topic.name]) },
+    { title: t('Size'), num: true, cell: (topic) => bytes(topic.bytes) },
+    { title: t('Lag'), num: true, cell: (topic) => number(topic.waiting) },
   ], topics, { key: (topic) => topic.name });
 }
 
 function furthest(groups) {
-  return table(t('Groups furthest behind'), [
+  return table(t('Groups with the most lag'), [
     { title: t('Group'), class: 'name', cell: (group) => link(group.name, to(['groups', group.name])) },
-    { title: t('Members'), num: true, cell: (group) => (group.members === 0 && group.lagMessages > 0 ? tag(t('nobody'), 'bad') : number(group.members)) },
-    { title: t('Waiting'), num: true, cell: (group) => number(group.lagMessages) },
-    { title: t('Oldest'), num: true, cell: (group) => (group.lagMessages > 0 ? duration(group.lagSeconds) : '–') },
+    { title: t('Members'), num: true, cell: (group) => (group.members === 0 && group.lagMessages > 0 ? tag(t('no consumers'), 'bad') : number(group.members)) },
+    { title: t('Lag'), num: true, cell: (group) => number(group.lagMessages) },
+    { title: t('Lag time'), num: true, cell: (group) => (group.lagMessages > 0 ? duration(group.lagSeconds) : '–') },
   ], groups, { key: (group) => group.name });
 }
 
@@ -148,13 +148,13 @@ function firstSteps() {
   const send = 'curl ' + address + '/api/v1/topics/orders/messages -d "two books"';
   const take = 'curl -X POST "' + address + '/api/v1/groups/billing/take?topic=orders&wait=10s"';
   return card(t('Send the first message'), null, h('div', { class: 'pad' }, [
-    h('p', { class: 'muted' }, t('The server runs and has no topics yet. Send a message, take it as a consumer would, and watch both here:')),
+    h('p', { class: 'muted' }, t('The server has no topics yet. Send a message and receive it with these commands:')),
     [send, take].map((command) => h('div', { class: 'command' }, [
       h('pre', command), button(t('Copy'), async () => { await copy(command); say(t('Copied')); }, { isSmall: true }),
     ])),
     h('p', { class: 'muted' }, [
-      t('RocketMQ clients connect unchanged.'), ' ',
-      link(t('Make a topic'), to(['topics'], { new: 1 })),
+      t('RocketMQ clients work without changes.'), ' ',
+      link(t('Create topic'), to(['topics'], { new: 1 })),
     ]),
   ]));
 }

@@ -3,15 +3,15 @@ import { defineComponent, h } from '../lib/vue.js';
 import { del, get, path, post, put } from '../core/api.js';
 import { useLoaded } from '../core/load.js';
 import { change, route, to } from '../core/route.js';
-import { fullTime, number, t, time } from '../core/text.js';
+import { fullTime, number, phrase, t, time } from '../core/text.js';
 import { button, card, clock, empty, facts, head, link, mono, problemBox, tag } from '../parts/basics.js';
 import { ask, say } from '../parts/dialog.js';
 import { filterField } from '../parts/filter.js';
 import { messageFields, propertiesFrom } from '../parts/send.js';
 import { pager, table } from '../parts/table.js';
 
-const FORMS = [['unix', 'crontab: minute hour day month weekday'], ['spring', 'Spring: second first'], ['quartz', 'Quartz: second first, ? for one of the days']];
-const MISSED = [['latest', 'Send one message for the latest'], ['all', 'Send one message for each'], ['none', 'Leave them out']];
+const FORMS = [['unix', phrase('Unix: minute hour day month weekday')], ['spring', phrase('Spring: with seconds')], ['quartz', phrase('Quartz: with seconds, ? for day or weekday')]];
+const MISSED = [['latest', phrase('Run the latest only')], ['all', phrase('Run all')], ['none', phrase('Skip all')]];
 
 export const Schedules = defineComponent(() => {
   const list = useLoaded(() => [route.query.text, route.query.cursor], (signal) => {
@@ -33,41 +33,41 @@ export const Schedules = defineComponent(() => {
     const { at, text } = route.query;
     const chosen = list.data && list.data.items.find((one) => one.name === at);
     return [
-      head(t('Schedules'), null, button(t('New schedule'), () => edit(null, list.reload), { kind: 'primary' })),
+      head(t('Schedules'), null, button(t('Create schedule'), () => edit(null, list.reload), { kind: 'primary' })),
       h('div', { class: 'filters' }, filterField(t('Name contains'), 'text', { isWide: true })),
       h('div', { class: ['split', { choosing: chosen }] }, [
         h('div', { class: 'list' }, card(null, null, ...table(t('Schedules'), columns(), list, {
           key: (one) => one.name, chosen: (one) => one.name === at, foot: pager(list),
           none: text
-            ? empty(t('No schedule has “{text}” in its name', { text }), null, button(t('Show all'), () => change({ text: '' })))
-            : empty(t('No schedules yet'), t('A schedule sends a message by cron or at intervals, without a program of yours.'), button(t('New schedule'), () => edit(null, list.reload))),
+            ? empty(t('No schedules match “{text}”', { text }), null, button(t('Show all'), () => change({ text: '' })))
+            : empty(t('No schedules yet'), t('A schedule sends a message on a cron expression or at a fixed interval.'), button(t('Create schedule'), () => edit(null, list.reload))),
         }))),
         chosen ? h('section', { class: 'side card detail', 'aria-label': t('Schedule') }, [
-          h('p', { class: 'back' }, link('← ' + t('Back to the list'), to(route.parts, { ...route.query, at: '' }))),
+          h('p', { class: 'back' }, link('← ' + t('Back to list'), to(route.parts, { ...route.query, at: '' }))),
           h('h2', { class: 'wrap' }, chosen.name),
           h('div', { class: 'actions left' }, [
-            button(t('Send now'), () => act(chosen.name, 'run', t('Sent to {topic}', chosen)), { isSmall: true }),
+            button(t('Run now'), () => act(chosen.name, 'run', t('Sent to {topic}', chosen)), { isSmall: true }),
             chosen.paused
-              ? button(t('Resume'), () => act(chosen.name, 'resume', t('{name} goes on', chosen)), { isSmall: true })
-              : button(t('Pause'), () => act(chosen.name, 'pause', t('{name} is paused', chosen)), { isSmall: true }),
-            button(t('Change'), () => edit(chosen, list.reload), { isSmall: true }),
+              ? button(t('Resume'), () => act(chosen.name, 'resume', t('Resumed {name}', chosen)), { isSmall: true })
+              : button(t('Pause'), () => act(chosen.name, 'pause', t('Paused {name}', chosen)), { isSmall: true }),
+            button(t('Edit'), () => edit(chosen, list.reload), { isSmall: true }),
             button(t('Delete'), () => remove(chosen, list.reload), { isSmall: true, kind: 'danger' }),
           ]),
-          chosen.waiting && h('div', { class: 'problem' }, t('The message that is due cannot be sent yet: {reason}', { reason: chosen.waiting })),
+          chosen.waiting && h('div', { class: 'problem' }, t('The current run is blocked: {reason}', { reason: chosen.waiting })),
           facts([
-            [t('When'), when(chosen)],
-            [t('Next'), chosen.paused ? t('paused') : chosen.next.map((moment) => h('div', fullTime(moment)))],
-            [t('Missed moments'), t((MISSED.find(([value]) => value === chosen.missed) || ['', ''])[1])],
+            [t('Trigger'), when(chosen)],
+            [t('Next runs'), chosen.paused ? t('paused') : chosen.next.map((moment) => h('div', fullTime(moment)))],
+            [t('Missed runs'), t((MISSED.find(([value]) => value === chosen.missed) || ['', ''])[1])],
             [t('Topic'), link(chosen.topic, to(['topics', chosen.topic]))],
             [t('Key'), chosen.key && mono(chosen.key)],
             [t('Tag'), chosen.tag && tag(chosen.tag)],
             [t('Messages sent'), number(chosen.sent)],
-            [t('Last'), chosen.last && (chosen.last.error
+            [t('Last run'), chosen.last && (chosen.last.error
               ? t('{time}: {reason}', { time: time(chosen.last.at), reason: chosen.last.error })
               : link(time(chosen.last.at), to(['topics', chosen.topic, chosen.last.messageId])))],
           ]),
           h('pre', { tabindex: 0, 'aria-label': t('Body') }, chosen.body),
-        ]) : h('div', { class: 'side card optional' }, empty(t('Choose a schedule'), t('Its next moments and its message are shown here.'))),
+        ]) : h('div', { class: 'side card placeholder' }, empty(t('Select a schedule'), t('The next runs and the message appear here.'))),
       ]),
     ];
   };
@@ -78,42 +78,42 @@ const when = (one) => (one.cron ? [mono(one.cron), h('span', { class: 'muted' },
 function columns() {
   return [
     { title: t('Name'), class: 'name', cell: (one) => h('a', { href: to(route.parts, { ...route.query, at: one.name }) }, one.name) },
-    { title: t('When'), class: 'keep', cell: (one) => (one.cron ? mono(one.cron) : t('every {duration}', { duration: one.every })) },
-    { title: t('Next'), class: 'keep', cell: (one) => (one.paused ? tag(t('paused'), 'warn') : clock(one.next[0])) },
-    { title: t('Topic'), optional: true, class: 'name', cell: (one) => link(one.topic, to(['topics', one.topic])) },
-    { title: t('Last'), optional: true, class: 'keep', cell: (one) => one.last && (one.last.error ? tag(t('failed'), 'bad') : clock(one.last.at)) },
+    { title: t('Trigger'), class: 'keep', cell: (one) => (one.cron ? mono(one.cron) : t('every {duration}', { duration: one.every })) },
+    { title: t('Next run'), class: 'keep', cell: (one) => (one.paused ? tag(t('paused'), 'warn') : clock(one.next[0])) },
+    { title: t('Topic'), class: 'name', cell: (one) => link(one.topic, to(['topics', one.topic])) },
+    { title: t('Last run'), class: 'keep', cell: (one) => one.last && (one.last.error ? tag(t('failed'), 'bad') : clock(one.last.at)) },
   ];
 }
 
 /** The next moments of what is being written, before it is kept. */
-const Moments = defineComponent({
+const NextRuns = defineComponent({
   props: { cron: String, form: String, timeZone: String },
   setup(props) {
     const times = useLoaded(() => [props.cron, props.form, props.timeZone], (signal) => (props.cron
       ? get('schedule-times', { cron: props.cron, form: props.form, timeZone: props.timeZone, count: 3 }, signal) : { items: [] }));
     return () => h('div', { role: 'status' }, times.problem ? problemBox(times.problem)
-      : [times.data && times.data.items.length > 0 && h('p', { class: 'muted' }, t('Next: {times}', { times: times.data.items.map(time).join(', ') }))]);
+      : [times.data && times.data.items.length > 0 && h('p', { class: 'muted' }, t('Next runs: {times}', { times: times.data.items.map(time).join(', ') }))]);
   },
 });
 
 function edit(schedule, done) {
   const isCron = (values) => values.kind === 'cron';
   ask({
-    title: schedule ? t('Change {name}', schedule) : t('New schedule'),
+    title: schedule ? t('Edit {name}', schedule) : t('Create schedule'),
     isWide: true,
     fields: [
       ...(schedule ? [] : [{ name: 'name', label: t('Name'), isRequired: true, placeholder: 'nightly-report' }]),
-      { name: 'kind', type: 'select', label: t('When'), value: schedule && schedule.every ? 'every' : 'cron', options: [['cron', t('by cron')], ['every', t('at intervals')]] },
+      { name: 'kind', type: 'select', label: t('Trigger'), value: schedule && schedule.every ? 'every' : 'cron', options: [['cron', t('Cron')], ['every', t('Fixed interval')]] },
       { name: 'cron', label: t('Cron expression'), value: schedule ? schedule.cron : '', placeholder: '30 2 * * *', isShown: isCron },
-      { name: 'form', type: 'select', label: t('How it is written'), value: (schedule && schedule.form) || 'unix', options: FORMS.map(([value, text]) => [value, t(text)]), isShown: isCron },
+      { name: 'form', type: 'select', label: t('Cron format'), value: (schedule && schedule.form) || 'unix', options: FORMS.map(([value, text]) => [value, t(text)]), isShown: isCron },
       { name: 'timeZone', label: t('Time zone'), value: (schedule && schedule.timeZone) || Intl.DateTimeFormat().resolvedOptions().timeZone, isShown: isCron },
       { name: 'every', label: t('Interval'), value: schedule ? schedule.every : '', placeholder: '10m', isShown: (values) => !isCron(values) },
-      { name: 'missed', type: 'select', label: t('Moments missed during an outage'), value: schedule ? schedule.missed : 'latest', options: MISSED.map(([value, text]) => [value, t(text)]) },
+      { name: 'missed', type: 'select', label: t('Runs missed during an outage'), value: schedule ? schedule.missed : 'latest', options: MISSED.map(([value, text]) => [value, t(text)]) },
       { name: 'topic', label: t('Topic'), isRequired: true, value: schedule ? schedule.topic : '', placeholder: 'reports' },
       ...messageFields(schedule),
     ],
-    more: (values) => isCron(values) && h(Moments, { cron: values.cron, form: values.form, timeZone: values.timeZone }),
-    action: t('Save'),
+    more: (values) => isCron(values) && h(NextRuns, { cron: values.cron, form: values.form, timeZone: values.timeZone }),
+    action: schedule ? t('Save') : t('Create'),
     async submit(values) {
       const name = schedule ? schedule.name : values.name;
       await put(path`schedules/${name}`, {
@@ -123,7 +123,7 @@ function edit(schedule, done) {
         paused: schedule ? schedule.paused : undefined,
         orderingKey: schedule ? schedule.orderingKey : undefined,
       });
-      say(schedule ? t('{name} is changed', { name }) : t('{name} is there', { name }));
+      say(schedule ? t('Saved {name}', { name }) : t('Created {name}', { name }));
       change({ at: name });
       done();
     },
@@ -133,12 +133,12 @@ function edit(schedule, done) {
 function remove(schedule, done) {
   ask({
     title: t('Delete {name}?', schedule),
-    text: t('It sends nothing any more. The {n} message{n:s} that it sent stay.', { n: schedule.sent }),
+    text: t('The schedule stops running. Messages already sent are kept.'),
     isDanger: true,
-    action: t('Delete the schedule'),
+    action: t('Delete schedule'),
     async submit() {
       await del(path`schedules/${schedule.name}`);
-      say(t('{name} is deleted', schedule));
+      say(t('Deleted {name}', schedule));
       change({ at: '' });
       done();
     },

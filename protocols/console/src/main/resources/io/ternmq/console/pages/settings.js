@@ -3,7 +3,7 @@ import { defineComponent, h } from '../lib/vue.js';
 import { get, postText } from '../core/api.js';
 import { useLoaded } from '../core/load.js';
 import { change, route } from '../core/route.js';
-import { bytes, fullTime, t } from '../core/text.js';
+import { bytes, fullTime, settingDoc, t } from '../core/text.js';
 import { button, card, facts, head, mono, tag } from '../parts/basics.js';
 import { download } from '../parts/body.js';
 import { ask, say } from '../parts/dialog.js';
@@ -19,31 +19,31 @@ export const Settings = defineComponent(() => {
     const { text = '', changed } = route.query;
     const all = settings.data ? settings.data.items : [];
     const found = all.filter((one) => (!changed || one.source !== 'default')
-      && (one.key + ' ' + one.doc + ' ' + one.value).toLowerCase().includes(text.toLowerCase()));
+      && (one.key + ' ' + settingDoc(one) + ' ' + one.value).toLowerCase().includes(text.toLowerCase()));
     const server = identity.data;
     return [
       head(t('Settings'), null, [
-        button(t('Export topics and groups'), exportDefinitions), button(t('Import'), importDefinitions),
+        button(t('Export definitions'), exportDefinitions), button(t('Import'), importDefinitions),
       ]),
       card(t('Server'), null, h('div', { class: 'pad' }, facts([
         [t('Version'), server && server.product + ' ' + server.version],
         [t('Name'), server && server.broker + ' · ' + server.cluster],
-        [t('Clients connect to'), server && mono(server.address)],
-        [t('Runs since'), server && fullTime(server.started)],
+        [t('Advertised address'), server && mono(server.address)],
+        [t('Started at'), server && fullTime(server.started)],
         [t('Disk'), host.data && t('{free} free of {all}', { free: bytes(host.data.diskFreeBytes), all: bytes(host.data.diskBytes) })],
         [t('Memory'), host.data && t('{used} of {all} used', { used: bytes(host.data.heapUsedBytes), all: bytes(host.data.heapBytes) })],
       ]))),
       h('div', { class: 'filters', style: { marginTop: '16px' } }, [
-        filterField(t('Find a setting'), 'text', { isWide: true, placeholder: 'retention' }),
+        filterField(t('Search settings'), 'text', { isWide: true, placeholder: 'retention' }),
         h('label', { class: 'check' }, [
           h('input', { type: 'checkbox', checked: Boolean(changed), onChange: (event) => change({ changed: event.target.checked ? 1 : '' }) }),
-          h('span', t('Only those that somebody set')),
+          h('span', t('Hide defaults')),
         ]),
       ]),
       card(null, null, ...table(t('Settings'), [
-        { title: t('Setting'), class: 'high', cell: (one) => [mono(one.key), h('div', { class: 'muted doc' }, one.doc)] },
+        { title: t('Setting'), class: 'high', cell: (one) => [mono(one.key), h('div', { class: 'muted doc' }, settingDoc(one))] },
         { title: t('Value'), class: 'wrap high given', cell: (one) => (one.value === '' ? '–' : mono(one.value)) },
-        { title: t('Comes from'), optional: true, class: 'high', cell: (one) => (one.source === 'default' ? h('span', { class: 'muted' }, t('default')) : tag(one.source)) },
+        { title: t('Source'), class: 'high', cell: (one) => (one.source === 'default' ? h('span', { class: 'muted' }, t('default')) : tag(one.source)) },
       ], { data: settings.data && { items: found }, problem: settings.problem, reload: settings.reload }, { key: (one) => one.key })),
     ];
   };
@@ -56,10 +56,10 @@ async function exportDefinitions() {
 
 function importDefinitions() {
   ask({
-    title: t('Import topics and groups'),
-    text: t('Topics and groups of the document are made or changed; others stay as they are. No message is touched.'),
+    title: t('Import definitions'),
+    text: t('Creates or updates the topics, groups and schedules in the document. Messages and all other definitions stay unchanged.'),
     isWide: true,
-    fields: [{ name: 'document', type: 'textarea', rows: 14, isRequired: true, label: t('What another server exported') }],
+    fields: [{ name: 'document', type: 'textarea', rows: 14, isRequired: true, label: t('Exported definitions (JSON)') }],
     action: t('Import'),
     async submit({ document }) {
       await postText('definitions', document);

@@ -22,31 +22,31 @@ export const Timed = defineComponent(() => {
   }
 
   return () => {
-    if (!counts.data) return [head(t('Timed messages')), problemBox(counts.problem, counts.reload) || waiting()];
+    if (!counts.data) return [head(t('Delayed messages')), problemBox(counts.problem, counts.reload) || waiting()];
     const topics = counts.data.items;
     const chosen = route.query.topic || '';
     const total = topics.filter(({ topic }) => !chosen || topic === chosen).reduce((sum, { count }) => sum + count, 0);
     const more = LIMITS.find((size) => size > limit());
     return [
-      head(t('Timed messages'), h('span', { class: 'muted' }, t('{n} message{n:s} {n:waits|wait} for {n:its|their} time', { n: total }))),
+      head(t('Delayed messages'), h('span', { class: 'muted' }, t('{n} message{n:s} scheduled', { n: total }))),
       topics.length > 0 && h('div', { class: 'filters' }, h('label', [t('Topic'), h('select', { onChange: (event) => change({ topic: event.target.value }) }, [
-        h('option', { value: '' }, t('all')),
+        h('option', { value: '' }, t('All')),
         ...topics.map(({ topic, count }) => h('option', { value: topic, selected: topic === chosen }, topic + ' · ' + number(count))),
       ])])),
-      card(null, null, ...table(t('Timed messages'), [
-        { title: t('Delivered at'), class: 'keep', cell: (timed) => clock(timed.deliverAt) },
+      card(null, null, ...table(t('Delayed messages'), [
+        { title: t('Deliver at'), class: 'keep', cell: (timed) => clock(timed.deliverAt) },
         { title: t('Topic'), class: 'name', cell: (timed) => link(timed.topic, to(['topics', timed.topic])) },
-        { title: t('Key'), optional: true, class: 'name', cell: (timed) => timed.message.key && mono(timed.message.key) },
+        { title: t('Key'), class: 'name', cell: (timed) => timed.message.key && mono(timed.message.key) },
         { title: t('Body'), class: 'text', cell: (timed) => mono(preview(timed.message) ?? t('{n} byte{n:s}', { n: timed.message.bodyBytes })) },
-        { title: h('span', { class: 'unseen' }, t('What can be done')), class: 'keep num', cell: (timed) => [
-          button(t('Another time'), () => move(timed, reload), { isSmall: true }), ' ',
-          button(t('Cancel it'), () => cancel(timed, reload), { isSmall: true }),
+        { title: h('span', { class: 'unseen' }, t('Actions')), class: 'keep num', cell: (timed) => [
+          button(t('Reschedule'), () => move(timed, reload), { isSmall: true }), ' ',
+          button(t('Cancel delivery'), () => cancel(timed, reload), { isSmall: true }),
         ] },
       ], list, {
         key: (timed) => timed.handle,
-        none: empty(t('No message waits for its time'), t('Send one with a delay, and it is listed here until it is delivered.')),
+        none: empty(t('No delayed messages'), t('Messages sent with a delay appear here until they are delivered.')),
         foot: total > limit() && more && h('div', { class: 'pager' }, [
-          h('span', t('The next {n} of {total}', { n: limit(), total })), button(t('Show more'), () => change({ limit: more }), { isSmall: true }),
+          h('span', t('Showing the next {n} of {total}', { n: limit(), total })), button(t('Show more'), () => change({ limit: more }), { isSmall: true }),
         ]),
       })),
     ];
@@ -55,12 +55,12 @@ export const Timed = defineComponent(() => {
 
 function move(timed, done) {
   ask({
-    title: t('Deliver at another time'),
-    fields: [{ name: 'deliverAt', type: 'datetime-local', step: 1, label: t('Deliver at'), hint: t('Empty: now'), value: localField(new Date(timed.deliverAt)) }],
-    action: t('Change the time'),
+    title: t('Reschedule message'),
+    fields: [{ name: 'deliverAt', type: 'datetime-local', step: 1, label: t('Deliver at'), hint: t('Leave empty to deliver now'), value: localField(new Date(timed.deliverAt)) }],
+    action: t('Reschedule'),
     async submit({ deliverAt }) {
       await post(path`timed-messages/${timed.handle}/move`, { deliverAt: deliverAt ? new Date(deliverAt).toISOString() : undefined });
-      say(deliverAt ? t('The time is changed') : t('Delivered'));
+      say(deliverAt ? t('Rescheduled') : t('Delivered'));
       done();
     },
   });
@@ -69,12 +69,12 @@ function move(timed, done) {
 function cancel(timed, done) {
   ask({
     title: t('Cancel this message?'),
-    text: t('{n} message{n:s} for {topic} {n:is|are} deleted and never delivered.', { n: 1, topic: timed.topic }),
+    text: t('The message will be deleted and never delivered to {topic}.', timed),
     isDanger: true,
     action: t('Delete {n} message{n:s}', { n: 1 }),
     async submit() {
       await del(path`timed-messages/${timed.handle}`);
-      say(t('{n} message{n:s} deleted', { n: 1 }));
+      say(t('Deleted {n} message{n:s}', { n: 1 }));
       done();
     },
   });

@@ -3,7 +3,8 @@ import { defineComponent, h } from '../lib/vue.js';
 import { del, get, path, put } from '../core/api.js';
 import { useLoaded } from '../core/load.js';
 import { go, route, to } from '../core/route.js';
-import { bytes, duration, number, rate, t } from '../core/text.js';
+import { hasRole, may } from '../core/session.js';
+import { bytes, duration, number, phrase, rate, t } from '../core/text.js';
 import { button, card, clock, facts, head, link, problemBox, tag, waiting } from '../parts/basics.js';
 import { Chart } from '../parts/chart.js';
 import { ask, say } from '../parts/dialog.js';
@@ -12,14 +13,20 @@ import { sendTo } from '../parts/send.js';
 import { Messages } from './messages.js';
 import { typeName, TYPES } from './topics.js';
 
-const TABS = { messages: 'Messages', partitions: 'Partitions', groups: 'Consumers', settings: 'Settings' };
+const TABS = { messages: phrase('Messages'), partitions: phrase('Partitions'), groups: phrase('Groups'), settings: phrase('Settings') };
+
+function tabsOf(topic) {
+  const mayBrowse = topic.startsWith('%') || may('receive', 'topic', topic); // a group's own topics follow its grants
+  return Object.keys(TABS).filter((tab) => hasRole('reader') || (tab !== 'groups' && (tab !== 'messages' || mayBrowse)));
+}
 
 export const Topic = defineComponent(() => {
   const name = route.parts[1];
   const topic = useLoaded(() => 0, (signal) => get(path`topics/${name}`, {}, signal), { every: 5000 });
 
   return () => {
-    const tab = route.query.tab in TABS ? route.query.tab : 'messages';
+    const tabs = tabsOf(name);
+    const tab = tabs.includes(route.query.tab) ? route.query.tab : tabs[0];
     const data = topic.data;
     if (!data) return [head(name), problemBox(topic.problem, topic.reload) || waiting()];
     return [
@@ -29,12 +36,12 @@ export const Topic = defineComponent(() => {
           data.type !== 'any' && ' · ' + typeName(data.type),
         ]),
         [
-          button(t('Change'), () => changeTopic(data, topic.reload)),
-          button(t('Delete'), () => deleteTopic(data), { kind: 'danger' }),
-          button(t('Send a message'), () => sendTo(name), { kind: 'primary', isDisabled: !data.writable }),
+          may('manage', 'topic', name) && button(t('Edit'), () => changeTopic(data, topic.reload)),
+          may('manage', 'topic', name) && button(t('Delete'), () => deleteTopic(data), { kind: 'danger' }),
+          may('send', 'topic', name) && button(t('Send message'), () => sendTo(name), { kind: 'primary', isDisabled: !data.writable }),
         ]),
-      h('nav', { class: 'tabs', 'aria-label': t('Parts of the topic') }, Object.entries(TABS).map(([value, label]) =>
-        h('a', { href: to(['topics', name], { tab: value === 'messages' ? '' : value }), 'aria-current': value === tab ? 'page' : undefined }, t(label)))),
+      h('nav', { class: 'tabs', 'aria-label': t('Topic sections') }, tabs.map((value) =>
+        h('a', { href: to(['topics', name], { tab: value === 'messages' ? '' : value }), 'aria-current': value === tab ? 'page' : undefined }, t(TABS[value])))),
       tab === 'messages' && h(Messages, { topic: name, partitions: data.partitions }),
       tab === 'partitions' && h(Partitions, { topic: name }),
       tab === 'groups' && h(Consumers, { topic: name }),
@@ -50,12 +57,12 @@ const Partitions = defineComponent({
     const columns = () => [
       { title: t('Partition'), num: true, cell: (row) => link(number(row.partition), to(['topics', props.topic], { partition: row.partition, broker: row.broker })) },
       ...ofBrokers(list),
-      { title: t('First offset'), num: true, optional: true, cell: (row) => number(row.firstOffset) },
-      { title: t('Next offset'), num: true, cell: (row) => number(row.endOffset) },
+      { title: t('Start offset'), num: true, cell: (row) => number(row.firstOffset) },
+      { title: t('End offset'), num: true, cell: (row) => number(row.endOffset) },
       { title: t('Messages'), num: true, cell: (row) => number(row.messages) },
-      { title: t('Oldest'), optional: true, class: 'keep', cell: (row) => clock(row.oldest) },
-      { title: t('Newest'), class: 'keep', cell: (row) => clock(row.newest) },
-      { title: h('span', { class: 'unseen' }, t('State')), optional: true, cell: (row) => (row.writable ? null : tag(t('being emptied'), 'warn')) },
+      { title: t('Oldest message'), class: 'keep', cell: (row) => clock(row.oldest) },
+      { title: t('Newest message'), class: 'keep', cell: (row) => clock(row.newest) },
+      { title: h('span', { class: 'unseen' }, t('Status')), cell: (row) => (row.writable ? null : tag(t('draining'), 'warn')) },
     ];
     return () => card(null, null, ...table(t('Partitions'), columns(), list, { key: (row) => row.partition + ' ' + row.broker, foot: pager(list) }));
   },
@@ -68,15 +75,15 @@ const Consumers = defineComponent({
     const flow = useLoaded(() => 0, (signal) => get('history', { figure: 'sent', topic: props.topic }, signal), { every: 10000 });
     const columns = () => [
       { title: t('Group'), class: 'name', cell: (row) => link(row.group, to(['groups', row.group])) },
-      { title: t('Members'), num: true, cell: (row) => (row.members === 0 && row.lagMessages > 0 ? tag(t('nobody'), 'bad') : number(row.members)) },
-      { title: t('Waiting'), num: true, cell: (row) => number(row.lagMessages) },
-      { title: t('Oldest'), num: true, cell: (row) => (row.lagMessages > 0 ? duration(row.lagSeconds) : '–') },
+      { title: t('Members'), num: true, cell: (row) => (row.members === 0 && row.lagMessages > 0 ? tag(t('no consumers'), 'bad') : number(row.members)) },
+      { title: t('Lag'), num: true, cell: (row) => number(row.lagMessages) },
+      { title: t('Lag time'), num: true, cell: (row) => (row.lagMessages > 0 ? duration(row.lagSeconds) : '–') },
     ];
     return () => {
       const until = Date.now() / 1000;
       return h('div', { class: 'grid two' }, [
         card(t('Groups'), null, ...table(t('Groups'), columns(), list, { key: (row) => row.group })),
-        card(t('Messages in, a second'), t('last hour'), flow.data && h(Chart, { series: [{ name: t('in'), points: flow.data.items }], from: until - 3600, to: until })),
+        card(t('Messages in per second'), t('Last hour'), flow.data && h(Chart, { series: [{ name: t('In'), points: flow.data.items }], from: until - 3600, to: until })),
       ]);
     };
   },
@@ -84,30 +91,30 @@ const Consumers = defineComponent({
 
 function settings(topic) {
   return card(t('Settings'), null, h('div', { class: 'pad' }, facts([
-    [t('Kind of messages'), typeName(topic.type)],
+    [t('Message type'), typeName(topic.type)],
     [t('Partitions'), number(topic.partitions)],
     [t('Size'), bytes(topic.bytes)],
-    [t('Keeps'), topic.compacted ? t('the newest message of each key') : t('all messages, for as long as the server does')],
-    [t('Consumers may read'), topic.readable ? t('yes') : t('no')],
-    [t('Producers may send'), topic.writable ? t('yes') : t('no')],
+    [t('Retention'), topic.compacted ? t('Latest message per key (compacted)') : t('The server’s retention settings')],
+    [t('Readable'), topic.readable ? t('yes') : t('no')],
+    [t('Writable'), topic.writable ? t('yes') : t('no')],
     ...Object.entries(topic.attributes).map(([key, value]) => [h('span', { class: 'mono' }, key), h('span', { class: 'mono' }, value)]),
   ])));
 }
 
 function changeTopic(topic, reload) {
   ask({
-    title: t('Change {name}', { name: topic.name }),
+    title: t('Edit {name}', { name: topic.name }),
     fields: [
-      { name: 'partitions', label: t('Partitions'), type: 'number', value: topic.partitions, min: 1, hint: t('With fewer, the last ones take no more messages and are emptied by their consumers.') },
-      { name: 'type', label: t('Kind of messages'), type: 'select', value: topic.type, options: TYPES.map(([value, name]) => [value, t(name)]) },
-      { name: 'compacted', label: t('Keep the newest message of each key only'), type: 'checkbox', value: topic.compacted, hint: t('Older messages of a key are deleted.') },
-      { name: 'readable', label: t('Consumers may read'), type: 'checkbox', value: topic.readable },
-      { name: 'writable', label: t('Producers may send'), type: 'checkbox', value: topic.writable },
+      { name: 'partitions', label: t('Partitions'), type: 'number', value: topic.partitions, min: 1, hint: t('If you reduce the count, the removed partitions accept no new messages but can still be consumed.') },
+      { name: 'type', label: t('Message type'), type: 'select', value: topic.type, options: TYPES.map(([value, name]) => [value, t(name)]) },
+      { name: 'compacted', label: t('Compaction: keep only the latest message per key'), type: 'checkbox', value: topic.compacted, hint: t('Older messages with the same key are deleted.') },
+      { name: 'readable', label: t('Readable'), type: 'checkbox', value: topic.readable },
+      { name: 'writable', label: t('Writable'), type: 'checkbox', value: topic.writable },
     ],
     action: t('Save'),
     async submit(values) {
       await put(path`topics/${topic.name}`, { ...values, partitions: Number(values.partitions) });
-      say(t('{name} is changed', { name: topic.name }));
+      say(t('Saved {name}', { name: topic.name }));
       reload();
     },
   });
@@ -116,13 +123,13 @@ function changeTopic(topic, reload) {
 function deleteTopic(topic) {
   ask({
     title: t('Delete {name}?', { name: topic.name }),
-    text: t('{n} message{n:s} and all groups’ progress on the topic are lost. That cannot be undone.', { n: topic.messages }),
+    text: t('This deletes {n} message{n:s} and all committed offsets of the topic. It cannot be undone.', { n: topic.messages }),
     typed: topic.name,
     isDanger: true,
     action: t('Delete {n} message{n:s}', { n: topic.messages }),
     async submit() {
       await del(path`topics/${topic.name}`);
-      say(t('{name} is deleted', { name: topic.name }));
+      say(t('Deleted {name}', { name: topic.name }));
       go(['topics']);
     },
   });

@@ -1,6 +1,6 @@
 // The small things that pages are made of.
 import { h } from '../lib/vue.js';
-import { fullTime, t, time } from '../core/text.js';
+import { fullTime, serverText, t, time } from '../core/text.js';
 
 export function button(label, onClick, { kind = '', isSmall = false, isDisabled = false, title } = {}) {
   return h('button', {
@@ -64,12 +64,12 @@ export function problemBox(problem, retry) {
   if (!problem) return null;
   return h('div', { class: 'problem', role: 'alert' }, [
     h('div', [
-      h('strong', problem.title ? t(problem.title) : t('That did not work')),
+      h('strong', problem.title ? serverText(problem.title) : t('Request failed')),
       h('p', problem.expected
         ? t('{field}: {value}. Expected: {expected}.', problem)
-        : problem.message),
+        : serverText(problem.message)),
     ]),
-    retry && button(t('Try again'), () => retry(), { isSmall: true }),
+    retry && button(t('Retry'), () => retry(), { isSmall: true }),
   ]);
 }
 

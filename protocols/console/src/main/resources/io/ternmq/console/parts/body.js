@@ -35,17 +35,17 @@ export const Body = defineComponent({
       const isCut = message.truncated || message.body.length > SHOWN_BYTES_MAX;
       const isText = message.encoding !== 'base64';
       const json = isText && !isCut ? indented(message.body) : null;
-      const views = [json && ['json', 'JSON'], isText && ['text', t('Text')], ['hex', t('Bytes')]].filter(Boolean);
+      const views = [json && ['json', 'JSON'], isText && ['text', t('Text')], ['hex', t('Hex')]].filter(Boolean);
       const view = views.some(([name]) => name === chosen.value) ? chosen.value : views[0][0];
       const text = view === 'json' ? json : view === 'text' ? message.body.slice(0, SHOWN_BYTES_MAX) : hex(beginning(message));
       return h('div', [
         h('div', { class: 'actions left' }, [
-          segmented(t('Show the body as'), views, view, (value) => (chosen.value = value)),
+          segmented(t('Body format'), views, view, (value) => (chosen.value = value)),
           h('span', { class: 'muted', style: { alignSelf: 'center' } }, bytes(message.bodyBytes)),
           button(t('Copy'), async () => { await copy(text); say(t('Copied')); }, { isSmall: true }),
           button(t('Download'), save, { isSmall: true }),
         ]),
-        isCut && h('p', { class: 'muted' }, t('Only the beginning is shown. Download has all of it.')),
+        isCut && h('p', { class: 'muted' }, t('The body is truncated. Download it to see the rest.')),
         message.bodyBytes === 0 ? h('p', { class: 'muted' }, t('The body is empty.'))
           : h('pre', { tabindex: 0, 'aria-label': t('Body'), style: { marginTop: '10px', whiteSpace: view === 'hex' ? 'pre' : undefined } }, text),
       ]);

@@ -6,10 +6,10 @@ import { ask } from './dialog.js';
 export function exportMessages(where, query) {
   ask({
     title: t('Export messages'),
-    text: t('All messages that the list has now with its filters, from the first page on.'),
+    text: t('Exports all messages that match the current filters.'),
     fields: [
       { name: 'format', type: 'select', label: t('Format'), value: 'json-lines', options: [['json-lines', t('JSON Lines, for programs')], ['csv', t('CSV, for spreadsheets')]] },
-      { name: 'max', type: 'number', label: t('At most so many messages'), hint: t('Empty: all'), value: '', min: 1 },
+      { name: 'max', type: 'number', label: t('Maximum number of messages'), hint: t('Leave empty for all'), value: '', min: 1 },
     ],
     action: t('Export'),
     async submit(values) {

@@ -3,10 +3,11 @@ import { defineComponent, h, ref } from '../lib/vue.js';
 import { del, get, path } from '../core/api.js';
 import { useLoaded } from '../core/load.js';
 import { clock, button, card, progress, tag } from './basics.js';
-import { t } from '../core/text.js';
+import { hasRole } from '../core/session.js';
+import { phrase, serverText, t } from '../core/text.js';
 
 const SHOWN_MAX = 5;
-const STATES = { running: 'runs', done: 'done', stopped: 'stopped', failed: 'failed' };
+const STATES = { running: phrase('running'), done: phrase('completed'), stopped: phrase('stopped'), failed: phrase('failed') };
 
 /** What became of each message, once somebody wants to know. */
 const Outcomes = defineComponent({
@@ -16,27 +17,27 @@ const Outcomes = defineComponent({
     const list = useLoaded(() => [isOpen.value, props.job.done + props.job.failed], (signal) => (isOpen.value
       ? get(path`jobs/${String(props.job.id)}/outcomes`, {}, signal) : { items: [] }));
     return () => h('details', { onToggle: (event) => (isOpen.value = event.target.open) }, [
-      h('summary', t('What became of each')),
+      h('summary', t('Result per message')),
       h('ul', { class: 'outcomes' }, (list.data ? list.data.items : []).map((one) => h('li', { class: 'wrap', key: one.subject }, [
-        h('span', { class: 'mono' }, one.subject), ' ', one.problem ? h('span', { class: 'bad' }, one.problem) : t('sent again'),
+        h('span', { class: 'mono' }, one.subject), ' ', one.problem ? h('span', { class: 'bad' }, one.problem) : t('redriven'),
       ]))),
     ]);
   },
 });
 
-export const useJobs = () => useLoaded(() => 0, (signal) => get('jobs', {}, signal), { every: 1000 });
+export const useJobs = () => useLoaded(() => 0, (signal) => (hasRole('reader') ? get('jobs', {}, signal) : null), { every: 1000 });
 
 export function jobCards(jobs) {
   const items = jobs.data ? jobs.data.items.slice(0, SHOWN_MAX) : [];
-  return items.map((job) => card(job.name, job.state === 'running' ? null : tag(t(STATES[job.state]), job.state === 'done' ? 'good' : 'warn'),
+  return items.map((job) => card(serverText(job.name), job.state === 'running' ? null : tag(t(STATES[job.state]), job.state === 'done' ? 'good' : 'warn'),
     h('div', { class: 'pad', key: job.id }, [
-      progress(job.total ? (job.done + job.failed) / job.total : 1, job.name),
+      progress(job.total ? (job.done + job.failed) / job.total : 1, serverText(job.name)),
       h('p', { class: 'muted' }, [
-        t('{done} of {total} sent', { done: job.done, total: job.total }),
-        job.failed > 0 && ' · ' + t('{n} refused', { n: job.failed }), ' · ', clock(job.started),
+        t('{done} of {total} redriven', { done: job.done, total: job.total }),
+        job.failed > 0 && ' · ' + t('{n} rejected', { n: job.failed }), ' · ', clock(job.started),
       ]),
       h(Outcomes, { job }),
-      job.state === 'running' && h('div', { class: 'actions left' }, button(t('Stop'), async () => {
+      job.state === 'running' && hasRole('operator') && h('div', { class: 'actions left' }, button(t('Stop'), async () => {
         await del(path`jobs/${String(job.id)}`);
         jobs.reload({ isQuiet: true });
       }, { isSmall: true })),

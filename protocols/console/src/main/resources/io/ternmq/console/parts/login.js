@@ -1,6 +1,7 @@
 // Asks a person for a user's password, or for the server's token, once for each browser.
 import { defineComponent, h, reactive, ref } from '../lib/vue.js';
 import { get, post, server } from '../core/api.js';
+import { session } from '../core/session.js';
 import { t } from '../core/text.js';
 import { button, problemBox } from './basics.js';
 
@@ -10,16 +11,16 @@ export const Login = defineComponent(() => {
   const byToken = ref(false);
   const problem = ref(null);
 
-  get('login').then((session) => {
-    known.value = session;
-    byToken.value = !session.hasUsers;
+  get('login').then((login) => {
+    known.value = login;
+    byToken.value = !login.hasUsers;
   }, (failure) => (problem.value = failure));
 
   async function submit(event) {
     event.preventDefault();
     const { user, password, token, name } = values;
     try {
-      await post('login', byToken.value ? { token: token.trim(), name: name.trim() } : { user: user.trim(), password });
+      session.value = await post('login', byToken.value ? { token: token.trim(), name: name.trim() } : { user: user.trim(), password });
       server.needsToken = false;
       server.epoch++;
     } catch (failure) {
@@ -36,9 +37,9 @@ export const Login = defineComponent(() => {
   function fields() {
     if (!known.value) return null;
     return byToken.value ? [
-      field('token', t('Token'), t('It stands in the file http-token of the server’s data folder.'),
+      field('token', t('Token'), t('The token is in the file http-token in the server’s data directory.'),
         { type: 'password', autocomplete: 'current-password', required: true }),
-      field('name', t('Your name'), t('What you change is noted under it. It may stay empty.'), { autocomplete: 'name' }),
+      field('name', t('Your name'), t('Optional. Recorded in the audit log.'), { autocomplete: 'name' }),
     ] : [
       field('user', t('User'), null, { autocomplete: 'username', required: true }),
       field('password', t('Password'), null, { type: 'password', autocomplete: 'current-password', required: true }),
@@ -47,7 +48,7 @@ export const Login = defineComponent(() => {
 
   function other() {
     const hasBoth = known.value && known.value.hasUsers && known.value.needsToken;
-    return hasBoth && button(byToken.value ? t('Sign in as a user') : t('Sign in by the server’s token'), () => {
+    return hasBoth && button(byToken.value ? t('Sign in with a password') : t('Sign in with the server token'), () => {
       byToken.value = !byToken.value;
       problem.value = null;
     });

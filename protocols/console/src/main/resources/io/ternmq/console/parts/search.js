@@ -2,7 +2,8 @@
 import { defineComponent, h, onMounted, onUnmounted, reactive, ref, watch } from '../lib/vue.js';
 import { get } from '../core/api.js';
 import { to } from '../core/route.js';
-import { t } from '../core/text.js';
+import { hasRole } from '../core/session.js';
+import { phrase, t } from '../core/text.js';
 
 const WAIT_MS = 150;
 
@@ -24,9 +25,9 @@ export const Search = defineComponent(() => {
     ]).catch(() => [{ items: [] }, { items: [] }]);
     if (mine !== round) return;
     state.found = [
-      ...topics.items.map(({ name }) => ({ name, kind: 'Topic', href: to(['topics', name]) })),
-      ...groups.items.map(({ name }) => ({ name, kind: 'Group', href: to(['groups', name]) })),
-      { name: text, kind: 'Message id or key', href: to(['find'], { text }) },
+      ...topics.items.map(({ name }) => ({ name, kind: phrase('Topic'), href: to(['topics', name]) })),
+      ...groups.items.map(({ name }) => ({ name, kind: phrase('Group'), href: to(['groups', name]) })),
+      ...(hasRole('reader') ? [{ name: text, kind: phrase('Message ID or key'), href: to(['find'], { text }) }] : []),
     ];
     state.at = 0;
   }
@@ -74,7 +75,7 @@ export const Search = defineComponent(() => {
         ref: input, value: state.text, type: 'text', role: 'combobox', autocomplete: 'off', spellcheck: 'false',
         'aria-label': t('Search'), 'aria-expanded': String(isShown), 'aria-controls': 'found',
         'aria-activedescendant': isShown ? 'found-' + state.at : undefined,
-        placeholder: t('Message id, key, topic or group'),
+        placeholder: hasRole('reader') ? t('Message ID, key, topic or group') : t('Topic or group'),
         onInput: (event) => { state.text = event.target.value; state.isOpen = true; },
         onFocus: () => (state.isOpen = true),
         onBlur: () => setTimeout(() => (state.isOpen = false), 200),

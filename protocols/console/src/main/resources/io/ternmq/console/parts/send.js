@@ -17,23 +17,23 @@ export function propertiesFrom(lines) {
 export function messageFields(message) {
   const isBytes = message && message.encoding === 'base64';
   return [
-    { name: 'body', type: 'textarea', label: isBytes ? t('Body, as Base64') : t('Body'), value: message ? message.body : '' },
+    { name: 'body', type: 'textarea', label: isBytes ? t('Body (Base64)') : t('Body'), value: message ? message.body : '' },
     { name: 'key', label: t('Key'), value: message && message.key, placeholder: '42' },
     { name: 'tag', label: t('Tag'), value: message && message.tag, placeholder: 'paid' },
-    { name: 'properties', type: 'textarea', rows: 3, label: t('Properties'), placeholder: 'region=north', hint: t('One in each line: name=value'), value: message ? asLines(propertiesOf(message)[0]) : '' },
+    { name: 'properties', type: 'textarea', rows: 3, label: t('Properties'), placeholder: 'region=north', hint: t('One name=value per line'), value: message ? asLines(propertiesOf(message)[0]) : '' },
   ];
 }
 
 /** @param message that is sent again; none for a new one */
 export function sendTo(topic, message) {
   ask({
-    title: message ? t('Send to {topic} again', { topic }) : t('Send to {topic}', { topic }),
+    title: message ? t('Resend to {topic}', { topic }) : t('Send to {topic}', { topic }),
     isWide: true,
     fields: [
       ...messageFields(message),
-      { name: 'deliverAt', type: 'datetime-local', step: 1, label: t('Deliver at'), hint: t('Empty: now') },
+      { name: 'deliverAt', type: 'datetime-local', step: 1, label: t('Deliver at'), hint: t('Leave empty to deliver now') },
     ],
-    action: t('Send the message'),
+    action: t('Send'),
     async submit(values) {
       const receipt = await post(path`topics/${topic}/messages`, {
         body: values.body,
@@ -43,7 +43,7 @@ export function sendTo(topic, message) {
         properties: propertiesFrom(values.properties),
         deliverAt: values.deliverAt ? new Date(values.deliverAt).toISOString() : undefined,
       });
-      say(receipt.handle ? t('Stored, to be delivered later') : t('Stored in partition {partition} at offset {offset}', receipt));
+      say(receipt.handle ? t('Scheduled for delivery') : t('Stored in partition {partition} at offset {offset}', receipt));
     },
   });
 }

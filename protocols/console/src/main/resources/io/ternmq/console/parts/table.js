@@ -8,7 +8,7 @@ import { button, empty, problemBox, waiting } from './basics.js';
 const before = new Map();
 
 /**
- * @param columns {title, cell(row), num, optional, sort}; optional ones are left out on phones, sort is the word for the address
+ * @param columns {title, cell(row), num, class, sort}; sort is the value in the URL
  * @param list what useLoaded gives, with items
  */
 export function table(name, columns, list, { key, chosen, none, sort, foot } = {}) {
@@ -16,11 +16,11 @@ export function table(name, columns, list, { key, chosen, none, sort, foot } = {
   if (!items) return [list.problem ? problemBox(list.problem, list.reload) : waiting()];
   return [
     problemBox(list.problem, list.reload),
-    items.length === 0 && !list.data.next ? none || empty(t('Nothing here')) : h('div', { class: 'scroll', tabindex: 0, role: 'region', 'aria-label': name }, h('table', [
+    items.length === 0 && !list.data.next ? none || empty(t('No data')) : h('div', { class: 'scroll', tabindex: 0, role: 'region', 'aria-label': name }, h('table', [
       h('caption', { class: 'unseen' }, name),
       h('thead', h('tr', columns.map((column) => head(column, sort)))),
       h('tbody', items.map((row) => h('tr', { key: key(row), class: { chosen: chosen && chosen(row) } },
-        columns.map((column) => h('td', { class: classes(column) }, [column.cell(row)]))))),
+        columns.map((column) => h('td', { class: classes(column), 'data-title': titleOf(column) }, [column.cell(row)]))))),
     ])),
     foot,
   ];
@@ -31,8 +31,11 @@ export const ofBrokers = ({ data }) => (data && data.items.some(({ broker }) => 
   ? [{ title: t('Broker'), class: 'name', cell: (row) => row.broker }] : []);
 
 function classes(column) {
-  return [column.class, { num: column.num, optional: column.optional }];
+  return [column.class, { num: column.num, sortable: column.sort }];
 }
+
+/** On a phone each row is a card, whose cells show their own titles. */
+const titleOf = (column) => (typeof column.title === 'string' ? column.title : undefined);
 
 function head(column, sort) {
   if (!column.sort) return h('th', { scope: 'col', class: classes(column) }, column.title);
@@ -53,7 +56,7 @@ export function pager(list, text) {
     change({ cursor: to });
     document.querySelector('main').scrollIntoView({ block: 'start' });
   }
-  return h('nav', { class: 'pager', 'aria-label': t('Pages of the list') }, [
+  return h('nav', { class: 'pager', 'aria-label': t('Pagination') }, [
     text && h('span', text),
     button(t('First page'), () => turn(''), { isSmall: true, isDisabled: !cursor }),
     button(t('Previous'), () => turn(before.get(cursor)), { isSmall: true, isDisabled: !before.has(cursor) }),

@@ -37,6 +37,14 @@ class ConsoleTest {
             axe.run({ resultTypes: ['violations'] }).then((found) => found.violations.map((one) =>
               one.id + ': ' + one.nodes.map((node) => node.html).join(' ')))""";
 
+    /** Figures, links and buttons that are hidden, or beyond the right edge. */
+    private static final String OFF_SCREEN = """
+            [...document.querySelectorAll('html, td:not(:empty), main button, .menu a, .tabs a, .figure')]
+              .filter((element) => element.getClientRects().length === 0
+                || element.getBoundingClientRect().right > innerWidth
+                || (element.matches('html') && element.scrollWidth > innerWidth))
+              .map((element) => element.outerHTML.slice(0, 200))""";
+
     @TempDir
     private static Path folder;
 
@@ -87,23 +95,23 @@ class ConsoleTest {
     @Test
     void theOverviewSaysWhatNeedsAttentionAndLeadsThere() {
         page.go(console.page(""));
-        page.sees("mailer could not handle 7 messages.");
-        page.sees("The last one: ");
-        page.click("Send them again");
+        page.sees("mailer has 7 dead letters.");
+        page.sees("Last error: ");
+        page.click("View dead letters");
         page.sees("order-88106");
     }
 
     @Test
     void aTopicIsMadeAndDeletedOnceItsNameIsTyped() {
         page.go(console.page("topics"));
-        page.click("New topic");
+        page.click("Create topic");
         page.fill("Name", "returns");
-        page.click("Make the topic");
+        page.click("Create");
         page.sees("The topic is empty");
         page.click("Delete");
         page.fill("Type returns to confirm", "returns");
         page.click("Delete 0 messages");
-        page.sees("returns is deleted");
+        page.sees("Deleted returns");
         assertThat(shop.mq().admin().topic("returns")).isEmpty();
     }
 
@@ -111,16 +119,16 @@ class ConsoleTest {
     void aMessageIsSentFoundAndShownAsText() {
         String trap = "<img src=x onerror=alert(1)> {{ 7*6 }}";
         page.go(console.page("topics/payments"));
-        page.click("Send a message");
+        page.click("Send message");
         page.fill("Body", trap);
         page.fill("Key", "trap");
-        page.click("Send the message");
+        page.click("Send");
         page.sees("Stored in partition");
-        page.fill("Text in the body", "onerror");
+        page.fill("Body contains", "onerror");
         page.sees(trap);
         page.go(console.page("topics/payments?by=key&q=trap"));
         page.clickInRow("trap");
-        page.sees("Edit and send");
+        page.sees("Edit and resend");
         assertThat(page.eval("document.querySelector('pre').textContent").asText())
                 .isEqualTo(trap);
         assertThat(page.eval("document.querySelectorAll('main img').length").asInt())
@@ -131,11 +139,11 @@ class ConsoleTest {
     void aGroupSkipsMessagesOnceItIsToldHowMany() {
         long waiting = shop.mq().admin().lag("billing", "orders").messages();
         page.go(console.page("groups/billing"));
-        page.sees("nobody consumes");
-        page.click("To the newest");
-        page.sees(waiting + " messages are never handled");
+        page.sees("no consumers");
+        page.click("Latest");
+        page.sees("billing will skip " + waiting + " messages");
         page.click("Skip " + waiting + " messages");
-        page.sees(waiting + " messages skipped");
+        page.sees("Skipped " + waiting + " messages");
         assertThat(shop.mq().admin().lag("billing", "orders").messages()).isZero();
     }
 
@@ -144,12 +152,12 @@ class ConsoleTest {
         BlockingQueue<String> mails = new LinkedBlockingQueue<>();
         shop.mq().consumer("watcher").on("mail", mail -> mails.add(mail.text())).start();
         page.go(console.page("dead-letters?group=mailer"));
-        page.tick("Choose order-88105");
-        page.sees("1 chosen");
+        page.tick("Select order-88105");
+        page.sees("1 selected");
         page.clickInRow("order-88105");
-        page.click("Edit and send");
+        page.click("Edit and redrive");
         page.fill("Body", "{\"to\":\"right@example.com\"}");
-        page.click("Send the message");
+        page.click("Redrive");
         page.sees("Sent to mail");
         await().atMost(Duration.ofSeconds(WAIT_S_MAX))
                 .until(() -> "{\"to\":\"right@example.com\"}".equals(mails.poll(1, TimeUnit.SECONDS)));
@@ -181,7 +189,7 @@ class ConsoleTest {
         page.downloadTo(folder);
         page.go(console.page("topics/prices?by=key&q=wanted"));
         page.clickInRow("wanted");
-        page.sees("Edit and send");
+        page.sees("Edit and resend");
         assertThat(page.eval("document.querySelector('pre').textContent").asText())
                 .contains("12345678.90");
         page.click("Export");
@@ -197,13 +205,13 @@ class ConsoleTest {
         page.go(console.page("settings"));
         page.click("Import");
         page.fill(
-                "What another server exported",
+                "Exported definitions",
                 "{\"schedules\":[{\"name\":\"fee\",\"topic\":\"mail\",\"every\":\"24h\",\"paused\":true,\"body\":[10.10]}]}");
         page.click("Import");
         page.sees("Imported");
         page.go(console.page("schedules?at=fee"));
         page.sees("[10.10]");
-        page.click("New schedule");
+        page.click("Create schedule");
         page.sees("Cron expression");
         page.settles();
         assertThat(page.text()).doesNotContain("false");
@@ -213,10 +221,10 @@ class ConsoleTest {
     void aMessageIsFollowedToTheGroupThatFailedOnIt() {
         page.go(console.page("topics/mail?by=key&q=order-88103"));
         page.clickInRow("order-88103");
-        page.click("Its way");
+        page.click("Trace");
         page.sees("Attempt 3 failed");
         page.sees("connection refused by smtp.internal:587");
-        page.sees("It is a dead letter");
+        page.sees("Moved to the dead-letter queue");
     }
 
     @Test
@@ -230,10 +238,10 @@ class ConsoleTest {
             page.fill("Token", Files.readString(other.resolve("http-token")).strip());
             page.fill("Your name", "Ada");
             page.click("Sign in");
-            page.click("New topic");
+            page.click("Create topic");
             page.fill("Name", "returns");
-            page.click("Make the topic");
-            page.click("Who did what");
+            page.click("Create");
+            page.click("Audit log");
             page.sees("topic");
             page.sees("Ada");
             page.leave();
@@ -244,11 +252,11 @@ class ConsoleTest {
     void theFirstUserClosesTheServerAndSignsIn(@TempDir Path other) throws IOException {
         try (Console open = Console.start(other)) {
             page.go(open.page("users"));
-            page.sees("Everybody who reaches this server may do everything");
-            page.click("Make an administrator");
+            page.sees("No users: every client has full access");
+            page.click("Create administrator");
             page.fill("Name", "ada");
             page.fill("Password", "lovelace");
-            page.click("Save");
+            page.click("Create");
             page.sees("Sign in to TernMQ");
             page.fill("User", "ada");
             page.fill("Password", "byron");
@@ -256,14 +264,19 @@ class ConsoleTest {
             page.sees("user or password is wrong");
             page.fill("Password", "lovelace");
             page.click("Sign in");
-            page.click("New user");
+            page.click("Create user");
             page.fill("Name", "shop");
-            page.fill("Granted", "topic:orders*=send");
-            page.click("Save");
-            page.sees("topic:orders*=send");
-            page.click("New token");
-            page.click("Make the token");
-            page.sees("It is shown this once.");
+            page.click("Add grant");
+            page.fill("Resource name", "orders*");
+            page.tick("Receive");
+            page.click("Create");
+            page.sees("Select at least one permission for orders*.");
+            page.tick("Send");
+            page.click("Create");
+            page.sees("Topic orders* Send");
+            page.click("Create token");
+            page.click("Create");
+            page.sees("it is shown only once.");
             page.click("Done");
             page.click("Sign out");
             page.sees("Sign in to TernMQ");
@@ -274,29 +287,29 @@ class ConsoleTest {
     @Test
     void whatWaitsIsCancelledOrDecided() {
         page.go(console.page("timed"));
-        page.sees("3 messages wait for their time");
-        page.click("Cancel it");
+        page.sees("3 messages scheduled");
+        page.click("Cancel delivery");
         page.click("Delete 1 message");
-        page.sees("2 messages wait for their time");
+        page.sees("2 messages scheduled");
         page.click("Transactions");
         page.sees("order");
         page.click("Roll back");
-        page.sees("Roll back in the place of the producer?");
+        page.sees("Roll back on behalf of the producer?");
         page.press("Escape");
-        page.seesNoMore("in the place of the producer?");
+        page.seesNoMore("on behalf of the producer?");
     }
 
     @Test
     void aScheduleIsMadeAndSendsAtOnceToo() {
         page.go(console.page("schedules"));
-        page.click("New schedule");
+        page.click("Create schedule");
         page.fill("Name", "nightly");
         page.fill("Cron expression", "30 2 * * *");
-        page.sees("Next: ");
+        page.sees("Next runs: ");
         page.fill("Topic", "reports");
         page.fill("Body", "sales");
-        page.click("Save");
-        page.click("Send now");
+        page.click("Create");
+        page.click("Run now");
         page.sees("Sent to reports");
         page.go(console.page("topics/reports"));
         page.sees("sales");
@@ -314,17 +327,17 @@ class ConsoleTest {
         service.start();
         try {
             page.go(console.page("alerts?tab=channels"));
-            page.click("New channel");
+            page.click("Create channel");
             page.fill("Name", "on-call");
-            page.choose("Service", "Webhook");
-            page.fill("Address that", "http://127.0.0.1:" + service.getAddress().getPort() + "/alerts");
-            page.click("Save");
+            page.choose("Type", "Webhook");
+            page.fill("Webhook URL", "http://127.0.0.1:" + service.getAddress().getPort() + "/alerts");
+            page.click("Create");
             page.click("Test");
-            page.sees("on-call took the test message");
+            page.sees("Test notification delivered to on-call");
             assertThat(told).isNotEmpty();
             page.click("Delete");
-            page.click("Delete the channel");
-            page.sees("Nobody is told yet");
+            page.click("Delete channel");
+            page.sees("No notification channels yet");
         } finally {
             service.stop(0);
         }
@@ -335,7 +348,7 @@ class ConsoleTest {
         page.go(console.page("clients"));
         page.sees("warehouse");
         page.click("Settings");
-        page.fill("Find a setting", "retention");
+        page.fill("Search settings", "retention");
         page.sees("log.retention-time");
         page.seesNoMore("grpc.port");
     }
@@ -361,7 +374,10 @@ class ConsoleTest {
                 "clients",
                 "alerts",
                 "alerts?tab=rules",
+                "alerts?tab=channels",
+                "alerts?tab=silences",
                 "changes",
+                "users",
                 "settings");
         page.go(console.page(""));
         page.sees("Overview");
@@ -374,9 +390,7 @@ class ConsoleTest {
                     + "; location.hash = " + Page.quoted("#/" + place));
             page.size(390, 900);
             page.settles();
-            if (page.eval("document.documentElement.scrollWidth > innerWidth").asBoolean()) {
-                faults.add(place + ": wider than a phone");
-            }
+            page.eval(OFF_SCREEN).forEach(fault -> faults.add(place + ": not visible on a phone: " + fault));
             page.size(1280, 900);
             page.eval(CHECK).forEach(fault -> faults.add(place + ": " + fault));
         }
@@ -390,9 +404,9 @@ class ConsoleTest {
         page.go(first.page("topics"));
         page.sees("No topics yet");
         first.close();
-        page.sees("The server does not answer.");
+        page.sees("The server is unreachable.");
         try (Console second = Console.start(other, "http.port=" + port)) {
-            page.seesNoMore("The server does not answer.");
+            page.seesNoMore("The server is unreachable.");
             assertThat(second.port()).isEqualTo(port);
             page.leave();
         }
@@ -402,11 +416,20 @@ class ConsoleTest {
     void aChineseReaderReadsChinese() {
         page.as("zh-CN", "dark");
         page.go(console.page("groups"));
-        page.sees("新建消费组");
+        page.sees("创建消费组");
         assertThat(page.eval("document.documentElement.lang + document.documentElement.dataset.theme")
                         .asText())
                 .isEqualTo("zh-CNdark");
+        page.click("设置");
+        page.sees("每个日志段文件的大小。");
+        page.click("告警");
+        page.sees("消费组 mailer 在 15 分钟内新增");
+        page.click("静默");
+        page.click("静默");
+        page.click("审计日志");
+        page.sees("静默告警");
+        page.click("消费组");
         page.click("English");
-        page.sees("New group");
+        page.sees("Create group");
     }
 }

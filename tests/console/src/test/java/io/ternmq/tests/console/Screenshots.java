@@ -36,16 +36,16 @@ class Screenshots {
             sellFor(clock, shop, MINUTES * 60_000 / EACH_MS * 2 / 3);
             Page page = browser.open(1280, 800);
             page.go(console.page(""));
-            page.sees("mailer could not handle");
+            page.sees("mailer has 7 dead letters");
             page.settles();
             page.screenshot(FOLDER.resolve("console-overview.png"));
             page.go(console.page("groups/billing"));
-            page.click("To the newest");
-            page.sees("never handled");
+            page.click("Latest");
+            page.sees("billing will skip");
             page.screenshot(FOLDER.resolve("console-group.png"));
             page.go(console.page("dead-letters"));
             page.clickInRow("order-88105");
-            page.sees("Edit and send");
+            page.sees("Edit and redrive");
             page.screenshot(FOLDER.resolve("console-dead-letters.png"));
             assertThat(page.complaints()).isEmpty();
         } finally {
