@@ -1,4 +1,4 @@
-// The frame around all pages: what one can go to, the search, how the server is.
+// The frame around all pages: menu, search and server status.
 import { createApp, defineComponent, h, nextTick, onUnmounted, ref, watch } from './lib/vue.js';
 import { del, get, server } from './core/api.js';
 import { listen, needs, stats, useLoaded } from './core/load.js';
@@ -11,7 +11,7 @@ import { Login } from './parts/login.js';
 import { Search } from './parts/search.js';
 import { allowedPages, pageOf, shown } from './pages/all.js';
 
-/** Of alerts that say more than is said anyway, so many stand on the overview. */
+/** The most alerts that the overview lists in addition to the server's issues. */
 const ALERTS_MAX = 10;
 const SESSION_REFRESH_MS = 30000;
 
@@ -53,7 +53,7 @@ const Frame = defineComponent(() => {
     await nextTick();
     window.scrollTo(0, 0);
     const title = document.querySelector('h1');
-    if (title) title.focus({ preventScroll: true }); // so that a screen reader says where one is
+    if (title) title.focus({ preventScroll: true }); // so that a screen reader announces the page
   });
   watch(() => [route.parts.join('/'), language.value], () => {
     const page = pageOf(route.parts);

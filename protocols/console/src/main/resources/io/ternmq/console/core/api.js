@@ -5,8 +5,8 @@ const BASE = 'api/v1/';
 const RETRY_MS = 2000;
 
 /**
- * What pages need to know about the connection. `epoch` grows when the server is back: then everything is loaded anew. `missing` names the
- * shards of a cluster whose part an answer lacked.
+ * The connection state. `epoch` grows after a reconnect, which reloads all data. `missing` names the shards that did
+ * not contribute to a response.
  */
 export const server = reactive({ isLost: false, needsToken: false, epoch: 0, missing: [] });
 
@@ -15,7 +15,7 @@ export function path(texts, ...parts) {
   return texts.reduce((all, text, i) => all + encodeURIComponent(parts[i - 1]) + text);
 }
 
-/** An answer that is no success, as RFC 9457 has it. */
+/** An error response (RFC 9457). */
 export class Problem extends Error {
   constructor(status, body) {
     super(body.detail || body.title || 'HTTP ' + status);
@@ -46,14 +46,14 @@ export async function request(method, where, { query, body, json, signal } = {})
     throw failure;
   }
   if (response.status === 502 || response.status === 504) {
-    lost(); // a proxy answers for a server that is gone
+    lost(); // a proxy responded, but the server is down
   }
   if (response.status === 401) server.needsToken = true;
   const isJson = /json/.test(response.headers.get('Content-Type') || '');
   const answer = isJson ? await response.json() : { detail: await response.text() };
   if (!response.ok) throw new Problem(response.status, answer);
   if (answer.missing) server.missing = answer.missing;
-  else if (where === 'attention') server.missing = []; // which is asked again and again
+  else if (where === 'attention') server.missing = []; // this path is polled on every page
   return answer;
 }
 
@@ -85,14 +85,14 @@ async function lookAgain() {
   return undefined;
 }
 
-/** Whether the server came back with another console; nothing that somebody writes is thrown away for it. */
+/** Whether the server now has another version of the console. False while a dialog is open, to keep the user's input. */
 async function isOutdated() {
   const folder = new URL('..', import.meta.url).pathname.split('/').at(-2);
   const page = await (await fetch('./')).text();
   return !page.includes(folder) && !document.querySelector('dialog[open]');
 }
 
-/** For who learns in another way that the server is gone. */
+/** Checks at once whether the server is still reachable. */
 export function suspect() {
   if (!server.isLost && !retry) retry = setTimeout(lookAgain, 0);
 }

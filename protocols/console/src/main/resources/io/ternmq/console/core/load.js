@@ -1,12 +1,12 @@
-// What pages show: loaded when they open, again when something it depends on changes, and again and again while somebody looks.
+// Loads and refreshes the data that pages show.
 import { onUnmounted, reactive, ref, watch } from '../lib/vue.js';
 import { get, server, suspect } from './api.js';
 
 const POLL_MS = 10000;
 
 /**
- * Loads by `how(signal)`, which is run again when what it reads first changes. Until the new answer is there the old one stays, so nothing
- * jumps. With `every` it is also loaded each so many milliseconds while the page is seen; less often while its messages are long.
+ * Loads with `how(signal)`, and again whenever `key()` changes. The old data stays until the response arrives. With
+ * `every`, it also refreshes at that interval in milliseconds while the page is visible; less often for large messages.
  */
 export function useLoaded(key, how, { every = 0 } = {}) {
   const state = reactive({ data: null, problem: null, isLoading: false, reload });
@@ -59,17 +59,17 @@ function bytesOf(one) {
   return truncated ? 0 : bodyBytes;
 }
 
-/** 1 for usual answers, more for each megabyte of messages. */
+/** The factor for the refresh interval: 1, plus 5 for each megabyte of messages. */
 function patience(data) {
   if (!data) return 1;
   const all = data.items ? data.items.reduce((sum, item) => sum + (item ? bytesOf(item) : 0), 0) : bytesOf(data);
   return 1 + Math.floor(all / 1e6) * 5;
 }
 
-/** The server's main figures, every two seconds. */
+/** The server's stats, updated every two seconds. */
 export const stats = ref(null);
 
-/** What needs attention: the frame loads it for every page. */
+/** The current issues, which the frame loads for every page. */
 export const needs = ref([]);
 
 /** Keeps `stats` current. Returns a function that stops it and forgets the data. */

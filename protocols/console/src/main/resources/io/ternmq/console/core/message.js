@@ -1,6 +1,6 @@
-// What a message of the API is to a page: its bytes, its text, the properties that its sender gave it.
+// Helpers for the body and properties of a message.
 
-/** Properties that clients and servers note for themselves; all others are the application's. */
+/** System properties; all others are user properties. */
 const NOTED = new Set(`KEYS TAGS UNIQ_KEY WAIT DELAY RETRY_TOPIC REAL_TOPIC REAL_QID TRAN_MSG __transactionId__ TRANSACTION_CHECK_TIMES
   CHECK_IMMUNITY_TIME_IN_SECONDS PGROUP ORIGIN_MESSAGE_ID DLQ_ORIGIN_TOPIC DLQ_ORIGIN_MESSAGE_ID RECONSUME_TIME MAX_RECONSUME_TIMES
   MSG_REGION TRACE_ON CLUSTER INNER_NUM INNER_MULTI_DISPATCH __SHARDINGKEY TIMER_DELIVER_MS TIMER_DELAY_SEC TIMER_DELAY_MS TIMER_OUT_MS
@@ -10,7 +10,7 @@ const NOTED = new Set(`KEYS TAGS UNIQ_KEY WAIT DELAY RETRY_TOPIC REAL_TOPIC REAL
 
 const isNoted = (name) => NOTED.has(name) || name.startsWith('__') || name.startsWith('TERN_');
 
-/** [the application's, all others], each as pairs. */
+/** Returns [user properties, system properties], each as pairs. */
 export function propertiesOf(message) {
   const all = Object.entries(message.properties);
   return [all.filter(([name]) => !isNoted(name)), all.filter(([name]) => isNoted(name))];
@@ -21,7 +21,7 @@ export function bytesOf(message) {
   return Uint8Array.from(atob(message.body), (character) => character.charCodeAt(0));
 }
 
-/** Why a consumer could not handle it: 'CLIENT: package.SomeException: text' as its client tells it. */
+/** Parses a failure as clients report it: 'CLIENT: package.SomeException: text'. */
 export function failureOf(failure) {
   if (!failure) return null;
   const [, member, told] = /^(\S+[@#]\S+): (.*)$/s.exec(failure) || [null, null, failure];
@@ -35,7 +35,7 @@ export function preview(message) {
   return message.body.slice(0, 300).replace(/\s+/g, ' ');
 }
 
-/** Hex dump: offset, sixteen bytes, and what of them is readable. */
+/** A hex dump: offset, sixteen bytes, and their printable characters. */
 export function hex(bytes) {
   const lines = [];
   for (let at = 0; at < bytes.length; at += 16) {
@@ -47,7 +47,7 @@ export function hex(bytes) {
   return lines.join('\n');
 }
 
-/** JSON with line breaks, its numbers and the order of its members as they were sent; null when it is none. */
+/** Indents JSON without changing its numbers or member order; null if the text is not JSON. */
 export function indented(text) {
   try {
     JSON.parse(text);

@@ -1,4 +1,4 @@
-// Where the reader is. All that a page shows is in the address, behind the #, so that a link shows the same to a colleague.
+// The current route. All page state is in the URL fragment, so that links can be shared.
 import { reactive } from '../lib/vue.js';
 
 function read() {
@@ -13,7 +13,7 @@ function decode(text) {
   try {
     return decodeURIComponent(text);
   } catch {
-    return text; // somebody shortened the address by hand
+    return text; // the URL was edited by hand
   }
 }
 
@@ -21,7 +21,7 @@ export const route = reactive(read());
 
 addEventListener('hashchange', () => Object.assign(route, read()));
 
-/** An address: to(['topics', 'orders'], { partition: 3 }). */
+/** Builds a URL: to(['topics', 'orders'], { partition: 3 }). */
 export function to(parts, query = {}) {
   const known = Object.entries(query).filter(([, value]) => value !== undefined && value !== null && value !== '');
   const text = String(new URLSearchParams(known));
@@ -32,7 +32,7 @@ export function go(parts, query) {
   location.hash = to(parts, query);
 }
 
-/** Changes a part of what the address says of this page; what becomes empty goes away. */
+/** Updates query parameters of the current page; empty values are removed. */
 export function change(query, { isStep = true } = {}) {
   const address = to(route.parts, { ...route.query, ...query });
   if (address === to(route.parts, route.query)) return;

@@ -1,4 +1,4 @@
-// Words and figures in the reader's language. English texts are the keys; words/zh.js has the Chinese ones.
+// Texts and numbers in the user's language. English texts are the keys; words/ has the Chinese ones.
 import { ref } from '../lib/vue.js';
 import zhServer from '../words/zh-server.js';
 import zhSettings from '../words/zh-settings.js';
@@ -22,7 +22,7 @@ export function setLanguage(name) {
   language.value = name;
 }
 
-/** Numbers and dates as the reader's region has them, where it goes with the language. */
+/** The browser's locale, if it matches the selected language. */
 function locale() {
   if (language.value === 'zh') return 'zh-CN';
   return navigator.languages.find((name) => /^en\b/i.test(name)) || 'en-GB';
@@ -35,7 +35,7 @@ function format(Type, options) {
   return formats.get(key);
 }
 
-// {n} is a value, {n:s} or {n:one|many} a word that goes with a number
+// {n} is a value; {n:s} and {n:one|many} are plural forms
 const PLACE = /\{(\w+)(?::([^}|]*)(?:\|([^}]*))?)?\}/g;
 
 function pattern(text) {
@@ -82,7 +82,7 @@ export function t(text, values = {}) {
   });
 }
 
-/** The same, with elements among the values; gives a list of children. */
+/** Like t(), but values may be elements; returns a list of children. */
 export function rich(text, values) {
   const source = pattern(text);
   const children = [];
@@ -102,12 +102,12 @@ export function number(value, digits = 0) {
   return format(Intl.NumberFormat, { maximumFractionDigits: digits }).format(value);
 }
 
-/** A rate: small ones with a digit behind the point, since 0.4 is not nothing. */
+/** Small rates get a decimal, so that 0.4 is not shown as 0. */
 export function rate(value) {
   return number(value, value > 0 && value < 10 ? 1 : 0);
 }
 
-/** For the side of a chart: 12 k. */
+/** For a chart axis: 12K. */
 export function short(value) {
   return format(Intl.NumberFormat, { notation: 'compact', maximumFractionDigits: 1 }).format(value);
 }
@@ -127,7 +127,7 @@ export function bytes(value) {
   return number(left, unit > 0 && left < 10 ? 1 : 0) + ' ' + units[unit];
 }
 
-/** A span in the one unit that tells enough: 41 min. */
+/** A duration in a single unit: 41 min. */
 export function duration(seconds) {
   const steps = [[86400 * 2, 86400, phrase('{n} d')], [3600 * 2, 3600, phrase('{n} h')], [100, 60, phrase('{n} min')], [0, 1, phrase('{n} s')]];
   const [, size, text] = steps.find(([from]) => seconds >= from) || steps[3];
@@ -155,7 +155,7 @@ export function time(iso) {
   return format(Intl.DateTimeFormat, isToday ? clock : { month: 'short', day: 'numeric', ...clock }).format(date);
 }
 
-/** All of it, with the zone. */
+/** Date and time, with milliseconds and time zone. */
 export function fullTime(iso) {
   if (!iso) return '–';
   const date = new Date(iso);
@@ -166,7 +166,7 @@ export function fullTime(iso) {
   return text.format(date);
 }
 
-/** For a field of the kind datetime-local, in the reader's zone. */
+/** The value of a datetime-local field, in the browser's time zone. */
 export function localField(date) {
   const shifted = new Date(date.getTime() - date.getTimezoneOffset() * 60000);
   return shifted.toISOString().slice(0, 19);

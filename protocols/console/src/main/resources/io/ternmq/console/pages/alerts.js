@@ -1,4 +1,4 @@
-// What is wrong, by which rules that is found, and who is told.
+// Active alerts, rules, notification channels and silences.
 import { defineComponent, h } from '../lib/vue.js';
 import { del, get, path, post, put } from '../core/api.js';
 import { useLoaded } from '../core/load.js';
@@ -10,7 +10,7 @@ import { table } from '../parts/table.js';
 
 const TABS = { now: phrase('Active'), rules: phrase('Rules'), channels: phrase('Notification channels'), silences: phrase('Silences') };
 
-/** What a rule can look at: its name, and in which unit its limit is. */
+/** The label of each metric, and the unit of its threshold. */
 const METRICS = {
   'lag-messages': [phrase('Consumer lag (messages)'), phrase('messages')],
   'lag-seconds': [phrase('Consumer lag (time)'), phrase('seconds')],

@@ -1,4 +1,4 @@
-// Every page: where it is, what it is called, what shows it.
+// The pages, with their paths, titles and components.
 import { hasRole } from '../core/session.js';
 import { phrase } from '../core/text.js';
 import { Alerts } from './alerts.js';
@@ -18,7 +18,7 @@ import { Topics } from './topics.js';
 import { Transactions } from './transactions.js';
 import { Users } from './users.js';
 
-/** Those that lead to one thing of a list have the list's place in the menu. */
+/** `role` is the minimum role, by default reader. A detail page shares the menu entry of its list. */
 const pages = [
   { title: phrase('Overview'), path: [], show: Overview },
   { title: phrase('Topics'), path: ['topics'], role: 'application' },
@@ -48,7 +48,7 @@ export function pageOf(parts) {
   return allowed.find((page) => page.path[0] === parts[0]) || allowed[0];
 }
 
-/** What shows the address: a list, one thing of it, or a part of that. */
+/** The component for a route: a list or one of its detail pages. */
 export function shown(parts) {
   const page = pageOf(parts);
   const levels = deeper[page.path[0]];

@@ -1,4 +1,4 @@
-// Who did what when.
+// The audit log.
 import { defineComponent, h } from '../lib/vue.js';
 import { get } from '../core/api.js';
 import { useLoaded } from '../core/load.js';

@@ -1,4 +1,4 @@
-// Who is connected.
+// Connected clients.
 import { defineComponent } from '../lib/vue.js';
 import { get } from '../core/api.js';
 import { useLoaded } from '../core/load.js';

@@ -1,4 +1,4 @@
-// Messages that groups could not handle: why, and how they get another chance.
+// Dead letters: browse, redrive and purge.
 import { defineComponent, h, reactive, watch } from '../lib/vue.js';
 import { del, get, path, post } from '../core/api.js';
 import { useLoaded } from '../core/load.js';

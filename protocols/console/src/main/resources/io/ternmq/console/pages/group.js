@@ -1,4 +1,4 @@
-// One group: how far it is, who belongs to it, and where it goes on.
+// A group: lag, members, settings and offset reset.
 import { defineComponent, h, reactive, watch } from '../lib/vue.js';
 import { del, get, path, post, put } from '../core/api.js';
 import { useLoaded } from '../core/load.js';
@@ -23,7 +23,7 @@ export const Group = defineComponent(() => {
   const held = useLoaded(() => 0, async (signal) => {
     if (!isReader) return null;
     const given = await get(path`groups/${name}/in-flight`, { limit: HELD_MAX }, signal);
-    return { items: given.items.filter(({ standing }) => standing === 'held' || standing === 'delayed') }; // others only wait again
+    return { items: given.items.filter(({ standing }) => standing === 'held' || standing === 'delayed') }; // the others only wait for redelivery
   }, { every: 3000 });
   const history = useLoaded(() => 0, (signal) => isReader && get('history', { figure: 'lag', group: name }, signal), { every: 10000 });
 
@@ -68,7 +68,7 @@ export const Group = defineComponent(() => {
 /** An HTTP consumer uses changing ports, and is listed by its host. */
 const hostOf = (address) => (address || '').replace(/^\[|]?:\d+$/g, '');
 
-/** Members that read by offset have partitions, the others messages for a time. */
+/** Pull consumers are assigned partitions; lease consumers hold messages. */
 function holds(member, topics, given) {
   const own = member.addresses || [member.address];
   const partitions = topics.flatMap((topic) => topic.partitions || []).filter(({ reader }) => own.includes(reader));
@@ -110,7 +110,7 @@ function settings(group) {
   ])));
 }
 
-/** Where the group goes on: says what that means before it is done. */
+/** Resets offsets, with a preview of the effect. */
 const OffsetReset = defineComponent({
   props: { group: String, topic: String, partitions: Array },
   emits: ['moved'],

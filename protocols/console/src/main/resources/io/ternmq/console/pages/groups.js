@@ -1,4 +1,4 @@
-// All consumer groups, with how far behind they are.
+// The list of consumer groups, with their lag.
 import { defineComponent, h } from '../lib/vue.js';
 import { get, path, put } from '../core/api.js';
 import { useLoaded } from '../core/load.js';

@@ -1,4 +1,4 @@
-// One message's way: who sent it, who got it, what became of it.
+// The trace of a message, from the producer to each group.
 import { defineComponent, h } from '../lib/vue.js';
 import { get, path } from '../core/api.js';
 import { useLoaded } from '../core/load.js';
@@ -10,7 +10,7 @@ import { button, card, clock, empty, head, link, mono, problemBox, tag, waiting 
 import { sendTo } from '../parts/send.js';
 import { messageView } from './messages.js';
 
-/** How a message stands for a group: in words, and how good that is. */
+/** The label and style of each delivery state. */
 const STATES = {
   waiting: [phrase('not delivered yet'), ''],
   held: [phrase('in flight'), ''],

@@ -19,7 +19,7 @@ const PARTITIONS_LISTED_MAX = 256;
 const LIVE_MAX = 200;
 const FOLLOWED = { text: 1, key: 1, tag: 1, sql: 1 };
 
-/** What one can look for, and how that is asked for. */
+/** The label of each search mode. */
 const BY = { text: phrase('Body contains'), key: phrase('Key'), tag: phrase('Tag'), id: phrase('Message ID'), sql: phrase('SQL filter') };
 const HINTS = { text: 'paid', key: '42', tag: 'paid', id: 'AC11…', sql: "region = 'north' AND amount > 100" };
 
@@ -34,7 +34,7 @@ function queryOf({ order, partition, broker, from, to: until, offset, by, q, cur
 /** The list's filters, from its first page on. */
 const exported = (query) => queryOf({ ...query, cursor: undefined });
 
-/** Finds one page. With a filter the server may say 'nothing up to here, go on'; then it is asked again for a while. */
+/** Loads one page. A filtered scan may return few messages and a cursor; it is then continued for a limited time. */
 async function find(topic, query, signal) {
   const where = path`topics/${topic}/messages`;
   if (query.by === 'id' && query.q) {
@@ -68,7 +68,7 @@ export const Messages = defineComponent({
     }, { immediate: true });
     onUnmounted(() => stream && stream.close());
 
-    /** New messages go on top as they come; what is on the page grows to a limit. */
+    /** Prepends new messages as they arrive, up to a limit. */
     function follow() {
       const { by = 'text', q } = route.query;
       const source = new EventSource('api/v1/events?' + new URLSearchParams({ tail: props.topic, ...(q && by in FOLLOWED ? { [by]: q } : {}) }));
@@ -122,7 +122,7 @@ export const Messages = defineComponent({
   },
 });
 
-/** Of a cluster with several shards each has its own partitions, and the broker's name says which. */
+/** Each shard has its own partitions, so the position includes the broker name. */
 const place = ({ partition, offset, broker }) => [partition, offset, ...(broker ? [broker] : [])].join('-');
 
 function columns(topic) {
@@ -157,7 +157,7 @@ const Chosen = defineComponent({
   },
 });
 
-/** Retries and dead letters are copies, which say of what. */
+/** Links a retry or dead letter to its original message. */
 function origin({ properties }) {
   const topic = properties.DLQ_ORIGIN_TOPIC || properties.RETRY_TOPIC;
   return topic && properties.ORIGIN_MESSAGE_ID && link(topic, hasRole('reader')
@@ -166,7 +166,7 @@ function origin({ properties }) {
 
 export const loadWhole = (topic, message) => get(path`topics/${topic}/messages/${message.offsetId}`);
 
-/** All of a message. @param actions more buttons */
+/** The details of a message. @param actions replaces the default buttons */
 export function messageView(message, topic, { actions, more = [] } = {}) {
   const [own, noted] = propertiesOf(message);
   const whole = () => (message.truncated ? loadWhole(topic, message) : message);

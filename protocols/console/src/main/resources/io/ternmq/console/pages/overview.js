@@ -1,4 +1,4 @@
-// How the queue is: what needs a person first, then figures, charts, and who is busiest.
+// The overview: issues, stats, charts, and the busiest topics and groups.
 import { defineComponent, h } from '../lib/vue.js';
 import { get } from '../core/api.js';
 import { needs, stats, useLoaded } from '../core/load.js';
@@ -54,7 +54,7 @@ export const Overview = defineComponent(() => {
 
 const strong = (text) => h('b', text);
 
-/** Each kind of thing that needs a person: a sentence, what there is to add, and what helps. */
+/** For each kind of issue: a summary, details, and a link to the remedy. */
 const NEEDS = {
   'nobody-consumes': (item) => [
     rich('{group} lags by {time} on {topic} and has no consumers.', behind(item)),

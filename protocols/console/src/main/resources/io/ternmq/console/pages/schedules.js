@@ -1,4 +1,4 @@
-// Messages that are sent by the clock.
+// Schedules, which send messages on a cron expression or at a fixed interval.
 import { defineComponent, h } from '../lib/vue.js';
 import { del, get, path, post, put } from '../core/api.js';
 import { useLoaded } from '../core/load.js';
@@ -85,7 +85,7 @@ function columns() {
   ];
 }
 
-/** The next moments of what is being written, before it is kept. */
+/** Previews the next runs of the cron expression being edited. */
 const NextRuns = defineComponent({
   props: { cron: String, form: String, timeZone: String },
   setup(props) {

@@ -1,4 +1,4 @@
-// How the server is set, and where each value comes from. Read-only: settings are changed where the server is started.
+// The server's settings and their sources. Read-only, since settings are fixed at startup.
 import { defineComponent, h } from '../lib/vue.js';
 import { get, postText } from '../core/api.js';
 import { useLoaded } from '../core/load.js';

@@ -1,4 +1,4 @@
-// Messages that wait for their time.
+// Delayed messages that are not due yet.
 import { defineComponent, h } from '../lib/vue.js';
 import { del, get, path, post } from '../core/api.js';
 import { useLoaded } from '../core/load.js';

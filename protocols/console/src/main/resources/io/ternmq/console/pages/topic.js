@@ -1,4 +1,4 @@
-// One topic: its messages, partitions, who consumes it, how it is set.
+// A topic: messages, partitions, groups and settings.
 import { defineComponent, h } from '../lib/vue.js';
 import { del, get, path, put } from '../core/api.js';
 import { useLoaded } from '../core/load.js';

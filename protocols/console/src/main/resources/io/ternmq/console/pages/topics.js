@@ -1,4 +1,4 @@
-// All topics: found, sorted, made.
+// The list of topics.
 import { defineComponent, h, onMounted } from '../lib/vue.js';
 import { get, post } from '../core/api.js';
 import { useLoaded } from '../core/load.js';

@@ -1,4 +1,4 @@
-// Transactional messages that nobody has decided on.
+// Pending transactional messages.
 import { defineComponent, h } from '../lib/vue.js';
 import { get, path, post } from '../core/api.js';
 import { useLoaded } from '../core/load.js';

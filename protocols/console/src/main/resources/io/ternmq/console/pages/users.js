@@ -1,4 +1,4 @@
-// Who may do what: users, what they are granted, and the tokens of their programs.
+// Users, their grants and API tokens.
 import { defineComponent, h, reactive } from '../lib/vue.js';
 import { del, get, path, post, put } from '../core/api.js';
 import { useLoaded } from '../core/load.js';

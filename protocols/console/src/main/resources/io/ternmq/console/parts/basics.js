@@ -1,4 +1,4 @@
-// The small things that pages are made of.
+// Small shared components.
 import { h } from '../lib/vue.js';
 import { fullTime, serverText, t, time } from '../core/text.js';
 
@@ -18,7 +18,7 @@ export const clock = (iso) => (iso ? h('time', { datetime: iso, title: fullTime(
 
 export const mono = (text) => h('span', { class: 'mono' }, text);
 
-/** A choice between a few: [value, label] each. */
+/** A segmented control; each option is [value, label]. */
 export function segmented(name, options, chosen, onChoose) {
   return h('div', { class: 'segmented', role: 'group', 'aria-label': name }, options.map(([value, label]) =>
     h('button', {
@@ -26,7 +26,7 @@ export function segmented(name, options, chosen, onChoose) {
     }, label)));
 }
 
-/** How much of something: red when it is nearly all. */
+/** A bar filled to a fraction between 0 and 1. */
 export function bar(part, kind = '') {
   const width = Math.round(Math.min(1, Math.max(0, part)) * 100) + '%';
   return h('span', { class: ['bar', kind], 'aria-hidden': 'true' }, h('i', { style: { width } }));
@@ -53,13 +53,13 @@ export function head(title, beside, actions) {
   ]);
 }
 
-/** Names and values, one under the other; those without a value are left out. */
+/** A definition list of [name, value] pairs; pairs without a value are omitted. */
 export function facts(pairs) {
   return h('dl', pairs.filter(([, value]) => value !== undefined && value !== null && value !== '' && value !== false)
     .map(([name, value]) => [h('dt', name), h('dd', value)]));
 }
 
-/** What went wrong, and what to do about it. */
+/** An error message, with a Retry button if `retry` is given. */
 export function problemBox(problem, retry) {
   if (!problem) return null;
   return h('div', { class: 'problem', role: 'alert' }, [
@@ -77,15 +77,15 @@ export function empty(title, text, action) {
   return h('div', { class: 'empty' }, [h('strong', title), text && h('p', text), action]);
 }
 
-/** Stands where something is being loaded for the first time. */
+/** A placeholder for the first load. */
 export const waiting = () => h('div', { class: 'waiting', role: 'status' }, t('Loading…'));
 
-/** Puts text where the reader can paste it from. */
+/** Copies text to the clipboard. */
 export async function copy(text) {
   try {
     await navigator.clipboard.writeText(text);
   } catch {
-    const field = document.createElement('textarea'); // pages that came by plain HTTP have no clipboard
+    const field = document.createElement('textarea'); // pages served over plain HTTP have no clipboard API
     field.value = text;
     document.body.append(field);
     field.select();

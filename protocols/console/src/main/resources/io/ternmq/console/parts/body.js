@@ -1,11 +1,11 @@
-// The body of a message, as JSON, text or bytes. Always as text: nothing in it becomes part of the page.
+// A message body as JSON, text or hex. It is always rendered as text, never as HTML.
 import { defineComponent, h, ref } from '../lib/vue.js';
 import { bytesOf, hex, indented } from '../core/message.js';
 import { bytes, t } from '../core/text.js';
 import { button, copy, segmented } from './basics.js';
 import { say } from './dialog.js';
 
-/** Longer bodies are shown in part. */
+/** Longer bodies are truncated. */
 export const SHOWN_BYTES_MAX = 64 * 1024;
 const HEX_BYTES_MAX = 12 * 1024;
 

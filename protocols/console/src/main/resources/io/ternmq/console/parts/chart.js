@@ -60,7 +60,7 @@ export const Chart = defineComponent({
       };
     }
 
-    /** A server that has just started has little to show; then its few minutes get the whole width. */
+    /** After a recent start, the few minutes of data fill the whole width. */
     function begin() {
       const first = Math.min(...props.series.map(({ points }) => (points.length ? Date.parse(points[0].time) / 1000 : props.to)));
       return Math.max(props.from, Math.min(first, props.to - SPAN_SECONDS_MIN));
@@ -122,7 +122,7 @@ export function legend(series) {
 
 const SPARK = { width: 96, height: 22 };
 
-/** A small line without axes, for a row of a list: how something went. */
+/** A sparkline for a table row. */
 export function spark(points) {
   if (!points || points.length < 2) return null;
   const from = Date.parse(points[0].time);

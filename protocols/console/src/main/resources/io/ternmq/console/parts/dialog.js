@@ -1,4 +1,4 @@
-// Asks before something is done, and takes what it needs to know. One dialog at a time; the browser keeps the focus in it.
+// Modal dialogs for confirmations and forms, one at a time.
 import { defineComponent, h, nextTick, reactive, ref, shallowRef, watch } from '../lib/vue.js';
 import { t } from '../core/text.js';
 import { button, problemBox } from './basics.js';
@@ -9,14 +9,14 @@ let asked = 0;
 /**
  * Opens a dialog.
  *
- * @param title what it is about
- * @param text what that means, with the number of messages
+ * @param title the heading
+ * @param text the consequences of the action
  * @param fields {name, label, type, value, hint, options, isRequired, placeholder, isShown(values)}
- * @param typed a name that must be typed before it can be done
- * @param more(values) what else is shown below the fields
- * @param action what the button says
- * @param isDanger whether something is lost by it
- * @param submit does it with the values; a problem that it throws is shown. It may open the next dialog
+ * @param typed a name that the user must type to confirm
+ * @param more(values) renders extra content below the fields
+ * @param action the label of the submit button
+ * @param isDanger whether the action is destructive
+ * @param submit receives the values; an error that it throws is shown. It may open the next dialog
  */
 export function ask(dialog) {
   open.value = { ...dialog, key: ++asked };
@@ -24,7 +24,7 @@ export function ask(dialog) {
 
 let said = 0;
 export const notice = ref(null);
-/** Tells that something was done. */
+/** Shows a short notification. */
 export function say(text) {
   notice.value = text;
   clearTimeout(said);
@@ -47,10 +47,10 @@ export const Dialog = defineComponent(() => {
     element.value.showModal();
   });
 
-  /** A browser tells that a dialog is closed a moment later, when the next one may be open already. */
+  /** The close event is asynchronous, so the next dialog may already be open. */
   function close(dialog) {
     if (open.value !== dialog) return;
-    if (element.value && element.value.open) element.value.close(); // gives the focus back
+    if (element.value && element.value.open) element.value.close(); // restores the focus
     open.value = null;
   }
 
@@ -99,7 +99,7 @@ export const Dialog = defineComponent(() => {
   };
 });
 
-/** A field with its label, and with what is wrong about it. */
+/** A labelled form field, marked as invalid if the problem names it. */
 export function fieldOf(field, values, problem) {
   const isWrong = problem && problem.field === field.name;
   const shared = {

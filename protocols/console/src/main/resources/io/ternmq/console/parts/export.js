@@ -1,8 +1,8 @@
-// Messages as a file, which the server writes: JSON Lines for programs, CSV for spreadsheets.
+// The export dialog. The server writes the file, as JSON Lines or CSV.
 import { t } from '../core/text.js';
 import { ask } from './dialog.js';
 
-/** @param where the list whose messages are written, with its filters */
+/** @param where the API path of the export */
 export function exportMessages(where, query) {
   ask({
     title: t('Export messages'),

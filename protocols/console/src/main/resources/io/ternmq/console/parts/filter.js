@@ -1,4 +1,4 @@
-// Fields that narrow a list. What is typed goes into the address after a moment.
+// List filters. Their values are written to the URL after a short delay.
 import { h } from '../lib/vue.js';
 import { change, route } from '../core/route.js';
 

@@ -1,4 +1,4 @@
-// Work that the server does step by step: how far it is, and the way to stop it.
+// Background jobs: their progress, and a button to stop them.
 import { defineComponent, h, ref } from '../lib/vue.js';
 import { del, get, path } from '../core/api.js';
 import { useLoaded } from '../core/load.js';
@@ -9,7 +9,7 @@ import { phrase, serverText, t } from '../core/text.js';
 const SHOWN_MAX = 5;
 const STATES = { running: phrase('running'), done: phrase('completed'), stopped: phrase('stopped'), failed: phrase('failed') };
 
-/** What became of each message, once somebody wants to know. */
+/** The result per message, loaded when the list is expanded. */
 const Outcomes = defineComponent({
   props: { job: Object },
   setup(props) {

@@ -1,4 +1,4 @@
-// Asks a person for a user's password, or for the server's token, once for each browser.
+// The sign-in form, for a user's password or the server token.
 import { defineComponent, h, reactive, ref } from '../lib/vue.js';
 import { get, post, server } from '../core/api.js';
 import { session } from '../core/session.js';

@@ -1,4 +1,4 @@
-// Sends a message: a new one, or one that was there before, changed or not.
+// The dialog that sends a new message or resends an existing one.
 import { post, path } from '../core/api.js';
 import { propertiesOf } from '../core/message.js';
 import { t } from '../core/text.js';
@@ -13,7 +13,7 @@ export function propertiesFrom(lines) {
   }));
 }
 
-/** The fields of a message, filled from one. */
+/** The form fields of a message, prefilled if one is given. */
 export function messageFields(message) {
   const isBytes = message && message.encoding === 'base64';
   return [
@@ -24,7 +24,7 @@ export function messageFields(message) {
   ];
 }
 
-/** @param message that is sent again; none for a new one */
+/** @param message the message to resend; none for a new one */
 export function sendTo(topic, message) {
   ask({
     title: message ? t('Resend to {topic}', { topic }) : t('Send to {topic}', { topic }),

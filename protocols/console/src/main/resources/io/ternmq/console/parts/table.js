@@ -1,10 +1,10 @@
-// Lists: columns with a name, the rows of a page, and the way to the next one. Sorting and paging are in the address.
+// Tables with sorting and pagination, both kept in the URL.
 import { h } from '../lib/vue.js';
 import { change, route } from '../core/route.js';
 import { t } from '../core/text.js';
 import { button, empty, problemBox, waiting } from './basics.js';
 
-/** For the way back: which page led to this one. Forgotten with the tab; then there is still the first page. */
+/** The previous page's cursor by cursor, since the API only pages forward. */
 const before = new Map();
 
 /**
@@ -26,7 +26,7 @@ export function table(name, columns, list, { key, chosen, none, sort, foot } = {
   ];
 }
 
-/** The column that says which shard of a cluster a row is of, where there are several. */
+/** The broker column, shown only with several shards. */
 export const ofBrokers = ({ data }) => (data && data.items.some(({ broker }) => broker)
   ? [{ title: t('Broker'), class: 'name', cell: (row) => row.broker }] : []);
 

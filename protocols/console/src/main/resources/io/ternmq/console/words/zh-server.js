@@ -33,6 +33,7 @@ export default {
   'the data disk is {used} % full: {free} MiB free': '数据盘已用 {used}%，剩余 {free} MiB',
   'the data disk cannot be checked: {reason}': '无法检查数据盘：{reason}',
   'the server has stopped: {reason}': '服务器已停止：{reason}',
+  'the shard is unreachable': '该分片无法连接',
   'the log is read-only: {reason}': '日志处于只读状态：{reason}',
 
   // health

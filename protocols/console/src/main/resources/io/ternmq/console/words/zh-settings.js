@@ -69,7 +69,7 @@ export default {
   'connection.idle-timeout': '连接空闲多久后被关闭。',
   'connection.send-rate': '每个连接的限速（条/秒），允许一秒的突发量。超出后服务器暂停读取该连接，只减慢客户端而不拒绝请求。对 gRPC 则延迟响应，需要等待超过一秒的发送会以可重试的错误拒绝。',
   'connection.send-byte-rate': '每个连接的限速（消息字节/秒），工作方式与 connection.send-rate 相同。',
-  'memory.budget': '客户端的主题、消费组、会话、订阅、连接、请求和投递在所有协议和分片上合计可占用的堆内存。超出的请求会被拒绝。如需提高，请增大堆（TERN_HEAP）：远超堆的 60% 并不安全。',
+  'memory.budget-size': '客户端的主题、消费组、会话、订阅、连接、请求和投递在所有协议和分片上合计可占用的堆内存。超出的请求会被拒绝。如需提高，请增大堆（TERN_HEAP）：远超堆的 60% 并不安全。',
   'memory.in-flight-size': '处理中的发送请求的消息体总大小上限；超出后以“busy”拒绝发送。',
   'memory.unparsed-size': '尚未接收完整的请求的总大小上限；超出后关闭连接。',
 };
