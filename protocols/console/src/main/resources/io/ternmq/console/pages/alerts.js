@@ -1,5 +1,5 @@
 // Active alerts, rules, notification channels and silences.
-import { defineComponent, h } from '../lib/vue.js';
+import { defineComponent, h, watch } from '../lib/vue.js';
 import { del, get, path, post, put } from '../core/api.js';
 import { useLoaded } from '../core/load.js';
 import { route, to } from '../core/route.js';
@@ -29,13 +29,15 @@ function threshold({ watch, above }) {
   return number(above) + (unit ? ' ' + t(unit) : '');
 }
 
+const status = ({ enabled }) => (enabled ? tag(t('enabled'), 'good') : tag(t('disabled'), 'warn'));
 const listOf = (text) => text.split(/[\s,;，；]+/).filter(Boolean);
 const kindName = (kind) => t((KINDS.find(([value]) => value === kind) || [kind, kind])[1]);
 
 export const Alerts = defineComponent(() => {
   const tab = () => (route.query.tab in TABS ? route.query.tab : 'now');
   const alerts = useLoaded(() => 0, (signal) => get('alerts', {}, signal), { every: 5000 });
-  const list = useLoaded(tab, (signal) => (tab() === 'now' ? { items: [] } : get('alerts/' + tab(), {}, signal)), { every: 10000 });
+  const list = useLoaded(tab, (signal) => (tab() === 'now' ? null : get('alerts/' + tab(), {}, signal)), { every: 10000 });
+  watch(tab, () => (list.data = null)); // the rows of one tab do not fit the columns of another
 
   const SHOW = { now, rules, channels, silences };
 
@@ -59,7 +61,7 @@ export const Alerts = defineComponent(() => {
       { title: t('Threshold'), num: true, cell: (rule) => threshold(rule) },
       { title: t('For'), class: 'keep', cell: (rule) => rule.lasting },
       { title: t('Applies to'), class: 'name', cell: (rule) => rule.of.join(', ') || t('All') },
-      { title: t('Status'), cell: (rule) => (rule.enabled ? tag(t('enabled'), 'good') : tag(t('disabled'), 'warn')) },
+      { title: t('Status'), cell: status },
       actions((rule) => editRule(rule, list.reload), (rule) => removeRule(rule, list.reload)),
     ], list, { key: (rule) => rule.name }));
   }
@@ -68,11 +70,10 @@ export const Alerts = defineComponent(() => {
     return card(t('Notification channels'), button(t('Create channel'), () => editChannel(null, list.reload), { isSmall: true }), ...table(t('Notification channels'), [
       { title: t('Name'), class: 'name', cell: (channel) => channel.name },
       { title: t('Type'), cell: (channel) => kindName(channel.kind) },
-      { title: t('Address'), class: 'name', cell: (channel) => mono(channel.url || (channel.to || []).join(', ')) },
+      { title: t('Address'), class: 'wrap', cell: (channel) => mono(channel.url || (channel.to || []).join(', ')) },
       { title: t('Last notified'), class: 'keep', cell: (channel) => clock(channel.toldAt) },
-      { title: t('Status'), class: 'wrap', cell: (channel) => (channel.problem ? [tag(t('failed'), 'bad'), ' ', channel.problem] : !channel.enabled && tag(t('disabled'), 'warn')) },
-      { title: h('span', { class: 'unseen' }, t('Test')), class: 'keep', cell: (channel) => button(t('Test'), () => test(channel, list.reload), { isSmall: true }) },
-      actions((channel) => editChannel(channel, list.reload), (channel) => removeChannel(channel, list.reload)),
+      { title: t('Status'), class: 'wrap', cell: (channel) => (channel.problem ? [tag(t('failed'), 'bad'), ' ', channel.problem] : status(channel)) },
+      actions((channel) => editChannel(channel, list.reload), (channel) => removeChannel(channel, list.reload), (channel) => test(channel, list.reload)),
     ], list, {
       key: (channel) => channel.name,
       none: empty(t('No notification channels yet'), t('Send alerts to DingTalk, Feishu, WeCom, Slack, email or a webhook.'), button(t('Create channel'), () => editChannel(null, list.reload), { kind: 'primary' })),
@@ -100,8 +101,9 @@ export const Alerts = defineComponent(() => {
   ];
 });
 
-function actions(edit, remove) {
+function actions(edit, remove, onTest) {
   return { title: h('span', { class: 'unseen' }, t('Actions')), class: 'keep num', cell: (one) => [
+    onTest && [button(t('Test'), () => onTest(one), { isSmall: true }), ' '],
     button(t('Edit'), () => edit(one), { isSmall: true }), ' ', button(t('Delete'), () => remove(one), { isSmall: true }),
   ] };
 }
@@ -111,7 +113,7 @@ function editRule(rule, done) {
     title: rule ? t('Edit {name}', rule) : t('Create rule'),
     isWide: true,
     fields: [
-      ...(rule ? [] : [{ name: 'name', label: t('Name'), isRequired: true, placeholder: 'billing-behind' }]),
+      ...(rule ? [] : [{ name: 'name', label: t('Name'), isRequired: true, placeholder: 'billing-lag' }]),
       { name: 'watch', type: 'select', label: t('Metric'), value: rule ? rule.watch : 'lag-messages', options: Object.entries(METRICS).map(([value, [text]]) => [value, t(text)]) },
       { name: 'above', type: 'number', min: 0, label: t('Threshold'), value: rule ? rule.above : '', hint: t('Leave empty for the default') },
       { name: 'lasting', label: t('For'), value: rule ? rule.lasting : '5m', placeholder: '5m', hint: t('How long the threshold must be exceeded before the alert fires') },

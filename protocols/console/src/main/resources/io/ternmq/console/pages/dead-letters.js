@@ -68,7 +68,7 @@ export const DeadLetters = defineComponent(() => {
         filterField(t('Body contains'), 'text', { isWide: true }),
         filterField(t('SQL filter'), 'sql', { isWide: true, placeholder: "FAILURE CONTAINS 'refused'" }),
       ]),
-      h('div', { class: ['split', { choosing: dead }] }, [
+      h('div', { class: ['split wide-list', { choosing: dead }] }, [
         h('div', { class: 'list' }, card(null, null, selection(), ...table(t('Dead letters'), columns(chosen, summaries.length > 1 && !group()), list, {
           key: (one) => one.message.offsetId, chosen: (one) => one.message.offsetId === at, foot: pager(list),
           none: empty(t('No matching dead letters'), null, button(t('Show all'), () => change({ text: '', sql: '', cursor: '' }))),

@@ -15,7 +15,7 @@ export const Find = defineComponent(() => {
       { title: t('Stored at'), class: 'keep', cell: (message) => link(clock(message.stored), to(['topics', message.topic, message.offsetId])) },
       { title: t('Topic'), class: 'name', cell: (message) => link(message.topic, to(['topics', message.topic])) },
       { title: t('Key'), class: 'name', cell: (message) => message.key && mono(message.key) },
-      { title: t('Message ID'), class: 'name', cell: (message) => mono(message.id) },
+      { title: t('Message ID'), class: 'wrap', cell: (message) => mono(message.id) },
     ], found, {
       key: (message) => message.offsetId,
       none: empty(t('No message has this ID or key'), h('span', t('The message was never stored here, or was deleted by retention.'))),

@@ -44,7 +44,7 @@ export const Group = defineComponent(() => {
         h('div', [
           topic && hasRole('operator') && h(OffsetReset, { key: topic.topic, group: name, topic: topic.topic, partitions: topic.partitions || [], onMoved: group.reload }),
           isReader && card(t('Members'), members.data && number(members.data.items.length), ...table(t('Members'), [
-            { title: t('Address'), cell: (member) => mono(member.address) },
+            { title: t('Address'), class: 'wrap', cell: (member) => mono(member.address) },
             { title: t('Language'), class: 'keep', cell: (member) => clientName(member) },
             { title: t('Assigned'), cell: (member) => holds(member, topics, held.data ? held.data.items : []) },
             { title: t('Connected at'), class: 'keep', cell: (member) => clock(member.since) },

@@ -42,7 +42,7 @@ export const Settings = defineComponent(() => {
       ]),
       card(null, null, ...table(t('Settings'), [
         { title: t('Setting'), class: 'high', cell: (one) => [mono(one.key), h('div', { class: 'muted doc' }, settingDoc(one))] },
-        { title: t('Value'), class: 'wrap high given', cell: (one) => (one.value === '' ? '–' : mono(one.value)) },
+        { title: t('Value'), class: 'high given', cell: (one) => (one.value === '' ? '–' : mono(one.value)) },
         { title: t('Source'), class: 'high', cell: (one) => (one.source === 'default' ? h('span', { class: 'muted' }, t('default')) : tag(one.source)) },
       ], { data: settings.data && { items: found }, problem: settings.problem, reload: settings.reload }, { key: (one) => one.key })),
     ];

@@ -88,12 +88,14 @@ export const Dialog = defineComponent(() => {
             onInput: (event) => (state.typed = event.target.value),
           }),
         ]),
-        problemBox(state.problem),
-        h('div', { class: 'actions' }, [
-          button(t('Cancel'), () => close(dialog)),
-          h('button', {
-            type: 'submit', class: dialog.isDanger ? 'danger' : 'primary', disabled: !mayGo || state.isBusy,
-          }, dialog.action),
+        h('div', { class: 'footer' }, [
+          problemBox(state.problem),
+          h('div', { class: 'actions' }, [
+            button(t('Cancel'), () => close(dialog)),
+            h('button', {
+              type: 'submit', class: dialog.isDanger ? 'danger' : 'primary', disabled: !mayGo || state.isBusy,
+            }, dialog.action),
+          ]),
         ]),
       ]));
   };

@@ -424,10 +424,13 @@ class ConsoleTest {
         page.sees("每个日志段文件的大小。");
         page.click("告警");
         page.sees("消费组 mailer 在 15 分钟内新增");
-        page.click("静默");
-        page.click("静默");
+        page.click("主题");
+        page.click("创建主题");
+        page.fill("名称", "refunds");
+        page.click("创建");
+        page.sees("已创建 refunds");
         page.click("审计日志");
-        page.sees("静默告警");
+        page.sees("创建主题\trefunds");
         page.click("消费组");
         page.click("English");
         page.sees("Create group");
