@@ -89,7 +89,10 @@ class ConsolePagesTest {
     }
 
     private static List<MatchResult> translations(String name) throws IOException {
-        return TRANSLATION.matcher(Files.readString(FOLDER.resolve(name))).results().toList();
+        return TRANSLATION
+                .matcher(Files.readString(FOLDER.resolve(name)))
+                .results()
+                .toList();
     }
 
     private static Set<String> placeholders(String text) {

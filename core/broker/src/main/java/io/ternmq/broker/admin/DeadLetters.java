@@ -201,7 +201,7 @@ public final class DeadLetters implements DeadLetterAdmin {
 
     private JobAdmin.Job redriveAll(String group, Topic topic, Redrive options) {
         return jobs.start(
-                "send dead letters of " + group + " again",
+                "redrive dead letters of " + group,
                 summary(group).left(),
                 options.perSecond(),
                 options.jobId(),
@@ -273,11 +273,7 @@ public final class DeadLetters implements DeadLetterAdmin {
 
     private JobAdmin.Job redriveSome(String group, List<String> ids, Redrive options) {
         return jobs.start(
-                "send dead letters of " + group + " again",
-                ids.size(),
-                options.perSecond(),
-                options.jobId(),
-                new Jobs.Work() {
+                "redrive dead letters of " + group, ids.size(), options.perSecond(), options.jobId(), new Jobs.Work() {
                     private int next;
 
                     @Override

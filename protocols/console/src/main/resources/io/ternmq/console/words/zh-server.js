@@ -49,7 +49,7 @@ export default {
   'no users: any client that can reach a RocketMQ port has full access; {command} enables authentication': '没有用户：能连接 RocketMQ 端口的客户端都拥有全部权限；执行 {command} 可启用身份认证',
 
   // jobs
-  'send dead letters of {group} again': '重投 {group} 的死信',
+  'redrive dead letters of {group}': '重投 {group} 的死信',
 
   // audit actions
   'alert channel delete': '删除通知渠道',
@@ -73,6 +73,7 @@ export default {
   'job stop': '停止任务',
   'key-value delete': '删除键值',
   'key-value set': '设置键值',
+  'login failed': '登录失败',
   'member consume': '指定消费者消费',
   'message resend': '重发消息',
   'schedule delete': '删除计划任务',

@@ -4,6 +4,7 @@ export default {
   'data.definitions': '由 GET /api/v1/definitions 导出的主题、消费组和计划任务文件。服务器还没有主题和消费组时，在启动时导入。',
   'server.host': '监听地址；0.0.0.0 表示本机的所有地址。',
   'server.advertise': '告知客户端的主机名或地址。留空则使用监听地址；监听所有地址时，使用本机第一个非回环地址。',
+  'server.shards': '非集群服务器的分片数；分片越多，可利用的 CPU 核越多。每个分片有自己的日志，对客户端表现为一个 Broker，端口比前一个分片大 10。数据目录创建后不能修改。',
   'nameserver.port': 'NameServer 端口，即客户端配置的端口。该端口和 broker.port 都能处理 NameServer 和 Broker 请求。',
   'broker.port': 'Broker 端口，通过路由告知客户端。服务器还监听该端口减 2（VIP 通道），供旧版客户端和管理工具使用。',
   'grpc.enabled': '是否为 RocketMQ 5 的 gRPC 客户端提供服务。',

@@ -31,8 +31,8 @@ class ServerTextsTest {
     private static final String PLACEHOLDER = "\\{\\w+}";
 
     /** The title argument of a problem, and the titles by kind of error. */
-    private static final Pattern PROBLEM_TITLE =
-            Pattern.compile("(?:Problem\\.of\\(\\s*\\d{3},\\s*\"[a-z-]+\",\\s*|case [A-Z_, ]+ -> )\"([A-Z][a-z][^\"]+)\"");
+    private static final Pattern PROBLEM_TITLE = Pattern.compile(
+            "(?:Problem\\.of\\(\\s*\\d{3},\\s*\"[a-z-]+\",\\s*|case [A-Z_, ]+ -> )\"([A-Z][a-z][^\"]+)\"");
 
     @Test
     void everySettingHasAChineseDescription() throws IOException {
