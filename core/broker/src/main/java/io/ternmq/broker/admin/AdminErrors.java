@@ -1,6 +1,7 @@
 package io.ternmq.broker.admin;
 
 import io.ternmq.admin.AdminException;
+import io.ternmq.admin.Page;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
 import java.util.Locale;
@@ -29,5 +30,12 @@ public final class AdminErrors {
 
     static RejectedException unknownGroup(String name) {
         return new RejectedException(ErrorCode.UNKNOWN_GROUP, "group: " + name + " (expected: one that exists)");
+    }
+
+    /** Rejects the size of a list that is not paged, unless a page could have it. */
+    static void checkCount(int countMax) {
+        if (countMax < 1 || countMax > Page.LIMIT_MAX) {
+            throw illegal("count: " + countMax + " (expected: 1.." + Page.LIMIT_MAX + ")");
+        }
     }
 }

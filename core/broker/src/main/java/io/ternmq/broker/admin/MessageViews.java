@@ -45,7 +45,7 @@ public final class MessageViews {
                 record.reconsumeTimes(),
                 properties,
                 body.length,
-                body.length <= bodyBytesMax ? body : Arrays.copyOf(body, bodyBytesMax),
+                body.length <= bodyBytesMax ? body : Arrays.copyOf(body, Math.max(0, bodyBytesMax)),
                 isPacked,
                 broker);
     }

@@ -63,6 +63,7 @@ public final class Messages implements MessageAdmin {
 
     @Override
     public Tail tail(MessageQuery query, String cursor, int limit) {
+        AdminErrors.checkCount(limit);
         Topic topic = shard.topic(query.topic());
         if (!cursor.isEmpty()) {
             MergedScan scan = scan(List.of(topic), query, cursor);
@@ -158,6 +159,7 @@ public final class Messages implements MessageAdmin {
 
     @Override
     public List<MessageView> byKey(String topic, String key, int countMax, int bodyBytesMax) {
+        AdminErrors.checkCount(countMax);
         return withKey(
                 shard.topic(topic).name(),
                 key,
@@ -168,6 +170,7 @@ public final class Messages implements MessageAdmin {
 
     @Override
     public List<MessageView> search(String text, int countMax, int bodyBytesMax) {
+        AdminErrors.checkCount(countMax);
         Collection<Topic> topics = shard.catalog().topics();
         if (topics.size() > TOPICS_MAX) {
             throw AdminErrors.illegal("topics: " + topics.size() + " (expected: at most " + TOPICS_MAX

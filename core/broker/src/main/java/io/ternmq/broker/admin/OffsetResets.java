@@ -48,6 +48,7 @@ public final class OffsetResets implements OffsetAdmin {
 
     @Override
     public List<Given> inFlight(String group, int countMax) {
+        AdminErrors.checkCount(countMax);
         shard.principal().requireRead();
         return new InFlight(shard).list(group, countMax);
     }

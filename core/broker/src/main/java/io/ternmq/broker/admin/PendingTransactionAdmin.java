@@ -25,6 +25,7 @@ public final class PendingTransactionAdmin implements TransactionAdmin {
 
     @Override
     public List<Transaction> list(int countMax) {
+        AdminErrors.checkCount(countMax);
         List<HalfMessage> halves = shard.execute(outcome -> new StateCommand<>(
                 false, decision -> decision.state().halfMessages().due(Long.MAX_VALUE, countMax), outcome));
         return halves.stream().map(this::view).toList();

@@ -7,6 +7,7 @@ import io.ternmq.admin.AccountAdmin;
 import io.ternmq.admin.AccountChange;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.AuditAdmin;
+import io.ternmq.admin.GroupAdmin;
 import io.ternmq.admin.MessageAdmin;
 import io.ternmq.admin.MessageQuery;
 import io.ternmq.admin.MessageView;
@@ -160,6 +161,21 @@ class NodeAdminTest {
                     .extracting(TimerAdmin.TimedMessage::deliverAt)
                     .containsExactly(to);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 0", "1, 2147483647", "3, -1", "3, 1001"})
+    void countsAreBoundedWhicheverProtocolAsks(int shards, int count) throws IOException {
+        start(shards, false);
+        fill(1);
+        owner().groups().put("billing", new GroupAdmin.Change(null, null, null, null, null, null));
+        var query = new MessageQuery("orders", null, false, null, null, null, MessageQuery.Filter.ALL, 100);
+        assertRejected(() -> owner().messages().byKey("orders", "key", count, 100), "illegal");
+        assertRejected(() -> owner().messages().search("key", count, 100), "illegal");
+        assertRejected(() -> owner().messages().tail(query, "", count), "illegal");
+        assertRejected(() -> owner().offsets().inFlight("billing", count), "illegal");
+        assertRejected(() -> owner().transactions().list(count), "illegal");
+        assertRejected(() -> owner().timers().next("", "", count), "illegal");
     }
 
     @Test

@@ -196,7 +196,7 @@ public final class History {
     /** Returns the points of the time range, oldest first. There are none for periods when the server was down. */
     public synchronized List<Point> points(HistoryMetric metric, Subject subject, Duration time) {
         List<Point> points = new ArrayList<>();
-        long fromMs = broker.timeMs() - time.toMillis();
+        long fromMs = broker.timeMs() - Math.min(time.toMillis(), MONTH_MS);
         try {
             HistoryDirectory source = time.toMillis() <= HOUR_MS ? hour() : month();
             source.read(fromMs, name -> matches(SeriesKey.parse(name), metric, subject), (timeMs, values) -> {
