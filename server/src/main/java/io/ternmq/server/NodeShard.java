@@ -94,7 +94,7 @@ final class NodeShard implements ShardHost, MetadataShardView, AutoCloseable {
         this.keys = keys;
         this.operations = new LeaderClusterAdmin(config.cluster());
         this.link = new LeaderLink(runtime, config.cluster(), this::position);
-        this.ports = new RelayedPorts(config, this::fallback, clock, nanoClock);
+        this.ports = new RelayedPorts(config, this::fallback, runtime);
     }
 
     /** Returns the ports of another shard that has a leader, or null. */

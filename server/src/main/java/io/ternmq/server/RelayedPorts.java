@@ -4,6 +4,8 @@ import io.ternmq.cluster.proxy.LeaderProxy;
 import io.ternmq.cluster.proxy.LeaderProxy.ServingNode;
 import io.ternmq.http.LeaderlessHttp;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -13,7 +15,6 @@ import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -39,6 +40,7 @@ final class RelayedPorts implements AutoCloseable {
     private static final long STEP_DOWN_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final NodeConfig config;
+    private final NodeRuntime runtime;
     private final Supplier<@Nullable RelayedPorts> fallback;
     private final NanoClock nanoClock;
     private final LeaderProxy leaderProxy;
@@ -51,6 +53,9 @@ final class RelayedPorts implements AutoCloseable {
     private volatile CountDownLatch leaderKnown = new CountDownLatch(1);
 
     private volatile @Nullable ServingNode leader;
+    /** The leader by IP address, so that no event loop waits for a name server. */
+    private volatile @Nullable ServingNode resolvedLeader;
+
     private volatile long leaderLostNs;
     private boolean closed;
 
@@ -67,21 +72,27 @@ final class RelayedPorts implements AutoCloseable {
      * @param fallback supplies another shard that has a leader, used while this one has none; supplies null if there is
      *     no such shard
      */
-    RelayedPorts(NodeConfig config, Supplier<@Nullable RelayedPorts> fallback, EpochClock clock, NanoClock nanoClock) {
+    RelayedPorts(NodeConfig config, Supplier<@Nullable RelayedPorts> fallback, NodeRuntime runtime) {
+        this.runtime = runtime;
         this.config = config;
         this.fallback = fallback;
-        this.nanoClock = nanoClock;
+        this.nanoClock = runtime.nanoClock();
         this.leaderLostNs = nanoClock.nanoTime();
         ServerConfig serverConfig = config.settings();
         int httpCount = config.cluster().shard().number() == 0 && serverConfig.get(ServerSetting.HTTP_ENABLED)
                 ? serverConfig.get(ServerSetting.HTTP_PORTS).ports().size()
                 : 0;
         IntPredicate isHttp = index -> index >= HTTP_PORT_INDEX && index < HTTP_PORT_INDEX + httpCount;
-        this.leaderProxy =
-                new LeaderProxy(config.listenHost(), ports(config, isHttp.negate()), this::target, this::expectsLeader);
+        this.leaderProxy = new LeaderProxy(
+                runtime.loops(),
+                config.listenHost(),
+                ports(config, isHttp.negate()),
+                this::target,
+                this::expectsLeader);
         this.httpRelay = httpCount == 0
                 ? null
                 : new LeaderProxy(
+                        runtime.loops(),
                         config.listenHost(),
                         ports(config, isHttp),
                         this::target,
@@ -89,7 +100,7 @@ final class RelayedPorts implements AutoCloseable {
                         new LeaderProxy.Fallback(
                                 LeaderlessHttp::isLivenessProbe,
                                 new LeaderlessHttp(
-                                        EngineSettings.remoting(serverConfig).tls(), clock::time)::serve));
+                                        EngineSettings.remoting(serverConfig).tls(), runtime.clock()::time)::serve));
     }
 
     /** Returns all ports in order, with 0 for those not selected. */
@@ -130,8 +141,12 @@ final class RelayedPorts implements AutoCloseable {
         if (state == State.STARTING) {
             state = State.RELAYED;
         }
+        updatePeriodically();
+    }
+
+    private void updatePeriodically() {
+        runtime.node().internalCaller().callerLoop().later(RETRY_MS, this::updatePeriodically);
         update();
-        leaderProxy.scheduleRepeating(RETRY_MS, this::update);
     }
 
     /** Resumes proxying after this node has stepped down. */
@@ -188,12 +203,22 @@ final class RelayedPorts implements AutoCloseable {
             leaderLostNs = nanoClock.nanoTime();
         }
         leader = node;
+        resolvedLeader = node == null ? null : resolve(node);
         if (before != null) {
             forEachRelay(LeaderProxy::closeProxiedConnections); // clients reconnect and reach the new leader
         }
         update();
         if (node != null) {
             leaderKnown.countDown();
+        }
+    }
+
+    /** The cluster has just reached the node by this name; should it fail now, the proxy tries again. */
+    private static ServingNode resolve(ServingNode node) {
+        try {
+            return new ServingNode(InetAddress.getByName(node.host()).getHostAddress(), node.ports());
+        } catch (UnknownHostException e) {
+            return node;
         }
     }
 
@@ -223,7 +248,7 @@ final class RelayedPorts implements AutoCloseable {
         if (state == State.STARTING) {
             return null; // otherwise the node would report ready while still joining
         }
-        ServingNode current = leader;
+        ServingNode current = resolvedLeader;
         if (current != null
                 || config.cluster().shard().number() > 0
                 || nanoClock.nanoTime() - leaderLostNs < FALLBACK_AFTER_NS) {

@@ -9,22 +9,18 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.SocketChannel;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.netty.channel.socket.nio.NioSocketChannel;
-import io.netty.util.concurrent.GlobalEventExecutor;
+import io.netty.util.concurrent.ImmediateEventExecutor;
+import io.ternmq.protocol.net.EventLoops;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
@@ -38,7 +34,7 @@ import org.slf4j.LoggerFactory;
 /**
  * A TCP proxy that lets any node accept any client: while another node is the leader, each connection is forwarded
  * byte for byte to the corresponding port of the leader. Clients that connect during an election wait for the next
- * leader. Thread-safe.
+ * leader. Thread-safe, but methods that open or close ports wait for the event loops and must not run on one.
  */
 public final class LeaderProxy implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderProxy.class);
@@ -56,22 +52,18 @@ public final class LeaderProxy implements AutoCloseable {
     private final Supplier<@Nullable ServingNode> leader;
     private final BooleanSupplier expectsLeader;
     private final @Nullable Fallback fallback;
-    private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+    private final EventLoops loops;
     private final List<Socket> reserved = new ArrayList<>();
-    private final ChannelGroup listening = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
-    /** Set while listening. A closed port is only guaranteed to be free once this event loop has terminated. */
-    private @Nullable EventLoopGroup acceptor;
-
-    private final ChannelGroup clients = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
-    /** Event loop only. */
-    private final Set<ProxyConnection> proxied = new HashSet<>();
-
+    private final List<Channel> listening = new ArrayList<>();
+    private boolean isListening;
+    private final Set<Channel> clients = ConcurrentHashMap.newKeySet();
+    private final Set<ProxyConnection> proxied = ConcurrentHashMap.newKeySet();
     private final AtomicLong waitingBytes = new AtomicLong();
 
     /**
      * The leader's client endpoints.
      *
-     * @param host host name or address
+     * @param host preferably an address, because a name is resolved on an event loop
      * @param ports in the same order on all nodes
      */
     public record ServingNode(String host, List<Integer> ports) {}
@@ -94,17 +86,23 @@ public final class LeaderProxy implements AutoCloseable {
      *     that they try another node
      */
     public LeaderProxy(
-            String host, List<Integer> ports, Supplier<@Nullable ServingNode> leader, BooleanSupplier expectsLeader) {
-        this(host, ports, leader, expectsLeader, null);
+            EventLoops loops,
+            String host,
+            List<Integer> ports,
+            Supplier<@Nullable ServingNode> leader,
+            BooleanSupplier expectsLeader) {
+        this(loops, host, ports, leader, expectsLeader, null);
     }
 
     /** Creates a proxy with an optional fallback. */
     public LeaderProxy(
+            EventLoops loops,
             String host,
             List<Integer> ports,
             Supplier<@Nullable ServingNode> leader,
             BooleanSupplier expectsLeader,
             @Nullable Fallback fallback) {
+        this.loops = loops;
         this.fallback = fallback;
         this.host = host;
         this.ports = ports;
@@ -119,7 +117,7 @@ public final class LeaderProxy implements AutoCloseable {
      * @throws IOException if a port is in use
      */
     public synchronized void reserve() throws IOException {
-        if (acceptor != null) {
+        if (isListening) {
             stopListening();
         }
         for (int port : ports) {
@@ -158,15 +156,14 @@ public final class LeaderProxy implements AutoCloseable {
      * @throws IOException if a port is in use
      */
     public synchronized void listen() throws IOException {
-        if (acceptor != null) {
+        if (isListening) {
             return;
         }
-        var loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
-        acceptor = loop;
+        isListening = true;
         releaseReserved();
         for (int i = 0; i < ports.size(); i++) {
             if (ports.get(i) != 0 && ports.indexOf(ports.get(i)) == i) {
-                listen(loop, ports.get(i), i);
+                listen(ports.get(i), i);
             }
         }
     }
@@ -174,23 +171,18 @@ public final class LeaderProxy implements AutoCloseable {
     /** Releases the ports. Existing connections stay open, and waiting clients are forwarded to the next leader. */
     public synchronized void stopListening() {
         releaseReserved();
-        EventLoopGroup loop = acceptor;
-        acceptor = null;
-        if (loop != null) {
-            listening.close().awaitUninterruptibly();
-            loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+        if (isListening) {
+            isListening = false;
+            listening.forEach(channel -> channel.close().awaitUninterruptibly());
+            listening.clear();
+            loops.awaitPoll();
         }
     }
 
-    /** Runs a task periodically on the proxy's event loop until the proxy is closed. */
-    public void scheduleRepeating(long intervalMs, Runnable work) {
-        var unused = loops.scheduleWithFixedDelay(work, intervalMs, intervalMs, TimeUnit.MILLISECONDS);
-    }
-
-    private void listen(EventLoopGroup loop, int port, int portIndex) throws IOException {
+    private void listen(int port, int portIndex) throws IOException {
         ChannelFuture bound = new ServerBootstrap()
-                .group(loop, loops)
-                .channel(NioServerSocketChannel.class)
+                .group(loops.group())
+                .channelFactory(loops.serverChannels())
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .childOption(ChannelOption.AUTO_READ, false)
                 .childOption(ChannelOption.TCP_NODELAY, true)
@@ -215,6 +207,7 @@ public final class LeaderProxy implements AutoCloseable {
             return;
         }
         clients.add(client);
+        client.closeFuture().addListener(closed -> clients.remove(client));
         client.pipeline().addLast(new WaitingClient(waitingBytes));
         connect(client, portIndex, 0);
     }
@@ -233,18 +226,15 @@ public final class LeaderProxy implements AutoCloseable {
         }
         new Bootstrap()
                 .group(client.eventLoop())
-                .channel(NioSocketChannel.class)
+                .channel(client.getClass())
                 .option(ChannelOption.AUTO_READ, false)
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MS_MAX)
                 .handler(new ChannelInboundHandlerAdapter())
                 .connect(node.host(), port)
                 .addListener((ChannelFutureListener) connected -> {
-                    if (connected.isSuccess() && !node.equals(leader.get())) {
-                        var unused = connected.channel().close(); // no longer the leader
-                        retry(client, portIndex, waitedMs);
-                    } else if (connected.isSuccess()) {
-                        proxy(client, connected.channel());
+                    if (connected.isSuccess()) {
+                        proxy(client, connected.channel(), node, portIndex, waitedMs);
                     } else {
                         retry(client, portIndex, waitedMs);
                     }
@@ -275,7 +265,7 @@ public final class LeaderProxy implements AutoCloseable {
         client.config().setAutoRead(true);
     }
 
-    private void proxy(Channel client, Channel server) {
+    private void proxy(Channel client, Channel server, ServingNode node, int portIndex, long waitedMs) {
         if (!client.isActive()) {
             var unused = server.close();
             return;
@@ -283,26 +273,34 @@ public final class LeaderProxy implements AutoCloseable {
         var pair = new ProxyConnection(client, server);
         proxied.add(pair);
         server.closeFuture().addListener(closed -> proxied.remove(pair));
-        pair.begin(client.pipeline().get(WaitingClient.class));
+        if (node.equals(leader.get())) { // checked after the addition, which a concurrent leader change then sees
+            pair.begin(client.pipeline().get(WaitingClient.class));
+        } else {
+            var unused = server.close();
+            retry(client, portIndex, waitedMs);
+        }
     }
 
     /** Closes the connections to a former leader, so that clients reconnect. */
     public void closeProxiedConnections() {
-        loops.execute(() -> List.copyOf(proxied).forEach(ProxyConnection::close));
+        proxied.forEach(ProxyConnection::close);
     }
 
     /** Releases the ports and closes all connections. In-flight requests get a short grace period. */
     @Override
     public void close() {
-        if (loops.isShuttingDown()) {
-            return;
-        }
         stopListening();
-        clients.close(client -> client.pipeline().get(WaitingClient.class) != null)
-                .awaitUninterruptibly();
-        loops.execute(() -> List.copyOf(proxied).forEach(ProxyConnection::closeAfterResponse));
-        boolean unused = clients.newCloseFuture().awaitUninterruptibly(DRAIN_TIMEOUT_MS);
-        clients.close().awaitUninterruptibly();
-        loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+        var closed = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
+        closed.addAll(clients);
+        var unused = closed.close(client -> client.pipeline().get(WaitingClient.class) != null);
+        proxied.forEach(ProxyConnection::closeAfterResponse);
+        var drained = new CountDownLatch(1);
+        closed.newCloseFuture().addListener(done -> drained.countDown());
+        try {
+            boolean unusedDrained = drained.await(DRAIN_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        var unusedClosed = closed.close();
     }
 }

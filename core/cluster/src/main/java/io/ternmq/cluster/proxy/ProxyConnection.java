@@ -9,7 +9,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 
 /**
  * Proxies a client connection to the leader, with back-pressure in both directions. Closing one side closes the other.
- * Confined to the event loop shared by both channels.
+ * Confined to the event loop shared by both channels, except for closing.
  */
 final class ProxyConnection {
     private final Channel client;
@@ -39,10 +39,12 @@ final class ProxyConnection {
 
     /** Closes both channels, after the pending response if there is one. */
     void closeAfterResponse() {
-        isClosing = true;
-        if (!isAwaitingResponse) {
-            close();
-        }
+        client.eventLoop().execute(() -> {
+            isClosing = true;
+            if (!isAwaitingResponse) {
+                close();
+            }
+        });
     }
 
     void close() {

@@ -4,7 +4,11 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.ternmq.cluster.proxy.LeaderProxy.ServingNode;
+import io.ternmq.protocol.net.EventLoops;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -14,12 +18,15 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Clients of a node that does not lead, by plain connections. */
 class LeaderProxyTest {
+    private static final EventLoops LOOPS =
+            EventLoops.of(new MultiThreadIoEventLoopGroup(2, NioIoHandler.newFactory()), NioServerSocketChannel::new);
     private static final String HOST = InetAddress.getLoopbackAddress().getHostAddress();
 
     private static final int ACCEPT_MS_MAX = 30_000;
@@ -36,8 +43,13 @@ class LeaderProxyTest {
         try (ServerSocket free = listen(0)) {
             port = free.getLocalPort();
         }
-        leaderProxy = new LeaderProxy(HOST, List.of(port), leader::get, expectsLeader::get);
+        leaderProxy = new LeaderProxy(LOOPS, HOST, List.of(port), leader::get, expectsLeader::get);
         leaderProxy.listen();
+    }
+
+    @AfterAll
+    static void stopLoops() {
+        LOOPS.close();
     }
 
     @AfterEach
@@ -155,7 +167,7 @@ class LeaderProxyTest {
     void aReservedPortIsNobodyElsesAndRefusesClients() throws IOException {
         leaderProxy.reserve();
         assertThatThrownBy(() -> new Socket(HOST, port)).isInstanceOf(ConnectException.class);
-        try (var other = new LeaderProxy(HOST, List.of(port), leader::get, expectsLeader::get)) {
+        try (var other = new LeaderProxy(LOOPS, HOST, List.of(port), leader::get, expectsLeader::get)) {
             leaderProxy.listen();
             assertThatThrownBy(other::reserve).hasMessageContaining(HOST + ":" + port + " cannot be listened on");
         }
