@@ -1,5 +1,8 @@
 package io.ternmq.shard.dedup;
 
+import java.util.Arrays;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import io.ternmq.protocol.message.KeyHash;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.MessageRecordLayout;
@@ -10,7 +13,8 @@ import org.agrona.DirectBuffer;
 
 /**
  * A ring buffer of the log positions of recent messages, indexed by a hash of unique key and body. Leaders and
- * followers both maintain it. Not thread-safe.
+ * followers both maintain it. Its pages exist only while they hold sends of the retry window, so its size follows the
+ * send rate. Not thread-safe.
  * <pre>
  *   newest[bucket] ─► send number ─► earlierBy[slot] ─► previous send in the bucket ─► …
  * </pre>
@@ -27,20 +31,45 @@ public final class RecentSends {
     private static final int HEAP_BYTES_PER_SEND = 512;
     private static final int COUNT_MIN = 1 << 10;
     private static final int COUNT_MAX = 1 << 22;
+    private static final int SENDS_PER_PAGE = 1 << 10;
     private static final long BODY_MIX = 0x9E3779B97F4A7C15L;
 
-    private final long[] hashes;
-    private final long[] positions;
-    private final int[] senders;
-    /** The low 32 bits of each message's born timestamp, which suffice because only close times are compared. */
-    private final int[] sentMs;
+    private static final class Page {
+        final long[] hashes;
+        final long[] positions;
+        final int[] senders;
 
-    private final int[] earlierBy;
-    private final long[] newest;
+        /** The low 32 bits of each message's born timestamp, which suffice because only close times are compared. */
+        final int[] sentMs;
+
+        final int[] earlierBy;
+        long lastStoredMs;
+
+        Page(int count) {
+            hashes = new long[count];
+            positions = new long[count];
+            senders = new int[count];
+            sentMs = new int[count];
+            earlierBy = new int[count];
+        }
+    }
+
+    private final @Nullable Page[] pages;
+    private final int pageShift;
+    private final int pageMask;
+
+    /** The low 32 bits of a send number. One that is 2^32 sends old leads to another bucket, where no hash matches. */
+    private final int[] newest;
+
     private final int mask;
     private final MessageRecord record = new MessageRecord();
     private final PropertyScanner scanner = new PropertyScanner();
     private long count;
+
+    /** Sends before this number have expired. */
+    private long oldest = 1;
+
+    private @Nullable Page spare;
     private int lastSender = OTHER_NODE;
 
     /** @param countMax the capacity; a power of two */
@@ -48,16 +77,15 @@ public final class RecentSends {
         if (Integer.bitCount(countMax) != 1) {
             throw new IllegalArgumentException("countMax: " + countMax + " (expected: a power of two)");
         }
-        hashes = new long[countMax];
-        positions = new long[countMax];
-        senders = new int[countMax];
-        sentMs = new int[countMax];
-        earlierBy = new int[countMax];
-        newest = new long[countMax];
+        int perPage = Math.min(countMax, SENDS_PER_PAGE);
+        pages = new Page[countMax / perPage];
+        pageShift = Integer.numberOfTrailingZeros(perPage);
+        pageMask = perPage - 1;
+        newest = new int[countMax];
         mask = countMax - 1;
     }
 
-    /** Creates an instance sized for the heap: one 36-byte entry per 512 bytes. */
+    /** Creates an instance sized for the heap: at most one 32-byte entry per 512 bytes. */
     public static RecentSends forHeap(long heapBytes) {
         long count = Math.max(COUNT_MIN, Math.min(COUNT_MAX, heapBytes / HEAP_BYTES_PER_SEND));
         return new RecentSends((int) Long.highestOneBit(count));
@@ -73,22 +101,54 @@ public final class RecentSends {
                         hash(buffer, index, scanner.valueIndex(), scanner.valueLength()),
                         position,
                         OTHER_NODE,
-                        record.bornTimestamp());
+                        record.bornTimestamp(),
+ record.storeTimestamp());
                 return;
             }
         }
     }
 
-    void add(long hash, long position, int sender, long bornMs) {
+    void add(long hash, long position, int sender, long bornMs, long storedMs) {
         count++;
         int slot = (int) count & mask;
+        int i = slot & pageMask;
+        if (i == 0 || count == 1) {
+            beginPage(storedMs);
+        }
+        Page page = page(slot);
         int bucket = bucket(hash);
-        hashes[slot] = hash;
-        positions[slot] = position;
-        senders[slot] = sender;
-        sentMs[slot] = (int) bornMs;
-        earlierBy[slot] = (int) Math.min(Integer.MAX_VALUE, count - newest[bucket]);
-        newest[bucket] = count;
+        int distance = (int) count - newest[bucket];
+        page.hashes[i] = hash;
+        page.positions[i] = position;
+        page.senders[i] = sender;
+        page.sentMs[i] = (int) bornMs;
+        page.earlierBy[i] = distance > 0 ? distance : Integer.MAX_VALUE;
+        page.lastStoredMs = storedMs;
+        newest[bucket] = (int) count;
+    }
+
+    private void beginPage(long nowMs) {
+        oldest = Math.max(oldest, count - mask - 1);
+        while (oldest < count && page((int) oldest & mask).lastStoredMs < nowMs - RetriedSends.WINDOW_MS) {
+            int expired = ((int) oldest & mask) >>> pageShift;
+            spare = pages[expired];
+            pages[expired] = null;
+            oldest = (oldest | pageMask) + 1;
+        }
+        int next = ((int) count & mask) >>> pageShift;
+        if (pages[next] == null) {
+            pages[next] = spare == null ? new Page(pageMask + 1) : spare;
+            spare = null;
+        }
+    }
+
+    private Page page(int slot) {
+        return Objects.requireNonNull(pages[slot >>> pageShift]);
+    }
+
+    /** Returns how many sends fit into the pages that are allocated now. */
+    int allocatedCount() {
+        return (int) Arrays.stream(pages).filter(Objects::nonNull).count() << pageShift;
     }
 
     /**
@@ -98,13 +158,16 @@ public final class RecentSends {
      * @return the next slot, or {@link #NONE}
      */
     int find(long hash, int after) {
-        long number = after == NONE ? newest[bucket(hash)] : number(after) - earlierBy[after];
-        while (number > 0 && number > count - hashes.length) {
+        long number = after == NONE
+                ? count - Integer.toUnsignedLong((int) count - newest[bucket(hash)])
+                : number(after) - page(after).earlierBy[after & pageMask];
+        while (number >= oldest && number >= count - mask) {
             int slot = (int) number & mask;
-            if (hashes[slot] == hash) {
+            Page page = page(slot);
+            if (page.hashes[slot & pageMask] == hash) {
                 return slot;
             }
-            number -= earlierBy[slot];
+            number -= page.earlierBy[slot & pageMask];
         }
         return NONE;
     }
@@ -118,22 +181,22 @@ public final class RecentSends {
     }
 
     long position(int slot) {
-        return positions[slot];
+        return page(slot).positions[slot & pageMask];
     }
 
     int sender(int slot) {
-        return senders[slot];
+        return page(slot).senders[slot & pageMask];
     }
 
     /** Returns whether a send with this born time started before the slot's send, and so was overtaken by it. */
     boolean isOvertaken(int slot, long bornMs) {
-        return (int) bornMs - sentMs[slot] < 0;
+        return (int) bornMs - page(slot).sentMs[slot & pageMask] < 0;
     }
 
     /** Records that the message was acknowledged again, to the given sender. */
     void markAcknowledged(int slot, int sender, long bornMs) {
-        senders[slot] = sender;
-        sentMs[slot] = (int) bornMs;
+        page(slot).senders[slot & pageMask] = sender;
+        page(slot).sentMs[slot & pageMask] = (int) bornMs;
     }
 
     /** Returns a sender number that is unique across leadership terms of this process. */

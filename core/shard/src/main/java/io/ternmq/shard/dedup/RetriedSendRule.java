@@ -53,7 +53,7 @@ final class RetriedSendRule implements DuplicateDetectingRule {
         DeduplicationEntry first = retriedSends.findOriginal(message, hash, sender, decision.nowMs());
         if (first == null) {
             rule.append(message, queueNo, decision);
-            retriedSends.stored(hash, message, sender);
+            retriedSends.stored(hash, message, sender, decision.nowMs());
         } else {
             originals[i] = first;
             message.appended(first.offset(), first.position());

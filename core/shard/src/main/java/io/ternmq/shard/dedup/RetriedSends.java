@@ -119,8 +119,8 @@ public final class RetriedSends {
         return (number < 0 || recent.position(slot) >= latePosition) && senders.isConnected(Math.abs(number));
     }
 
-    void stored(long hash, EncodedMessage message, @Nullable Connection sender) {
-        recent.add(hash, message.position(), senders.number(sender), bornMs(message));
+    void stored(long hash, EncodedMessage message, @Nullable Connection sender, long nowMs) {
+        recent.add(hash, message.position(), senders.number(sender), bornMs(message), nowMs);
     }
 
     private static long bornMs(EncodedMessage message) {
