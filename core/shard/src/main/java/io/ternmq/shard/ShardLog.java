@@ -80,7 +80,7 @@ public final class ShardLog implements AutoCloseable {
     void chargeState() {
         metadata.resize(state.metadataBytes());
         transactions.resize(state.transactionBytes());
-        memory.partitionsCreated(state.topics().createdQueueCount());
+        memory.updatePartitions(state.topics().indexRowCount(), state.topics().createdQueueCount());
     }
 
     MemoryAccount memory() {

@@ -9,43 +9,43 @@ import java.util.Map;
  * with no retained message continues at its old offset. Shard thread only, during recovery.
  */
 final class CheckpointedEndOffsets {
-    private final Map<Integer, Chunk> chunks = new HashMap<>();
+    private final Map<Integer, Group> groups = new HashMap<>();
 
-    /** The end offsets of one chunk's rows as of a log position; 0 for an unused row. */
-    private static final class Chunk {
-        private final long[] ends = new long[RowChunk.ROW_COUNT];
+    /** The end offsets of one group's rows as of a log position; 0 for an unused row. */
+    private static final class Group {
+        private final long[] ends = new long[RowGroup.ROW_COUNT];
         private final long stamp;
 
-        Chunk(long stamp) {
+        Group(long stamp) {
             this.stamp = stamp;
         }
     }
 
     void read(SliceInput in, long stamp) throws CorruptIndexException {
-        Chunk chunk = new Chunk(stamp);
-        int chunkNo = in.readInt();
-        RowSlices.readEnds(in, chunk.ends);
-        chunks.put(chunkNo, chunk);
+        Group group = new Group(stamp);
+        int groupNo = in.readInt();
+        RowSlices.readEnds(in, group.ends);
+        groups.put(groupNo, group);
     }
 
     /** The queue was deleted by the record at {@code position}. */
     void drop(int queueNo, long position) {
-        Chunk chunk = chunks.get(queueNo >>> RowChunk.ROW_COUNT_SHIFT);
-        if (chunk != null && position >= chunk.stamp) {
-            chunk.ends[queueNo & RowChunk.ROW_MASK] = 0;
+        Group group = groups.get(queueNo >>> RowGroup.ROW_COUNT_SHIFT);
+        if (group != null && position >= group.stamp) {
+            group.ends[queueNo & RowGroup.ROW_MASK] = 0;
         }
     }
 
     void clear() {
-        chunks.clear();
+        groups.clear();
     }
 
     /** Calls the consumer with the number and previous end offset of each non-empty queue. */
     void forEach(EndConsumer consumer) {
-        chunks.forEach((chunkNo, chunk) -> {
-            for (int row = 0; row < RowChunk.ROW_COUNT; row++) {
-                if (chunk.ends[row] > 0) {
-                    consumer.accept((chunkNo << RowChunk.ROW_COUNT_SHIFT) + row, chunk.ends[row]);
+        groups.forEach((groupNo, group) -> {
+            for (int row = 0; row < RowGroup.ROW_COUNT; row++) {
+                if (group.ends[row] > 0) {
+                    consumer.accept((groupNo << RowGroup.ROW_COUNT_SHIFT) + row, group.ends[row]);
                 }
             }
         });

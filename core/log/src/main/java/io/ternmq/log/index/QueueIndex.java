@@ -5,6 +5,7 @@ import io.ternmq.log.storage.SliceInput;
 import io.ternmq.log.storage.SliceOutput;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Arrays;
 
 /**
  * Maps a queue offset to the log position of its record. Queues are cheap: a 40-byte row, plus 392 bytes of a shared
@@ -23,6 +24,9 @@ public final class QueueIndex implements AutoCloseable {
     /** Maximum number of consecutive holes; a larger gap means that the log and the index are inconsistent. */
     public static final int HOLES_MAX = 1 << 16;
 
+    /** Rows are allocated and released in aligned runs of this many queue numbers. */
+    public static final int ROWS_PER_CHUNK = RowChunk.ROW_COUNT;
+
     private static final int ROWS_SLICE = 1;
     private static final int ALLOCATOR_SLICE = 2;
 
@@ -34,7 +38,10 @@ public final class QueueIndex implements AutoCloseable {
     private final RowSlices slices;
     private final MovedEntries moved;
     private final CheckpointedEndOffsets checkpointedEndOffsets = new CheckpointedEndOffsets();
-    private int sliceCount;
+
+    /** The first queue number of each row slice of the current checkpoint. */
+    private int[] sliceStarts = new int[0];
+
     private long newestPosition;
 
     private QueueIndex(Blocks blocks, LogBounds bounds) {
@@ -132,8 +139,11 @@ public final class QueueIndex implements AutoCloseable {
      * @throws IndexMismatchException if the entry contradicts the index
      */
     public void appendReplayed(int queueNo, long offset, long position, int size, int crc, int tagHash) {
+        if (rows.isRestored(queueNo, position)) {
+            return;
+        }
         RowChunk chunk = rows.chunkToWrite(queueNo);
-        if (position < chunk.stamp() || isIndexed(chunk, queueNo, offset, position)) {
+        if (isIndexed(chunk, queueNo, offset, position)) {
             return;
         }
         requireInOrder(queueNo, position, size);
@@ -216,10 +226,9 @@ public final class QueueIndex implements AutoCloseable {
 
     /** Applies a replayed move, unless the restored slice already includes it. */
     public void moveReplayed(int queueNo, long offset, long position, int size, int crc, int tagHash) {
-        RowChunk chunk = rows.chunkToWrite(queueNo);
-        if (position >= chunk.stamp()) {
+        if (!rows.isRestored(queueNo, position)) {
             requireInOrder(queueNo, position, size);
-            moved.put(chunk, new MovedEntries.Move(queueNo, offset, position, size, crc, tagHash));
+            moved.put(rows.chunkToWrite(queueNo), new MovedEntries.Move(queueNo, offset, position, size, crc, tagHash));
             newestPosition = position;
         }
     }
@@ -238,8 +247,9 @@ public final class QueueIndex implements AutoCloseable {
         RowChunk chunk = rows.chunkOf(queueNo);
         checkpointedEndOffsets.drop(queueNo, position);
         moved.drop(queueNo);
-        if (chunk != null && position >= chunk.stamp()) {
+        if (chunk != null && !rows.isRestored(queueNo, position)) {
             sweep.drop(chunk, queueNo & RowChunk.ROW_MASK);
+            rows.releaseIfUnused(queueNo);
         }
     }
 
@@ -286,12 +296,12 @@ public final class QueueIndex implements AutoCloseable {
      */
     public void checkpointBegun(long number) {
         allocator.checkpointBegun(number);
-        sliceCount = rows.chunkCount() + 1;
+        sliceStarts = rows.groupStarts(); // a group without a slice is rebuilt by the replay, which starts here
     }
 
     /** Returns the slice count of the most recently begun checkpoint. */
     public int sliceCount() {
-        return sliceCount;
+        return sliceStarts.length + 1;
     }
 
     /**
@@ -303,14 +313,14 @@ public final class QueueIndex implements AutoCloseable {
             throw new IllegalStateException(
                     "pending moves: " + moved.pendingCount() + " (expected: none while a slice is written)");
         }
-        boolean isLast = slice == sliceCount - 1;
+        boolean isLast = slice == sliceStarts.length;
         out.writeByte(isLast ? ALLOCATOR_SLICE : ROWS_SLICE);
         out.writeLong(blocks.generation());
         if (isLast) {
             allocator.write(out);
         } else {
-            out.writeInt(slice);
-            RowSlices.write(rows.chunk(slice), out);
+            out.writeInt(sliceStarts[slice] >>> RowGroup.ROW_COUNT_SHIFT);
+            RowSlices.write(rows.groupOf(sliceStarts[slice]), out);
         }
     }
 
@@ -342,10 +352,10 @@ public final class QueueIndex implements AutoCloseable {
             allocator.restore(in);
             allocator.rebuildFreeLists(slices.usedBlocks());
         } else {
-            int firstQueueNo = in.readInt() << RowChunk.ROW_COUNT_SHIFT;
-            RowChunk chunk = rows.chunkToWrite(firstQueueNo);
-            chunk.stamp(stamp);
-            slices.restore(chunk, firstQueueNo, in);
+            int firstQueueNo = in.readInt() << RowGroup.ROW_COUNT_SHIFT;
+            RowGroup group = rows.groupToWrite(firstQueueNo);
+            group.stamp(stamp);
+            slices.restore(group, firstQueueNo, in);
         }
     }
 
@@ -369,7 +379,18 @@ public final class QueueIndex implements AutoCloseable {
     public void recovered() throws IOException {
         checkpointedEndOffsets.forEach(this::raiseEnd);
         checkpointedEndOffsets.clear();
+        for (int start : rows.groupStarts()) {
+            rows.releaseIfUnused(start); // empty slices were kept for their stamps
+        }
         blocks.deleteUnfinished();
+    }
+
+    /** Returns how many rows are allocated, used or not. Shard thread only. */
+    int allocatedRowCount() {
+        return Arrays.stream(rows.groupStarts())
+                        .map(start -> rows.groupToWrite(start).chunkCount())
+                        .sum()
+                * ROWS_PER_CHUNK;
     }
 
     /** Offsets missing up to the previous end were either deleted by retention or corrupt. */

@@ -1,62 +1,100 @@
 package io.ternmq.log.index;
 
-import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-
 /**
- * The rows of all queues, in a copy-on-write table of chunks. The shard thread adds chunks; any thread may look them
- * up.
+ * The rows of all queues, in a two-level table. Queue numbers are never reused, so chunks and groups are released once
+ * their queues are dropped. The shard thread writes; any thread may look up chunks.
  */
 final class QueueRows implements AutoCloseable {
-    private volatile @Nullable RowChunk[] chunks = new RowChunk[0];
+    private volatile AtomicReferenceArray<@Nullable RowGroup> groups = new AtomicReferenceArray<>(0);
 
-    /** Returns the length of the table, including missing chunks. */
-    int chunkCount() {
-        return chunks.length;
+    /** Returns a queue number above all that have a row. */
+    long endQueueNo() {
+        return Math.min(1L << (Integer.SIZE - 1), (long) groups.length() << RowGroup.ROW_COUNT_SHIFT);
     }
 
-    /** Returns the chunk with the queue's row, or null if no queue in its range was ever written. */
+    /** Returns the first queue number of each group, ascending. */
+    int[] groupStarts() {
+        AtomicReferenceArray<@Nullable RowGroup> all = groups;
+        return IntStream.range(0, all.length())
+                .filter(groupNo -> all.getAcquire(groupNo) != null)
+                .map(groupNo -> groupNo << RowGroup.ROW_COUNT_SHIFT)
+                .toArray();
+    }
+
+    @Nullable
+    RowGroup groupOf(int queueNo) {
+        AtomicReferenceArray<@Nullable RowGroup> all = groups;
+        int groupNo = groupNoOf(queueNo);
+        return groupNo < all.length() ? all.getAcquire(groupNo) : null;
+    }
+
+    /** Returns the chunk with the queue's row, or null if all queues in its range are dropped or were never written. */
     @Nullable
     RowChunk chunkOf(int queueNo) {
-        @Nullable RowChunk[] all = chunks;
-        int chunkNo = chunkNoOf(queueNo);
-        return chunkNo < all.length ? all[chunkNo] : null;
+        RowGroup group = groupOf(queueNo);
+        return group == null ? null : group.chunkOf(queueNo);
     }
 
-    @Nullable
-    RowChunk chunk(int chunkNo) {
-        return chunkOf(chunkNo << RowChunk.ROW_COUNT_SHIFT);
+    /** Returns whether the queue's restored slice includes the record at that position. Writer thread only. */
+    boolean isRestored(int queueNo, long position) {
+        RowGroup group = groupOf(queueNo);
+        return group != null && position < group.stamp();
     }
 
     /** Returns the queue's chunk, creating it if necessary. Writer thread only. */
     RowChunk chunkToWrite(int queueNo) {
-        RowChunk chunk = chunkOf(queueNo);
-        return chunk == null ? addChunk(chunkNoOf(queueNo)) : chunk;
+        return groupToWrite(queueNo).chunkToWrite(queueNo);
     }
 
-    private RowChunk addChunk(int chunkNo) {
-        @Nullable RowChunk[] grown = Arrays.copyOf(chunks, Math.max(chunks.length, chunkNo + 1));
-        RowChunk added = new RowChunk();
-        grown[chunkNo] = added;
-        chunks = grown;
+    RowGroup groupToWrite(int queueNo) {
+        RowGroup group = groupOf(queueNo);
+        return group == null ? addGroup(groupNoOf(queueNo)) : group;
+    }
+
+    private RowGroup addGroup(int groupNo) {
+        AtomicReferenceArray<@Nullable RowGroup> all = groups;
+        if (groupNo >= all.length()) {
+            var grown = new AtomicReferenceArray<@Nullable RowGroup>(groupNo + 1 + groupNo / 2);
+            for (int i = 0; i < all.length(); i++) {
+                grown.setPlain(i, all.getPlain(i));
+            }
+            groups = grown;
+        }
+        RowGroup added = new RowGroup();
+        groups.setRelease(groupNo, added);
         return added;
     }
 
-    private static int chunkNoOf(int queueNo) {
+    /**
+     * Releases the queue's chunk and group if they hold no row. The group's stamp goes with it, so replay must have
+     * passed the stamp. Writer thread only.
+     */
+    void releaseIfUnused(int queueNo) {
+        RowGroup group = groupOf(queueNo);
+        if (group != null) {
+            group.releaseIfUnused(queueNo);
+            if (group.chunkCount() == 0) {
+                groups.setRelease(groupNoOf(queueNo), null);
+            }
+        }
+    }
+
+    private static int groupNoOf(int queueNo) {
         if (queueNo < 0) {
             throw new IllegalArgumentException("queueNo: " + queueNo + " (expected: 0 or more)");
         }
-        return queueNo >>> RowChunk.ROW_COUNT_SHIFT;
+        return queueNo >>> RowGroup.ROW_COUNT_SHIFT;
     }
 
     /** Frees the rows; no thread may be reading them. */
     @Override
     public void close() {
-        for (RowChunk chunk : chunks) {
-            if (chunk != null) {
-                chunk.close();
-            }
+        for (int start : groupStarts()) {
+            groupToWrite(start).close();
         }
-        chunks = new RowChunk[0];
+        groups = new AtomicReferenceArray<>(0);
     }
 }

@@ -35,13 +35,15 @@ final class QueueSweep {
                 return 0;
             }
         }
-        long end = (long) rows.chunkCount() << RowChunk.ROW_COUNT_SHIFT;
+        long end = rows.endQueueNo();
         int sweptCount = 0;
         while (nextQueueNo < end && sweptCount < rowCountMax) {
             RowChunk chunk = rows.chunkOf((int) nextQueueNo);
             int row = (int) nextQueueNo & RowChunk.ROW_MASK;
             if (chunk == null) {
-                nextQueueNo += RowChunk.ROW_COUNT;
+                int missing = rows.groupOf((int) nextQueueNo) == null ? RowGroup.ROW_MASK : RowChunk.ROW_MASK;
+                nextQueueNo = (nextQueueNo | missing) + 1;
+                nextOrdinal = 0; // the chunk may have been released in the middle of a queue
             } else if (chunk.ascendingFrom(row) > 0 && sweepBlock(chunk, row)) {
                 sweptCount += ROWS_PER_BLOCK;
             } else {

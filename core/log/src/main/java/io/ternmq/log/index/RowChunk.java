@@ -12,8 +12,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The off-heap rows of 4,096 consecutively numbered queues, 40 bytes each; also the unit of one checkpoint slice. The
- * shard thread writes, and any thread reads.
+ * The off-heap rows of 64 consecutively numbered queues, 40 bytes each; the unit in which rows are allocated and
+ * released. The shard thread writes, and any thread reads.
  * <pre>
  *   0          8            16                           24                                36        40
  *   +----------+------------+----------------------------+-----------+---------+-----------+---------+
@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * meaningless but never point outside the mapped files, because a handle is released only after its file was added.
  */
 final class RowChunk implements AutoCloseable {
-    static final int ROW_COUNT_SHIFT = 12;
+    static final int ROW_COUNT_SHIFT = 6;
     static final int ROW_COUNT = 1 << ROW_COUNT_SHIFT;
     static final int ROW_MASK = ROW_COUNT - 1;
 
@@ -63,16 +63,14 @@ final class RowChunk implements AutoCloseable {
     /** Allocated only once a message in this chunk has been moved. */
     private volatile @Nullable AtomicLongArray ascendingFrom;
 
-    private long stamp;
-
-    /** Returns the log position that the restored slice covered, or 0 if there was none. Writer thread only. */
-    long stamp() {
-        return stamp;
-    }
-
-    /** Writer thread only. */
-    void stamp(long position) {
-        stamp = position;
+    /** Returns whether every row is dropped or was never written; such a chunk reads like a missing one. */
+    boolean isUnused() {
+        for (int row = 0; row < ROW_COUNT; row++) {
+            if (end(row) > 0) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Returns the offset of the queue's next message. */

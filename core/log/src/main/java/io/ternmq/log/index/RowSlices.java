@@ -3,13 +3,14 @@ package io.ternmq.log.index;
 import io.ternmq.log.storage.SliceInput;
 import io.ternmq.log.storage.SliceOutput;
 import java.util.BitSet;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serialises the rows of one chunk for a checkpoint. Unused rows are omitted.
+ * Serialises the rows of one group for a checkpoint. Unused rows are omitted.
  * <pre>
- *   row count u32 | rows: number in the chunk, end, end - min hint, first ordinal, block count, block handles
- *                 | number of rows with moved messages | for each: number in the chunk, offset from which positions ascend
+ *   row count u32 | rows: number in the group, end, end - min hint, first ordinal, block count, block handles
+ *                 | number of rows with moved messages | for each: number in the group, offset from which positions ascend
  * </pre>
  * A row's numbers are varints, lowest seven bits first. A missing block has the handle 2^31. Older checkpoints end
  * after the rows.
@@ -35,40 +36,42 @@ final class RowSlices {
         return usedBlocks;
     }
 
-    static void write(@Nullable RowChunk chunk, SliceOutput out) {
-        if (chunk == null) {
+    static void write(@Nullable RowGroup group, SliceOutput out) {
+        if (group == null) {
             out.writeInt(0);
             return;
         }
-        int rowCount = 0;
-        for (int row = 0; row < RowChunk.ROW_COUNT; row++) {
-            rowCount += chunk.end(row) > 0 ? 1 : 0;
-        }
-        out.writeInt(rowCount);
-        for (int row = 0; row < RowChunk.ROW_COUNT; row++) {
-            if (chunk.end(row) > 0) {
-                writeRow(chunk, row, out);
-            }
-        }
-        writeMoved(chunk, out);
+        out.writeInt(forEachRow(group, RowChunk::end, (chunk, number) -> {}));
+        forEachRow(group, RowChunk::end, (chunk, number) -> writeRow(chunk, number, out));
+        writeNumber(out, forEachRow(group, RowChunk::ascendingFrom, (chunk, number) -> {}));
+        forEachRow(group, RowChunk::ascendingFrom, (chunk, number) -> {
+            writeNumber(out, number);
+            writeNumber(out, chunk.ascendingFrom(number & RowChunk.ROW_MASK));
+        });
     }
 
-    private static void writeMoved(RowChunk chunk, SliceOutput out) {
-        int movedCount = 0;
-        for (int row = 0; row < RowChunk.ROW_COUNT; row++) {
-            movedCount += chunk.ascendingFrom(row) > 0 ? 1 : 0;
-        }
-        writeNumber(out, movedCount);
-        for (int row = 0; movedCount > 0 && row < RowChunk.ROW_COUNT; row++) {
-            if (chunk.ascendingFrom(row) > 0) {
-                writeNumber(out, row);
-                writeNumber(out, chunk.ascendingFrom(row));
-            }
-        }
+    private interface Field {
+        long of(RowChunk chunk, int row);
     }
 
-    private static void writeRow(RowChunk chunk, int row, SliceOutput out) {
-        writeNumber(out, row);
+    /** Passes each row whose field is positive, with its number in the group, and returns how many there are. */
+    private static int forEachRow(RowGroup group, Field field, ObjIntConsumer<RowChunk> action) {
+        int count = 0;
+        for (int first = 0; first < RowGroup.ROW_COUNT; first += RowChunk.ROW_COUNT) {
+            RowChunk chunk = group.chunkOf(first);
+            for (int row = 0; chunk != null && row < RowChunk.ROW_COUNT; row++) {
+                if (field.of(chunk, row) > 0) {
+                    action.accept(chunk, first + row);
+                    count++;
+                }
+            }
+        }
+        return count;
+    }
+
+    private static void writeRow(RowChunk chunk, int number, SliceOutput out) {
+        int row = number & RowChunk.ROW_MASK;
+        writeNumber(out, number);
         writeNumber(out, chunk.end(row));
         writeNumber(out, chunk.end(row) - chunk.minHint(row));
         writeNumber(out, chunk.firstOrdinal(row));
@@ -80,21 +83,23 @@ final class RowSlices {
     }
 
     /**
-     * Restores the rows of an empty chunk.
+     * Restores the rows of an empty group.
      *
      * @throws CorruptIndexException if a row references a block that is missing, corrupt or owned by another queue
      */
-    void restore(RowChunk chunk, int firstQueueNo, SliceInput in) throws CorruptIndexException {
+    void restore(RowGroup group, int firstQueueNo, SliceInput in) throws CorruptIndexException {
         for (int left = in.readInt(); left > 0; left--) {
-            int row = (int) requireAtMost(RowChunk.ROW_MASK, readNumber(in));
+            int number = (int) requireAtMost(RowGroup.ROW_MASK, readNumber(in));
             long end = requireAtMost(BlockOrdinals.OFFSET_MAX, readNumber(in));
             long minHint = end - requireAtMost(end, readNumber(in));
             long firstOrdinal = readNumber(in);
             int blockCount = (int) requireAtMost(Integer.MAX_VALUE, readNumber(in));
             requireCovered(minHint, end, firstOrdinal, blockCount);
+            RowChunk chunk = group.chunkToWrite(number);
+            int row = number & RowChunk.ROW_MASK;
             chunk.reset(row, end);
             for (int i = 0; i < blockCount; i++) {
-                int handle = claimBlock(firstQueueNo + row, firstOrdinal + i, readNumber(in));
+                int handle = claimBlock(firstQueueNo + number, firstOrdinal + i, readNumber(in));
                 requireValid(handle, firstOrdinal + i, minHint, end);
                 if (i == 0) {
                     chunk.beginAt(row, minHint, firstOrdinal, handle);
@@ -105,13 +110,15 @@ final class RowSlices {
             chunk.publishEnd(row, end);
         }
         if (in.remaining() > 0) {
-            restoreMoved(chunk, in);
+            restoreMoved(group, in);
         }
     }
 
-    private static void restoreMoved(RowChunk chunk, SliceInput in) throws CorruptIndexException {
+    private static void restoreMoved(RowGroup group, SliceInput in) throws CorruptIndexException {
         for (long left = readNumber(in); left > 0; left--) {
-            int row = (int) requireAtMost(RowChunk.ROW_MASK, readNumber(in));
+            int number = (int) requireAtMost(RowGroup.ROW_MASK, readNumber(in));
+            RowChunk chunk = group.chunkToWrite(number);
+            int row = number & RowChunk.ROW_MASK;
             chunk.ascendingFrom(row, requireAtMost(chunk.end(row), readNumber(in)));
         }
     }
@@ -123,7 +130,7 @@ final class RowSlices {
      */
     static void readEnds(SliceInput in, long[] ends) throws CorruptIndexException {
         for (int left = in.readInt(); left > 0; left--) {
-            int row = (int) requireAtMost(RowChunk.ROW_MASK, readNumber(in));
+            int row = (int) requireAtMost(RowGroup.ROW_MASK, readNumber(in));
             ends[row] = requireAtMost(BlockOrdinals.OFFSET_MAX, readNumber(in));
             readNumber(in);
             readNumber(in);

@@ -21,7 +21,7 @@ import net.jqwik.api.Property;
  * and restarts from either kept checkpoint or from nothing, beside plain lists that cannot be wrong.
  */
 class QueueIndexModelTest {
-    private static final int[] QUEUES = {0, 1, 4_095, 4_096, 20_000};
+    private static final int[] QUEUES = {0, 1, 64, 4_095, 4_096, 20_000};
     private static final int STEP_COUNT = 400;
 
     @Property(tries = 25)

@@ -202,6 +202,48 @@ class QueueIndexTest {
     }
 
     @Test
+    void rowsOfDroppedQueuesAreReleasedAlsoBetweenSurvivors() throws IOException {
+        int survivorCount = 5;
+        for (int queueNo = 0; queueNo < 50_000; queueNo++) {
+            index.append(queueNo, queueNo, 10, queueNo, 0);
+            if (queueNo % 10_000 != 7) {
+                index.drop(queueNo, queueNo);
+            }
+        }
+        assertThat(index.allocatedRowCount()).isEqualTo(survivorCount * QueueIndex.ROWS_PER_CHUNK);
+
+        List<SliceOutput> slices = IndexFixture.checkpoint(index, 50_000);
+        assertThat(slices).hasSize(survivorCount + 1);
+        reopen(slices, 50_000);
+        index.recovered();
+        assertThat(index.allocatedRowCount()).isEqualTo(survivorCount * QueueIndex.ROWS_PER_CHUNK);
+        assertThat(index.copy(40_007, 0, 1, entries)).isOne();
+        assertThat(entries.crc(0)).isEqualTo(40_007);
+
+        index.append(40_008, 50_000, 10, 1, 0); // a live queue gets its first message after its neighbours' release
+        index.drop(40_007, 50_001);
+        assertThat(index.maxOffset(40_008)).isOne();
+    }
+
+    @Test
+    void aGroupThatIsReleasedDuringACheckpointIsNotReplayedAndNotKept() throws IOException {
+        append(QUEUE, 3);
+        index.checkpointBegun(300);
+        index.append(QUEUE, 300, 10, 3, QUEUE);
+        index.drop(QUEUE, 400);
+        List<SliceOutput> slices = List.of(new SliceOutput(), new SliceOutput());
+        index.writeSlice(0, slices.get(0));
+        index.writeSlice(1, slices.get(1));
+
+        reopen(slices, 500);
+        index.appendReplayed(QUEUE, 3, 300, 10, 3, QUEUE);
+        index.drop(QUEUE, 400);
+        index.recovered();
+        assertThat(index.nextOffset(QUEUE)).isZero();
+        assertThat(IndexFixture.checkpoint(index, 500)).hasSize(1);
+    }
+
+    @Test
     void aDropThatTheSliceKnowsIsNotRepeated() throws IOException {
         append(QUEUE, 3);
         index.drop(QUEUE, 1_000);

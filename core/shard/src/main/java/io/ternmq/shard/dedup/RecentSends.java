@@ -1,15 +1,15 @@
 package io.ternmq.shard.dedup;
 
-import java.util.Arrays;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 import io.ternmq.protocol.message.KeyHash;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.PropertyScanner;
 import java.nio.ByteOrder;
+import java.util.Arrays;
+import java.util.Objects;
 import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A ring buffer of the log positions of recent messages, indexed by a hash of unique key and body. Leaders and
@@ -102,7 +102,7 @@ public final class RecentSends {
                         position,
                         OTHER_NODE,
                         record.bornTimestamp(),
- record.storeTimestamp());
+                        record.storeTimestamp());
                 return;
             }
         }

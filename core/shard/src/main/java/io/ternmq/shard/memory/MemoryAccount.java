@@ -16,7 +16,11 @@ public final class MemoryAccount implements AutoCloseable {
     private static final long LOG_INTERVAL_MS = 10_000;
     private static final int KIB = 1024;
 
+    /** Queue numbers have 31 bits and are never reused; the rest is left to the topics that the server creates. */
+    private static final int CREATED_PARTITIONS_MAX = 2_000_000_000;
+
     private final MemoryBudget budget;
+    private volatile long indexRowCount;
     private volatile int createdPartitionCount;
     private final EpochClock clock;
     private final AtomicLongArray charged = new AtomicLongArray(MemoryUse.values().length);
@@ -104,20 +108,28 @@ public final class MemoryAccount implements AutoCloseable {
         budget.close(this);
     }
 
-    /** Records how many partitions the shard has ever created. Shard thread. */
-    public void partitionsCreated(int count) {
-        if (createdPartitionCount != count) {
-            createdPartitionCount = count;
+    /** Records how many index rows the shard may occupy, and how many partitions it has ever created. Shard thread. */
+    public void updatePartitions(long rowCount, int createdCount) {
+        if (indexRowCount != rowCount || createdPartitionCount != createdCount) {
+            indexRowCount = rowCount;
+            createdPartitionCount = createdCount;
         }
     }
 
-    /** Returns an error message if that many more partitions would not fit into direct memory, otherwise null. */
+    /** Returns an error message if that many more partitions do not fit into the queue index, otherwise null. */
     public @Nullable String partitionsProblem(int addedCount) {
-        long count = (long) createdPartitionCount + addedCount;
-        long countMax = budget.createdPartitionsMax();
-        return addedCount <= 0 || count <= countMax
+        if (addedCount <= 0) {
+            return null;
+        }
+        long created = (long) createdPartitionCount + addedCount;
+        if (created > CREATED_PARTITIONS_MAX) {
+            return "partitions ever created: " + created + " (expected: at most " + CREATED_PARTITIONS_MAX + ")";
+        }
+        long rowCount = indexRowCount + addedCount;
+        long rowsMax = budget.indexRowsMax();
+        return rowCount <= rowsMax
                 ? null
-                : "partitions ever created: " + count + " (expected: at most " + countMax
+                : "index rows of partitions: " + rowCount + " (expected: at most " + rowsMax
                         + "; the limit follows the direct memory, TERN_DIRECT)";
     }
 }

@@ -60,9 +60,9 @@ public final class MemoryBudget {
     }
 
     /**
-     * Returns how many partitions a shard may create in its lifetime. Their index rows get half of the direct memory.
+     * Returns how many index rows a shard may occupy. All shards together get half of the direct memory.
      */
-    long createdPartitionsMax() {
+    long indexRowsMax() {
         return directBytes / 2 / INDEX_ROW_BYTES / Math.max(1, accounts.size() - (nodeAccount == null ? 0 : 1));
     }
 

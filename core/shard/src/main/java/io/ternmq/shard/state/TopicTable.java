@@ -1,5 +1,6 @@
 package io.ternmq.shard.state;
 
+import io.ternmq.log.index.QueueIndex;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.record.RecordInput;
@@ -7,7 +8,6 @@ import io.ternmq.shard.record.RecordOutput;
 import io.ternmq.shard.record.TopicDeleted;
 import io.ternmq.shard.record.TopicPut;
 import java.util.Arrays;
-import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,9 +19,12 @@ import org.jspecify.annotations.Nullable;
  * records and index blocks cannot be mistaken for another queue's. Shard thread only.
  */
 public final class TopicTable {
+    /** The objects around one chunk of index rows. */
+    private static final int CHUNK_HEAP_BYTES = 512;
+
     private final List<Map<String, Topic>> partitions = Partitions.maps();
-    private final BitSet liveQueues = new BitSet();
-    private final BitSet compactedQueues = new BitSet();
+    private final QueueNumberSet liveQueues = new QueueNumberSet();
+    private final QueueNumberSet compactedQueues = new QueueNumberSet();
     private int nextQueueNo;
     private long heapBytes;
 
@@ -31,21 +34,26 @@ public final class TopicTable {
 
     /** Returns whether the queue belongs to an existing topic. */
     public boolean isLive(int queueNo) {
-        return liveQueues.get(queueNo);
+        return liveQueues.contains(queueNo);
     }
 
     public boolean isCompacted(int queueNo) {
-        return compactedQueues.get(queueNo);
+        return compactedQueues.contains(queueNo);
     }
 
     /** Returns the queue numbers of all compacted topics, ascending, in a new array. */
     public int[] compactedQueues() {
-        return compactedQueues.stream().toArray();
+        return compactedQueues.toArray();
     }
 
     /** Returns how many queues were ever created, including those of deleted topics. */
     public int createdQueueCount() {
         return nextQueueNo;
+    }
+
+    /** Returns the most index rows that the existing topics can occupy: whole chunks, if one of their queues is live. */
+    public long indexRowCount() {
+        return (long) liveQueues.runCount() * QueueIndex.ROWS_PER_CHUNK;
     }
 
     public int count() {
@@ -77,7 +85,7 @@ public final class TopicTable {
     }
 
     long heapBytes() {
-        return heapBytes;
+        return heapBytes + (long) liveQueues.runCount() * CHUNK_HEAP_BYTES;
     }
 
     void apply(TopicPut put) {
@@ -85,7 +93,7 @@ public final class TopicTable {
         heapBytes += HeapBytes.of(topic) - HeapBytes.of(partition(topic.name()).put(topic.name(), topic));
         reserveQueueNumbers(put.queueNos());
         for (int queueNo : put.queueNos()) {
-            liveQueues.set(queueNo);
+            liveQueues.set(queueNo, true);
             compactedQueues.set(queueNo, put.config().isCompacted());
         }
     }
@@ -101,8 +109,8 @@ public final class TopicTable {
     void apply(TopicDeleted deleted) {
         heapBytes -= HeapBytes.of(partition(deleted.topic()).remove(deleted.topic()));
         for (int queueNo : deleted.queueNos()) {
-            liveQueues.clear(queueNo);
-            compactedQueues.clear(queueNo);
+            liveQueues.set(queueNo, false);
+            compactedQueues.set(queueNo, false);
         }
     }
 

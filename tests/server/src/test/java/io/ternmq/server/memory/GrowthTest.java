@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -67,6 +68,25 @@ class GrowthTest {
 
             assertServes(server, server.mqtt("bystander", NONE).subscribed(1, PROBE + "/bystander"));
             assertThat(server.http("DELETE", "topics/" + WIDE, "")).isNull();
+        }
+    }
+
+    /** Half of the direct memory holds the index rows of 1.2 million partitions. */
+    @Test
+    void deletedPartitionsDoNotCount(@TempDir Path folder) throws Exception {
+        try (SmallServer server = prepared(folder)) {
+            for (int i = 0; i < 150; i++) {
+                assertThat(server.http("PUT", "topics/passing", "{\"partitions\":10000}"))
+                        .isNull();
+                assertThat(server.http("POST", "topics/passing/messages", "x")).isNull();
+                assertThat(server.http("DELETE", "topics/passing", "")).isNull();
+                assertThat(server.http("PUT", "topics/staying" + i, "{\"partitions\":1}"))
+                        .isNull();
+            }
+            server.restart();
+            assertThat(server.http("POST", "topics/staying149/messages", "x")).isNull();
+            assertThat(server.http("PUT", "topics/passing", "{\"partitions\":10000}"))
+                    .isNull();
         }
     }
 

@@ -1,0 +1,71 @@
+package io.ternmq.log.index;
+
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The chunks of 4,096 consecutively numbered queues; the unit of one checkpoint slice. The shard thread writes, and any
+ * thread may look up chunks. Methods take a queue number or its position in the group.
+ */
+final class RowGroup implements AutoCloseable {
+    static final int ROW_COUNT_SHIFT = 12;
+    static final int ROW_COUNT = 1 << ROW_COUNT_SHIFT;
+    static final int ROW_MASK = ROW_COUNT - 1;
+
+    private final AtomicReferenceArray<@Nullable RowChunk> chunks =
+            new AtomicReferenceArray<>(ROW_COUNT / RowChunk.ROW_COUNT);
+    private int chunkCount;
+    private long stamp;
+
+    /** Returns the log position that the restored slice covered, or 0 if there was none. Writer thread only. */
+    long stamp() {
+        return stamp;
+    }
+
+    void stamp(long position) {
+        stamp = position;
+    }
+
+    int chunkCount() {
+        return chunkCount;
+    }
+
+    @Nullable
+    RowChunk chunkOf(int queueNo) {
+        return chunks.getAcquire(indexOf(queueNo));
+    }
+
+    RowChunk chunkToWrite(int queueNo) {
+        RowChunk chunk = chunkOf(queueNo);
+        if (chunk == null) {
+            chunk = new RowChunk();
+            chunks.setRelease(indexOf(queueNo), chunk);
+            chunkCount++;
+        }
+        return chunk;
+    }
+
+    /** A reader may still hold the chunk, so the garbage collector frees its memory. */
+    void releaseIfUnused(int queueNo) {
+        RowChunk chunk = chunkOf(queueNo);
+        if (chunk != null && chunk.isUnused()) {
+            chunks.setRelease(indexOf(queueNo), null);
+            chunkCount--;
+        }
+    }
+
+    private static int indexOf(int queueNo) {
+        return (queueNo & ROW_MASK) >>> RowChunk.ROW_COUNT_SHIFT;
+    }
+
+    /** Frees the rows; no thread may be reading them. */
+    @Override
+    public void close() {
+        for (int i = 0; i < chunks.length(); i++) {
+            RowChunk chunk = chunks.getAndSet(i, null);
+            if (chunk != null) {
+                chunk.close();
+            }
+        }
+    }
+}
