@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.ratis.protocol.GroupInfoReply;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.jspecify.annotations.Nullable;
 
 /** Administrative operations on one shard of a cluster, through any of its nodes. Not thread-safe. */
@@ -26,6 +27,9 @@ public final class ClusterControl implements AutoCloseable {
     private static final long RESPONSE_TIMEOUT_MS = 15_000;
     private static final long ROUND_MS = 100;
     private static final int TRANSFER_ROUNDS_MAX = 150;
+
+    /** Each attempt interrupts clients for an election. */
+    private static final int TRANSFER_ATTEMPTS_MAX = 3;
 
     /** Covers an election at the default timeout. */
     private static final int ELECTION_ROUNDS_MAX = 8;
@@ -140,26 +144,50 @@ public final class ClusterControl implements AutoCloseable {
     }
 
     /**
-     * Transfers leadership to a node. The old leader first completes in-flight requests.
+     * Transfers leadership to a node. The old leader first completes in-flight requests. The transfer is repeated
+     * if another node becomes the leader: the target may lose its election, or a concurrent transfer may win.
      *
-     * @throws IOException if the node is unknown, there is no leader, or the transfer times out
+     * @throws IOException if the node is unknown or unreachable, there is no leader, or the transfer times out
      */
     public void transfer(NodeAddress to) throws IOException {
         RaftPeer target = member(to);
-        RaftPeer leader = leader();
+        RaftPeer leader = new Reconfiguration(identity).leader(group).peer();
         if (NodeMembership.address(leader).equals(to)) {
             return;
         }
-        if (!peers.transferLeadership(leader.getId(), target.getId())) {
-            throw new IOException(NodeMembership.address(leader) + " is no longer the leader; try again");
-        }
+        long requestedTerm = Long.MIN_VALUE;
+        int attempts = 0;
         for (int round = 0; round < TRANSFER_ROUNDS_MAX; round++) {
-            if (isServing(target)) {
+            NodeStatus status = status(target);
+            if (status == null && attempts == 0) {
+                throw new IOException(to + " does not respond (expected: a running node)");
+            }
+            if (status != null && status.serves()) {
                 return;
+            }
+            // The target knows of a later term once it follows a new leader.
+            if (status != null && status.applied().term() > requestedTerm && attempts < TRANSFER_ATTEMPTS_MAX) {
+                long term = requestTransfer(target);
+                if (term >= 0) {
+                    requestedTerm = term;
+                    attempts++;
+                    round = 0;
+                }
             }
             pause(ROUND_MS);
         }
         throw new IOException(to + " did not become leader; 'tern cluster status' shows the current leader");
+    }
+
+    /** Returns the term of the leader that has begun the transfer; negative if no other node serves now. */
+    private long requestTransfer(RaftPeer target) {
+        try {
+            Reconfiguration.Leader leader = new Reconfiguration(identity).leader(group);
+            RaftPeerId id = leader.peer().getId();
+            return !id.equals(target.getId()) && peers.transferLeadership(id, target.getId()) ? leader.term() : -1;
+        } catch (IOException inElection) {
+            return -1;
+        }
     }
 
     /**
@@ -203,15 +231,16 @@ public final class ClusterControl implements AutoCloseable {
                         + group.getPeers().stream().map(NodeMembership::address).toList() + ")"));
     }
 
-    private RaftPeer leader() throws IOException {
-        return new Reconfiguration(identity).leader(group).peer();
+    private boolean isServing(RaftPeer node) {
+        NodeStatus status = status(node);
+        return status != null && status.serves();
     }
 
-    private boolean isServing(RaftPeer node) {
+    private @Nullable NodeStatus status(RaftPeer node) {
         try {
-            return peers.status(node.getId()).serves();
-        } catch (IOException e) {
-            return false;
+            return peers.status(node.getId());
+        } catch (IOException unreachable) {
+            return null;
         }
     }
 
