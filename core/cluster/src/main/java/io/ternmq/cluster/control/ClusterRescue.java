@@ -2,6 +2,7 @@ package io.ternmq.cluster.control;
 
 import io.ternmq.cluster.config.ClusterLayout;
 import io.ternmq.cluster.config.NodeMembership;
+import io.ternmq.cluster.membership.RescuedNodes;
 import io.ternmq.cluster.replica.BatchParts;
 import io.ternmq.cluster.replica.EventQueue.Applied;
 import io.ternmq.cluster.storage.AppliedIndexFile;
@@ -88,9 +89,9 @@ public final class ClusterRescue {
      * @return the directory's new path
      */
     public static Path leave(Path directory) throws IOException {
-        Path aside = directory.resolveSibling(directory.getFileName() + ".lost");
+        Path aside = directory.resolveSibling(directory.getFileName() + RescuedNodes.LOST_SUFFIX);
         for (int i = 2; Files.exists(aside); i++) {
-            aside = directory.resolveSibling(directory.getFileName() + ".lost-" + i);
+            aside = directory.resolveSibling(directory.getFileName() + RescuedNodes.LOST_SUFFIX + "-" + i);
         }
         return Files.move(directory, aside);
     }

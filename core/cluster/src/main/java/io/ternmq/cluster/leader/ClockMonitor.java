@@ -16,8 +16,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Periodically checks this node's clock for skew against its peers. All replicas log the leader's time, so a node with
- * a skewed clock should not be leader: scheduled messages and timeouts would fire early or late. Runs on a dedicated
- * thread, except for {@link #isSkewed}.
+ * a skewed clock should not be leader: scheduled messages and timeouts would fire early or late. Thread-safe.
  */
 public final class ClockMonitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClockMonitor.class);

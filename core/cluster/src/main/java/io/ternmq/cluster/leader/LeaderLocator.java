@@ -21,12 +21,15 @@ public final class LeaderLocator {
     private final LeaderSearch search;
     private final MissingLeader missing;
 
-    /** @param identity the local TLS identity; null without inter-node TLS */
-    public LeaderLocator(RatisNode ratis, EpochClock clock, @Nullable NodeIdentity identity) {
+    /**
+     * @param identity the local TLS identity; null without inter-node TLS
+     * @param whileMissing called every ten seconds while a member of the Raft group knows no leader
+     */
+    public LeaderLocator(RatisNode ratis, EpochClock clock, @Nullable NodeIdentity identity, Runnable whileMissing) {
         this.ratis = ratis;
 
         this.search = new LeaderSearch(clock, identity);
-        this.missing = new MissingLeader(clock, identity);
+        this.missing = new MissingLeader(clock, identity, whileMissing);
     }
 
     /** Polls the members on behalf of a node that is still joining. */

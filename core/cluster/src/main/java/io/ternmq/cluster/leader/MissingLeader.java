@@ -24,11 +24,16 @@ final class MissingLeader {
 
     private final EpochClock clock;
     private final @Nullable NodeIdentity identity;
+    private final Runnable whileMissing;
     private long sinceMs = KNOWN;
     private boolean logged;
 
-    /** @param identity the local TLS identity; null without inter-node TLS */
-    MissingLeader(EpochClock clock, @Nullable NodeIdentity identity) {
+    /**
+     * @param identity the local TLS identity; null without inter-node TLS
+     * @param whileMissing called every ten seconds of an outage
+     */
+    MissingLeader(EpochClock clock, @Nullable NodeIdentity identity, Runnable whileMissing) {
+        this.whileMissing = whileMissing;
         this.clock = clock;
         this.identity = identity;
     }
@@ -44,12 +49,16 @@ final class MissingLeader {
         long nowMs = clock.time();
         if (sinceMs == KNOWN) {
             sinceMs = nowMs;
-        } else if (!logged && nowMs - sinceMs >= MISSING_MS) {
-            logged = true;
-            LOG.warn(
-                    "This node has found no leader for {} s. Other nodes: {}",
-                    MISSING_MS / 1_000,
-                    peerStates(group, own));
+        } else if (nowMs - sinceMs >= MISSING_MS) {
+            if (!logged) {
+                logged = true;
+                LOG.warn(
+                        "This node has found no leader for {} s. Other nodes: {}",
+                        MISSING_MS / 1_000,
+                        peerStates(group, own));
+            }
+            whileMissing.run();
+            sinceMs = clock.time();
         }
     }
 

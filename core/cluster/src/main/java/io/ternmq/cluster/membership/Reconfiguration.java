@@ -55,11 +55,18 @@ public final class Reconfiguration {
         Set<NodeAddress> members = new LinkedHashSet<>(NodeMembership.addresses(known.getPeers()));
         Queue<NodeAddress> remaining = new ArrayDeque<>(members);
         List<NodeAddress> unreachable = new ArrayList<>();
+        List<NodeAddress> departed = new ArrayList<>();
         Leader newest = null;
         for (NodeAddress node = remaining.poll(); node != null; node = remaining.poll()) {
-            GroupInfoReply info = info(node, known);
-            if (info == null) {
+            GroupInfoReply info;
+            try {
+                info = memberInfo(node, known);
+            } catch (IOException e) {
                 unreachable.add(node);
+                continue;
+            }
+            if (info == null) {
+                departed.add(node);
                 continue;
             }
             NodeMembership.addresses(info.getGroup().getPeers()).stream()
@@ -73,9 +80,14 @@ public final class Reconfiguration {
             }
         }
         if (newest == null) {
-            throw new NoLeaderException("no leader: " + (members.size() - unreachable.size()) + " of " + members.size()
+            throw new NoLeaderException("no leader: " + (members.size() - unreachable.size() - departed.size()) + " of "
+                    + members.size()
                     + " nodes respond (expected: a quorum with an elected leader)."
                     + (unreachable.isEmpty() ? "" : " Start " + unreachable + " again.")
+                    + (departed.isEmpty()
+                            ? ""
+                            : " " + departed + " is running, but no longer as a member of this cluster; if it was"
+                                    + " rescued, let the other nodes join it with empty data directories.")
                     + " If most nodes are lost for good, see 'tern cluster rescue --help'");
         }
         return newest;
@@ -97,11 +109,16 @@ public final class Reconfiguration {
 
     private @Nullable GroupInfoReply info(NodeAddress node, RaftGroup known) {
         try {
-            GroupInfoReply info = ShardNodes.localGroupInfo(node, identity, Peers.RESPONSE_TIMEOUT_MS);
-            return info != null && info.getGroup().getGroupId().equals(known.getGroupId()) ? info : null;
+            return memberInfo(node, known);
         } catch (IOException unreachable) {
             return null;
         }
+    }
+
+    /** Returns null if the node responds, but belongs to no Raft group or to another one. */
+    private @Nullable GroupInfoReply memberInfo(NodeAddress node, RaftGroup known) throws IOException {
+        GroupInfoReply info = ShardNodes.localGroupInfo(node, identity, Peers.RESPONSE_TIMEOUT_MS);
+        return info != null && info.getGroup().getGroupId().equals(known.getGroupId()) ? info : null;
     }
 
     /**

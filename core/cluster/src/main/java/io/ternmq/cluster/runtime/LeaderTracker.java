@@ -1,6 +1,7 @@
 package io.ternmq.cluster.runtime;
 
 import io.ternmq.cluster.config.ClusterSettings;
+import io.ternmq.cluster.config.DifferentSettingsException;
 import io.ternmq.cluster.leader.LeaderLocator;
 import io.ternmq.cluster.leader.LeaderMonitor;
 import io.ternmq.cluster.observer.RemoteShard;
@@ -29,7 +30,7 @@ public final class LeaderTracker implements AutoCloseable {
         this.state = local.state();
         this.replica = local.replica();
         ClusterSettings settings = local.settings();
-        this.locator = new LeaderLocator(local.ratis(), clock, settings.identity());
+        this.locator = new LeaderLocator(local.ratis(), clock, settings.identity(), this::failIfRescuedElsewhere);
         this.diskStall = new StallDetector(clock, StallDetector.STALLED_TIMEOUTS_MAX * settings.electionTimeoutMs());
         this.monitor = new LeaderMonitor(
                 this::findLeader, local.host()::servedBy, raft::onLeaderStatus, clock, settings.identity());
@@ -53,6 +54,15 @@ public final class LeaderTracker implements AutoCloseable {
             case SUSPENDED -> locator.find(false);
             case STOPPING -> locator.find(local.ratis().isRunning());
         };
+    }
+
+    /** Only without a leader: a mistaken rescue of one node must not stop a cluster that works. */
+    private void failIfRescuedElsewhere() {
+        try {
+            local.requireNotRescuedElsewhere();
+        } catch (DifferentSettingsException e) {
+            local.host().failed(String.valueOf(e.getMessage()), e);
+        }
     }
 
     private void stepDownIfStalled() {

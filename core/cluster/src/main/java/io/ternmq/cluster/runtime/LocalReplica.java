@@ -1,10 +1,12 @@
 package io.ternmq.cluster.runtime;
 
 import io.ternmq.cluster.config.ClusterSettings;
+import io.ternmq.cluster.config.DifferentSettingsException;
 import io.ternmq.cluster.config.FollowerView;
 import io.ternmq.cluster.leader.ClockMonitor;
 import io.ternmq.cluster.leader.DiskMonitor;
 import io.ternmq.cluster.membership.LocalMembership;
+import io.ternmq.cluster.membership.RescuedNodes;
 import io.ternmq.cluster.raft.RatisNode;
 import io.ternmq.cluster.replica.Replica;
 import io.ternmq.cluster.replica.ShardHost;
@@ -46,6 +48,14 @@ public record LocalReplica(
             return new ClockMonitor.Nodes(ratis.nodes(), ratis.division().getId());
         } catch (IOException | IllegalStateException e) {
             return null;
+        }
+    }
+
+    /** Asks the other members, and blocks while they do not respond. */
+    void requireNotRescuedElsewhere() throws DifferentSettingsException {
+        CommitLog log = replica.log();
+        if (log != null) {
+            RescuedNodes.requireNoneAmong(settings, membership.get().group(), log.logId());
         }
     }
 

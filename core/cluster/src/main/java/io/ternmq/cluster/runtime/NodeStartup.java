@@ -6,6 +6,7 @@ import io.ternmq.cluster.config.DifferentSettingsException;
 import io.ternmq.cluster.config.NodeMembership;
 import io.ternmq.cluster.membership.ClusterBootstrap;
 import io.ternmq.cluster.membership.LocalMembership;
+import io.ternmq.cluster.membership.RescuedNodes;
 import io.ternmq.cluster.observer.RemoteShard;
 import io.ternmq.cluster.peer.Peers;
 import io.ternmq.cluster.raft.RatisNode;
@@ -118,6 +119,9 @@ public final class NodeStartup implements AutoCloseable {
             state.toVoter(known.layout());
         }
         openOrRestore(known);
+        if (settings.shard().number() == 0) { // each unreachable member delays the start; the shards start in turn
+            local.requireNotRescuedElsewhere();
+        }
         raft.serve();
         return true;
     }
@@ -158,6 +162,9 @@ public final class NodeStartup implements AutoCloseable {
         if (running == null) {
             nodes = bootstrapData.isEmpty() ? clusterBootstrap.initialGroup() : clusterBootstrap.singleNodeGroup();
         } else {
+            if (!bootstrapData.isEmpty()) {
+                RescuedNodes.requireNotLeft(settings, running);
+            }
             nodes = running;
             layout = clusterBootstrap.layout(running);
         }

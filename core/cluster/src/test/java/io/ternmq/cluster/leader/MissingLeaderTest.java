@@ -28,7 +28,7 @@ class MissingLeaderTest {
         RaftGroup group = RaftGroup.valueOf(
                 RaftGroupId.randomId(), RaftPeer.newBuilder().setId(own).build(), away);
 
-        List<String> answers = new MissingLeader(SystemEpochClock.INSTANCE, null).peerStates(group, own);
+        List<String> answers = new MissingLeader(SystemEpochClock.INSTANCE, null, () -> {}).peerStates(group, own);
 
         assertThat(answers)
                 .singleElement()

@@ -7,12 +7,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
+import io.ternmq.cluster.config.NodeAddress;
+import io.ternmq.cluster.control.ShardsControl;
 import io.ternmq.server.ServerFixture;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -197,6 +200,61 @@ class ClusterProceduresTest {
 
             assertThat(id(cluster.data(3))).isNotEqualTo(before);
             cluster.transferTo(3);
+            cluster.check();
+        }
+    }
+
+    @Test
+    void aTransferThatAnotherOneOvertakesIsRepeatedAndOneToAStoppedNodeIsRejected() throws Exception {
+        try (var cluster = new DocumentedCluster(directory, 1)) {
+            cluster.follow(START);
+            cluster.transferTo(1);
+            cluster.check();
+            try (var rival = ShardsControl.connect(new NodeAddress("127.0.0.1", cluster.port(1)), null);
+                    var own = ShardsControl.connect(new NodeAddress("127.0.0.1", cluster.port(1)), null)) {
+                var other = new FutureTask<>(() -> {
+                    rival.transfer(new NodeAddress("127.0.0.1", cluster.port(2)));
+                    return true;
+                });
+                new Thread(other).start();
+                own.transfer(new NodeAddress("127.0.0.1", cluster.port(3)));
+                assertThat(other.get()).isTrue();
+            }
+
+            cluster.stop(3);
+            await().atMost(TestNode.TIMEOUT).pollInSameThread().untilAsserted(() -> {
+                assertThat(cluster.run("tern cluster transfer " + address(3) + " --node " + address(1)))
+                        .isOne();
+                assertThat(cluster.output()).contains("does not respond (expected: a running node)");
+            });
+        }
+    }
+
+    @Test
+    void nodesOnTheirOldDirectoriesAfterARescueExitAndSayWhatToDo() throws Exception {
+        try (var cluster = new DocumentedCluster(directory, 1)) {
+            cluster.follow(START);
+            cluster.check();
+            cluster.stop(1);
+            cluster.stop(3);
+            cluster.succeed("tern cluster rescue --data n1 --yes");
+            String advice = "data directory away and start it with --join 127.0.0.1:" + cluster.port(1);
+
+            // The rescued node, with its usual command, meets the old cluster.
+            assertThat(cluster.restart(1).awaitFailure())
+                    .contains("that cluster still runs", "move their data directories away");
+
+            // An old node that was already waiting for a quorum, and one that starts later.
+            cluster.start("tern server --data n1 --port 10911 --cluster " + address(1))
+                    .awaitReady();
+            assertThat(cluster.node(2).awaitFailure()).contains("tern cluster rescue", advice);
+            assertThat(cluster.restart(3).awaitFailure()).contains("tern cluster rescue", advice);
+
+            for (int node = 2; node <= 3; node++) {
+                cluster.lose(node);
+                cluster.start("tern server --data n" + node + " --port 1" + (node - 1) + "911 --join " + address(1))
+                        .awaitReady();
+            }
             cluster.check();
         }
     }

@@ -1,0 +1,85 @@
+package io.ternmq.cluster.membership;
+
+import io.ternmq.cluster.config.ClusterSettings;
+import io.ternmq.cluster.config.DifferentSettingsException;
+import io.ternmq.cluster.config.NodeAddress;
+import io.ternmq.cluster.config.NodeIdentity;
+import io.ternmq.cluster.config.NodeMembership;
+import io.ternmq.cluster.peer.Peers;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.apache.ratis.protocol.GroupInfoReply;
+import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Detects that one part of a cluster was rescued while another still has its old directories. The two must not run
+ * side by side, and neither can repair the other, so the operator has to choose.
+ */
+public final class RescuedNodes {
+    /** The suffix of a cluster directory that a rescue has moved aside; later ones have a number after it. */
+    public static final String LOST_SUFFIX = ".lost";
+
+    private RescuedNodes() {}
+
+    /**
+     * Checks that no other member continues this node's log in a new cluster. An unrelated cluster at a member's
+     * address has another log id, and is ignored like an unreachable node.
+     */
+    public static void requireNoneAmong(ClusterSettings settings, RaftGroup group, long logId)
+            throws DifferentSettingsException {
+        for (NodeAddress node : NodeMembership.addresses(Peers.without(group, settings.own()))) {
+            if (isRescued(node, settings.identity(), group, logId)) {
+                NodeAddress base = settings.shard().baseAddress(node);
+                throw new DifferentSettingsException(settings.directory() + ": belongs to the cluster that " + base
+                        + " has left with 'tern cluster rescue' (expected: an empty data directory). Move this node's"
+                        + " data directory away and start it with --join " + base
+                        + ". If the rescue was a mistake, stop that node instead");
+            }
+        }
+    }
+
+    private static boolean isRescued(NodeAddress node, @Nullable NodeIdentity identity, RaftGroup known, long logId) {
+        try {
+            GroupInfoReply info = ShardNodes.localGroupInfo(node, identity, Peers.RESPONSE_TIMEOUT_MS);
+            RaftPeerId id = info == null ? null : Peers.find(info.getGroup(), node);
+            if (info == null || id == null || info.getGroup().getGroupId().equals(known.getGroupId())) {
+                return false;
+            }
+            try (var peers = new Peers(info.getGroup(), identity)) {
+                return peers.status(id).logId() == logId;
+            }
+        } catch (IOException unreachable) {
+            return false;
+        }
+    }
+
+    /**
+     * Checks that a running group is not the one that this node has left with a rescue. Joining it would replace the
+     * rescued log, or wait for a quorum that is lost.
+     */
+    public static void requireNotLeft(ClusterSettings settings, RaftGroup running) throws IOException {
+        Path directory = settings.directory().toAbsolutePath();
+        String lost = directory.getFileName() + LOST_SUFFIX + "*";
+        try (DirectoryStream<Path> aside = Files.newDirectoryStream(directory.resolveSibling("."), lost)) {
+            for (Path each : aside) {
+                NodeMembership before = NodeMembership.read(each);
+                if (before != null
+                        && before.group().getGroupId().equals(running.getGroupId())
+                        && running.getPeer(before.id()) != null) {
+                    List<NodeAddress> others = NodeMembership.addresses(Peers.without(running, settings.own())).stream()
+                            .map(settings.shard()::baseAddress)
+                            .toList();
+                    throw new DifferentSettingsException("this node has left its cluster with 'tern cluster rescue',"
+                            + " but that cluster still runs on one of " + others
+                            + " (expected: empty data directories on the other nodes). Stop them, move their data"
+                            + " directories away, and start all nodes again");
+                }
+            }
+        }
+    }
+}
