@@ -316,7 +316,6 @@ public final class ClusterNode implements AutoCloseable {
             }
             clockMonitor.close();
             ratis.close();
-            endpoint.close();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (IOException e) {

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Detects that this node was removed from a shard's Raft group, since a removed member gets no notification. Polls the
- * leader on a dedicated thread.
+ * leader.
  */
 public final class MembershipMonitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MembershipMonitor.class);

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A shard without a local replica. Tracks its leader, so that clients can be proxied, and mirrors its catalog, which
- * the node's other shards need. Polls on a dedicated thread; the getters are thread-safe.
+ * the node's other shards need. The getters are thread-safe.
  */
 public final class RemoteShard implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteShard.class);

@@ -76,7 +76,9 @@ public enum PeerRpc {
             ServerServiceDefinition... others) {
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (server, types) -> {
             responses.forEach((rpc, response) -> server.addService(rpc.serviceDefinition(response)));
-            return server.addServices(List.of(others)).intercept(interceptor);
+            return server.executor(PeerThreads.POOL)
+                    .addServices(List.of(others))
+                    .intercept(interceptor);
         });
     }
 

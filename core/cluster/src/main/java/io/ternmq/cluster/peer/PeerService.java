@@ -10,8 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.ratis.protocol.Message;
@@ -19,7 +18,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.jspecify.annotations.Nullable;
 
 /** Serves peer requests for this node's status and log data, one at a time, on a thread that is never interrupted. */
-public final class PeerService implements AutoCloseable {
+public final class PeerService {
     private final Supplier<@Nullable CommitLog> log;
     private final Supplier<NodeStatus> status;
     private final Path directory;
@@ -29,11 +28,7 @@ public final class PeerService implements AutoCloseable {
     /** Created on the first request for messages. */
     private @Nullable MessagePages messages;
 
-    private final ExecutorService reader = Executors.newSingleThreadExecutor(task -> {
-        Thread thread = new Thread(task, "tern-peer-reader");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final Executor reader = PeerThreads.serial();
 
     /**
      * @param directory the shard directory, which holds the checkpoints
@@ -119,10 +114,5 @@ public final class PeerService implements AutoCloseable {
             throw new IOException("the log is being opened");
         }
         return current;
-    }
-
-    @Override
-    public void close() {
-        reader.shutdown();
     }
 }

@@ -24,7 +24,7 @@ public final class RatisSettings {
 
     private static final long SEGMENT_BYTES_MIN = ENTRY_MAX.getSize() + 64 * 1024;
     private static final long SEGMENT_BYTES_MAX = 8L << 20;
-    private static final int SHARD_HEAP_PER_SEGMENT = 24;
+    private static final int HEAP_PER_SEGMENT = 24;
 
     private static final SizeInBytes MESSAGE_MAX = SizeInBytes.valueOf("15MB");
 
@@ -50,15 +50,14 @@ public final class RatisSettings {
 
     private RatisSettings() {}
 
-    /** @param shardHeapBytes the maximum heap, divided by the number of shards */
     public static RaftProperties server(
-            Path directory, NodeAddress listen, long electionTimeoutMs, long shardHeapBytes) {
+            Path directory, NodeAddress listen, long electionTimeoutMs, long heapBytes, int shards) {
         RaftProperties properties = client();
         RaftServerConfigKeys.setStorageDir(properties, List.of(directory.toFile()));
         GrpcConfigKeys.Server.setHost(properties, listen.host());
         GrpcConfigKeys.Server.setPort(properties, listen.port());
         elections(properties, electionTimeoutMs);
-        log(properties, SizeInBytes.valueOf(segmentBytes(shardHeapBytes)));
+        log(properties, SizeInBytes.valueOf(segmentBytes(heapBytes, shards)));
         threads(properties);
         return properties;
     }
@@ -83,9 +82,9 @@ public final class RatisSettings {
         RaftServerConfigKeys.setCloseThreshold(properties, TimeDuration.valueOf(365, TimeUnit.DAYS));
     }
 
-    /** Ratis keeps the open segment and about one closed one on the heap, outside the memory budget. */
-    static long segmentBytes(long shardHeapBytes) {
-        return Math.max(SEGMENT_BYTES_MIN, Math.min(SEGMENT_BYTES_MAX, shardHeapBytes / SHARD_HEAP_PER_SEGMENT));
+    /** Ratis keeps the open segment and about one closed one of each shard on the heap, outside the memory budget. */
+    private static long segmentBytes(long heapBytes, int shards) {
+        return Math.max(SEGMENT_BYTES_MIN, Math.min(SEGMENT_BYTES_MAX, heapBytes / HEAP_PER_SEGMENT) / shards);
     }
 
     private static void log(RaftProperties properties, SizeInBytes segment) {
@@ -119,5 +118,7 @@ public final class RatisSettings {
 
     private static void threads(RaftProperties properties) {
         GrpcConfigKeys.Server.setAsyncRequestThreadPoolSize(properties, 4);
+        // only hands proposals and peer requests on; unbounded, it keeps a thread for each coincidence of the two
+        RaftServerConfigKeys.ThreadPool.setClientSize(properties, 1);
     }
 }

@@ -31,7 +31,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 
 /** Configures the server on the shard's inter-node port: Ratis' replication, and our own requests. */
-public final class PeerEndpoint implements AutoCloseable {
+public final class PeerEndpoint {
 
     private final LocalReplica local;
     private final RaftLifecycle raft;
@@ -100,7 +100,8 @@ public final class PeerEndpoint implements AutoCloseable {
                         storage,
                         settings.own().peerAddress(),
                         settings.electionTimeoutMs(),
-                        Runtime.getRuntime().maxMemory() / state.layout().shards()))
+                        Runtime.getRuntime().maxMemory(),
+                        state.layout().shards()))
                 .setStateMachineRegistry(group -> new LogStateMachine(
                         replica,
                         local.appliedIndex(),
@@ -131,10 +132,5 @@ public final class PeerEndpoint implements AutoCloseable {
                 clock.time(),
                 state.layout().replicas(),
                 observers.active());
-    }
-
-    @Override
-    public void close() {
-        peerService.close();
     }
 }

@@ -62,7 +62,7 @@ class RatisNodeTest {
     @Test
     void aLongPauseDoesNotCloseRatis() {
         RaftProperties properties =
-                RatisSettings.server(directory, new NodeAddress("127.0.0.1", 1), SILENT_MS, Long.MAX_VALUE);
+                RatisSettings.server(directory, new NodeAddress("127.0.0.1", 1), SILENT_MS, Long.MAX_VALUE, 1);
         assertThat(RaftServerConfigKeys.closeThreshold(properties).toLong(TimeUnit.DAYS))
                 .isGreaterThan(100);
     }
@@ -95,7 +95,8 @@ class RatisNodeTest {
                                 folder.resolve(RaftStorageFiles.DIRECTORY),
                                 nodeAddress.peerAddress(),
                                 SILENT_MS,
-                                Long.MAX_VALUE))
+                                Long.MAX_VALUE,
+                                1))
                         .setStateMachine(new BaseStateMachine())));
                 nodes.get(i).serve(RaftPeerId.valueOf("n" + i), group);
             }

@@ -3,6 +3,7 @@ package io.ternmq.log.index;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+
 /**
  * The rows of all queues, in a two-level table. Queue numbers are never reused, so chunks and groups are released once
  * their queues are dropped. The shard thread writes; any thread may look up chunks.

@@ -1,0 +1,32 @@
+package io.ternmq.cluster.peer;
+
+import java.util.concurrent.Executor;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.ratis.thirdparty.com.google.common.util.concurrent.MoreExecutors;
+
+/**
+ * The threads on which all shards of a process poll and respond to other nodes. The work blocks, so a slow peer or disk
+ * must get a thread of its own; but it is rare and short, so a few threads suffice most of the time. Idle ones end, so
+ * there is nothing to close. They are never interrupted, which would close the log's file channels.
+ */
+final class PeerThreads {
+    private static final long IDLE_S_MAX = 2;
+    private static final AtomicInteger COUNT = new AtomicInteger();
+
+    static final Executor POOL = new ThreadPoolExecutor(
+            0, Integer.MAX_VALUE, IDLE_S_MAX, TimeUnit.SECONDS, new SynchronousQueue<>(), work -> {
+                Thread created = new Thread(work, "tern-peer-" + COUNT.incrementAndGet());
+                created.setDaemon(true);
+                return created;
+            });
+
+    private PeerThreads() {}
+
+    /** Returns an executor that runs its tasks on the pool one at a time, in order. */
+    static Executor serial() {
+        return MoreExecutors.newSequentialExecutor(POOL);
+    }
+}
