@@ -52,10 +52,6 @@
       <artifactId>ternmq-protocol</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.ternmq</groupId>
-      <artifactId>ternmq-broker</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.agrona</groupId>
       <artifactId>agrona</artifactId>
     </dependency>

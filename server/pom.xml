@@ -80,6 +80,12 @@
       <artifactId>ternmq-registry</artifactId>
     </dependency>
     <dependency>
+      <!-- Needed at run time here: admin calls from clients are checked against the annotations. -->
+      <groupId>org.jspecify</groupId>
+      <artifactId>jspecify</artifactId>
+      <version>${jspecify.version}</version>
+    </dependency>
+    <dependency>
       <groupId>org.agrona</groupId>
       <artifactId>agrona</artifactId>
     </dependency>

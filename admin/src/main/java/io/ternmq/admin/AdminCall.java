@@ -2,8 +2,10 @@ package io.ternmq.admin;
 
 import java.lang.reflect.Array;
 import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -28,8 +30,17 @@ public record AdminCall(AdminOperation operation, List<@Nullable Object> argumen
 
     /** Executes the call. Returns null for an operation without a result. */
     public @Nullable Object applyTo(AdminAreas target) {
+        return applyToArea(Objects.requireNonNull(invoke(operation.area(), target, List.of())));
+    }
+
+    /** Like {@link #applyTo}, on an implementation of the operation's own area. */
+    public @Nullable Object applyToArea(Object area) {
+        return invoke(operation.method(), area, arguments);
+    }
+
+    private @Nullable Object invoke(Method method, Object target, List<@Nullable Object> values) {
         try {
-            return operation.method().invoke(operation.area().invoke(target), arguments.toArray());
+            return method.invoke(target, values.toArray());
         } catch (InvocationTargetException e) {
             if (e.getCause() instanceof RuntimeException failure) {
                 throw failure;

@@ -1,5 +1,6 @@
 package io.ternmq.admin;
 
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -7,6 +8,9 @@ import org.jspecify.annotations.Nullable;
 public interface DeadLetterAdmin {
     /** The maximum number of ids in one {@link Redrive}. */
     int IDS_MAX = 1_000;
+
+    /** The maximum number of offsets in one {@link Batch}. */
+    int OFFSETS_MAX = 100;
 
     /** Returns the groups that have dead letters, sorted by name. */
     List<Summary> summaries();
@@ -42,6 +46,24 @@ public interface DeadLetterAdmin {
     /** Starts a job that redrives many dead letters. Track it through {@link JobAdmin}. */
     @Audited("dlq redrive")
     JobAdmin.Job startRedrive(String group, Redrive redrive);
+
+    /**
+     * Reads one shard's dead letters from an offset on. The page's cursor is the offset to continue at.
+     *
+     * @param onlyLeft whether to skip those that were redriven; a page may then be empty and still have a next page
+     */
+    Page<DeadLetter> read(String group, long offset, boolean onlyLeft, int countMax, int bodyBytesMax);
+
+    /**
+     * Redrives one shard's dead letters at these offsets, in this order. It may stop early, after
+     * the first at the soonest. A dead letter without a topic to go to has a problem in its outcome and is left.
+     *
+     * @return an outcome for each offset that was attempted
+     */
+    @Audited(
+            value = "dlq redrive",
+            parameters = {"subject", "offsets"})
+    List<JobAdmin.StepOutcome> redriveAt(String group, Batch batch);
 
     /** Deletes all of a group's dead letters and returns the previous counts. */
     @Audited("dlq purge")
@@ -82,6 +104,24 @@ public interface DeadLetterAdmin {
             if (ids != null && (ids.isEmpty() || ids.size() > IDS_MAX)) {
                 throw AdminException.invalid("ids: " + ids.size() + " ids (expected: 1.." + IDS_MAX + ")");
             }
+        }
+    }
+
+    /** The offsets of one {@link #redriveAt}. */
+    record Batch(List<Long> offsets) {
+        public Batch {
+            if (offsets.isEmpty() || offsets.size() > OFFSETS_MAX) {
+                throw AdminException.invalid(
+                        "offsets: " + offsets.size() + " offsets (expected: 1.." + OFFSETS_MAX + ")");
+            }
+        }
+
+        /** Short enough for the audit log. */
+        @Override
+        public String toString() {
+            return offsets.size() == 1
+                    ? offsets.get(0).toString()
+                    : offsets.size() + " of " + Collections.min(offsets) + ".." + Collections.max(offsets);
         }
     }
 }

@@ -100,6 +100,18 @@ public record Page<T>(List<T> items, @Nullable String next) {
         }
     }
 
+    /** Reads all pages of a list. */
+    public static <T> List<T> all(Function<Request, Page<T>> pages) {
+        List<T> items = new ArrayList<>();
+        String after = "";
+        while (after != null) {
+            Page<T> page = pages.apply(new Request(after, LIMIT_MAX));
+            items.addAll(page.items());
+            after = page.next();
+        }
+        return items;
+    }
+
     public <R> Page<R> map(Function<T, R> view) {
         return new Page<>(items.stream().map(view).toList(), next);
     }

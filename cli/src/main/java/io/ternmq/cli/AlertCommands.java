@@ -1,21 +1,27 @@
 package io.ternmq.cli;
 
+import io.ternmq.admin.AlertAdmin;
+import io.ternmq.admin.AlertMetric;
+import io.ternmq.admin.AlertRule;
+import io.ternmq.admin.ChannelKind;
+import io.ternmq.admin.MailSecurity;
 import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.Listing;
 import io.ternmq.cli.terminal.Listing.Column;
 import io.ternmq.cli.terminal.UsageException;
 import io.ternmq.cli.text.TextFile;
-import io.ternmq.client.json.JsonObject;
 import io.ternmq.client.json.JsonText;
 import java.io.IOException;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -48,8 +54,8 @@ final class AlertCommands {
                 "With --json it prints an array of objects: rule, subject, since, silenced, text."
             },
             footer = {"", "Example:", "  tern alert list"})
-    int list(@Mixin HttpOptions server, @Mixin CommonOptions common) {
-        return print(server, common, "alerts", "rule", "subject", "since", "silenced", "text");
+    int list(@Mixin AlertOptions server, @Mixin CommonOptions common) throws IOException {
+        return print(server, common, AlertAdmin::active, "rule", "subject", "since", "silenced", "text");
     }
 
     @Command(
@@ -59,8 +65,8 @@ final class AlertCommands {
                 "With --json it prints an array of objects: name, watch, above, lasting, repeat, enabled."
             },
             footer = {"", "Example:", "  tern alert rules"})
-    int rules(@Mixin HttpOptions server, @Mixin CommonOptions common) {
-        return print(server, common, "alerts/rules", "name", "watch", "above", "lasting", "repeat", "enabled");
+    int rules(@Mixin AlertOptions server, @Mixin CommonOptions common) throws IOException {
+        return print(server, common, AlertAdmin::rules, "name", "watch", "above", "lasting", "repeat", "enabled");
     }
 
     @Command(
@@ -70,8 +76,9 @@ final class AlertCommands {
                 "With --json it prints an array of objects: name, kind, url, host, enabled, toldAt, problem."
             },
             footer = {"", "Example:", "  tern alert channels"})
-    int channels(@Mixin HttpOptions server, @Mixin CommonOptions common) {
-        return print(server, common, "alerts/channels", "name", "kind", "url", "host", "enabled", "toldAt", "problem");
+    int channels(@Mixin AlertOptions server, @Mixin CommonOptions common) throws IOException {
+        return print(
+                server, common, AlertAdmin::channels, "name", "kind", "url", "host", "enabled", "toldAt", "problem");
     }
 
     @Command(
@@ -81,8 +88,8 @@ final class AlertCommands {
                 "With --json it prints an array of objects: id, rule, subject, until, reason."
             },
             footer = {"", "Example:", "  tern alert silences"})
-    int silences(@Mixin HttpOptions server, @Mixin CommonOptions common) {
-        return print(server, common, "alerts/silences", "id", "rule", "subject", "until", "reason");
+    int silences(@Mixin AlertOptions server, @Mixin CommonOptions common) throws IOException {
+        return print(server, common, AlertAdmin::silences, "id", "rule", "subject", "until", "reason");
     }
 
     /** Returns the column heading for a field, such as {@code TOLD AT} for {@code toldAt}. */
@@ -90,22 +97,24 @@ final class AlertCommands {
         return field.replaceAll("(?=[A-Z])", " ").toUpperCase(Locale.ROOT);
     }
 
-    private int print(HttpOptions server, CommonOptions common, String path, String... fields) {
-        Column[] columns = new Column[fields.length];
-        for (int i = 0; i < fields.length; i++) {
-            columns[i] = new Column(title(fields[i]), fields[i]);
-        }
-        var listing = new Listing(columns);
-        for (JsonObject item : server.request("GET", path, null).objects("items")) {
-            Map<String, Object> values = item.toMap();
-            Object[] row = new Object[fields.length];
-            for (int i = 0; i < fields.length; i++) {
-                row[i] = values.getOrDefault(fields[i], "");
+    private int print(
+            AlertOptions server,
+            CommonOptions common,
+            Function<AlertAdmin, List<? extends Record>> list,
+            String... fields)
+            throws IOException {
+        var listing = new Listing(
+                Stream.of(fields).map(field -> new Column(title(field), field)).toArray(Column[]::new));
+        return server.administer(context, admin -> {
+            for (Record item : list.apply(admin.alerts())) {
+                Map<String, Object> values = AlertText.fields(item);
+                listing.row(Stream.of(fields)
+                        .map(field -> values.getOrDefault(field, ""))
+                        .toArray());
             }
-            listing.row(row);
-        }
-        listing.print(common.json(), context.console().out());
-        return ExitStatus.OK;
+            listing.print(common.json(), context.console().out());
+            return ExitStatus.OK;
+        });
     }
 
     @Command(
@@ -123,7 +132,7 @@ final class AlertCommands {
                 "  tern alert rule no-consumer --watch no-consumer --off"
             })
     int rule(
-            @Mixin HttpOptions server,
+            @Mixin AlertOptions server,
             @Mixin CommonOptions common,
             @Parameters(paramLabel = "RULE", description = "rule name") String name,
             @Option(names = "--watch", paramLabel = "WHAT", required = true, description = "the metric to monitor")
@@ -148,18 +157,23 @@ final class AlertCommands {
             @Option(names = "--channel", paramLabel = "CHANNEL", description = "channel to notify (default: all)")
                     @Nullable
                     List<String> channels,
-            @Option(names = "--off", description = "disable the rule") boolean off) {
-        Map<String, Object> body = new LinkedHashMap<>();
-        put(body, "watch", watch);
-        put(body, "above", above);
-        put(body, "of", of);
-        put(body, "except", except);
-        put(body, "lasting", lasting);
-        put(body, "repeat", repeat);
-        put(body, "channels", channels);
-        put(body, "enabled", !off);
-        return printResult(
-                common, server.request("PUT", "alerts/rules/" + pathSegment(name), body), "rule " + name + " is set");
+            @Option(names = "--off", description = "disable the rule") boolean off)
+            throws IOException {
+        AlertMetric metric = Amounts.constant("--watch", AlertMetric.class, watch);
+        var rule = new AlertRule(
+                name,
+                metric,
+                Objects.requireNonNullElse(above, metric.defaultThreshold()),
+                Objects.requireNonNullElse(of, List.of()),
+                Objects.requireNonNullElse(except, List.of()),
+                lasting == null ? 0 : AlertText.duration("--lasting", lasting).toMillis(),
+                repeat == null
+                        ? AlertRule.REPEAT_MS
+                        : AlertText.duration("--repeat", repeat).toMillis(),
+                Objects.requireNonNullElse(channels, List.of()),
+                !off);
+        return server.administer(
+                context, admin -> printResult(common, admin.alerts().putRule(rule), "rule " + name + " is set"));
     }
 
     @Command(
@@ -179,7 +193,7 @@ final class AlertCommands {
                         + " mq@example.org --to ops@example.org"
             })
     int channel(
-            @Mixin HttpOptions server,
+            @Mixin AlertOptions server,
             @Mixin CommonOptions common,
             @Parameters(paramLabel = "CHANNEL", description = "channel name") String name,
             @Option(names = "--kind", paramLabel = "SERVICE", required = true, description = "channel type")
@@ -201,29 +215,32 @@ final class AlertCommands {
             @Option(names = "--to", paramLabel = "ADDRESS", description = "recipient address; may be repeated")
                     @Nullable
                     List<String> to,
-            @Option(names = "--off", description = "disable the channel") boolean off) {
-        Map<String, Object> body = new LinkedHashMap<>();
-        put(body, "kind", kind);
-        put(body, "url", url);
-        if (secretFile != null) {
-            try {
-                put(body, "secret", TextFile.read(secretFile).strip());
-            } catch (IOException unreadable) {
-                throw new UsageException("--secret-file: cannot read " + secretFile + ": " + unreadable.getMessage());
-            }
+            @Option(names = "--off", description = "disable the channel") boolean off)
+            throws IOException {
+        var change = new AlertAdmin.ChannelChange(
+                null,
+                Amounts.constant("--kind", ChannelKind.class, kind),
+                url,
+                secretFile == null ? null : readSecret(secretFile),
+                keyword,
+                !off,
+                host,
+                port,
+                security == null ? null : Amounts.constant("--security", MailSecurity.class, security),
+                user,
+                from,
+                to);
+        return server.administer(
+                context,
+                admin -> printResult(common, admin.alerts().putChannel(name, change), "channel " + name + " is set"));
+    }
+
+    private static String readSecret(Path file) {
+        try {
+            return TextFile.read(file).strip();
+        } catch (IOException unreadable) {
+            throw new UsageException("--secret-file: cannot read " + file + ": " + unreadable.getMessage());
         }
-        put(body, "keyword", keyword);
-        put(body, "host", host);
-        put(body, "port", port);
-        put(body, "security", security);
-        put(body, "user", user);
-        put(body, "from", from);
-        put(body, "to", to);
-        put(body, "enabled", !off);
-        return printResult(
-                common,
-                server.request("PUT", "alerts/channels/" + pathSegment(name), body),
-                "channel " + name + " is set");
     }
 
     @Command(
@@ -234,16 +251,16 @@ final class AlertCommands {
             },
             footer = {"", "Example:", "  tern alert test ops"})
     int test(
-            @Mixin HttpOptions server,
+            @Mixin AlertOptions server,
             @Mixin CommonOptions common,
-            @Parameters(paramLabel = "CHANNEL", description = "channel name") String name) {
-        JsonObject result = server.request("POST", "alerts/channels/" + pathSegment(name) + "/test", null);
-        boolean delivered = Boolean.TRUE.equals(result.toMap().get("delivered"));
-        int unused = printResult(
-                common,
-                result,
-                delivered ? "delivered" : "not delivered: " + result.text("problem", "the service gave no reason"));
-        return delivered ? ExitStatus.OK : ExitStatus.FAILED;
+            @Parameters(paramLabel = "CHANNEL", description = "channel name") String name)
+            throws IOException {
+        return server.administer(context, admin -> {
+            AlertAdmin.TestResult result = admin.alerts().test(name);
+            String problem = Objects.requireNonNullElse(result.problem(), "the service gave no reason");
+            int unused = printResult(common, result, result.delivered() ? "delivered" : "not delivered: " + problem);
+            return result.delivered() ? ExitStatus.OK : ExitStatus.FAILED;
+        });
     }
 
     @Command(
@@ -254,7 +271,7 @@ final class AlertCommands {
             },
             footer = {"", "Example:", "  tern alert silence --lasting 2h --subject 'billing*' --reason 'new database'"})
     int silence(
-            @Mixin HttpOptions server,
+            @Mixin AlertOptions server,
             @Mixin CommonOptions common,
             @Option(
                             names = "--lasting",
@@ -272,15 +289,18 @@ final class AlertCommands {
                     @Nullable
                     String subject,
             @Option(names = "--reason", paramLabel = "TEXT", description = "reason, shown to other operators") @Nullable
-                    String reason) {
-        Map<String, Object> body = new LinkedHashMap<>();
-        put(body, "lasting", lasting);
-        put(body, "rule", rule);
-        put(body, "subject", subject);
-        put(body, "reason", reason);
-        JsonObject created = server.request("POST", "alerts/silences", body);
-        return printResult(
-                common, created, "silence " + created.text("id", "") + " until " + created.text("until", ""));
+                    String reason)
+            throws IOException {
+        Duration duration = AlertText.duration("--lasting", lasting);
+        return server.administer(context, admin -> {
+            AlertAdmin.Silence created = admin.alerts()
+                    .silence(
+                            Objects.requireNonNullElse(rule, "*"),
+                            Objects.requireNonNullElse(subject, "*"),
+                            duration,
+                            Objects.requireNonNullElse(reason, ""));
+            return printResult(common, created, "silence " + created.id() + " until " + created.until());
+        });
     }
 
     @Command(
@@ -291,32 +311,25 @@ final class AlertCommands {
             },
             footer = {"", "Example:", "  tern alert delete channel ops"})
     int delete(
-            @Mixin HttpOptions server,
+            @Mixin AlertOptions server,
             @Mixin CommonOptions common,
             @Parameters(index = "0", paramLabel = "rule|channel|silence", description = "the kind of object to delete")
                     String what,
-            @Parameters(index = "1", paramLabel = "NAME", description = "its name or id") String name) {
-        if (!List.of("rule", "channel", "silence").contains(what)) {
-            throw new UsageException("'" + what + "' (expected: rule, channel or silence)");
-        }
-        return printResult(
-                common,
-                server.request("DELETE", "alerts/" + what + "s/" + pathSegment(name), null),
-                what + " " + name + " is deleted");
+            @Parameters(index = "1", paramLabel = "NAME", description = "its name or id") String name)
+            throws IOException {
+        BiFunction<AlertAdmin, String, Record> delete = switch (what) {
+            case "rule" -> AlertAdmin::deleteRule;
+            case "channel" -> AlertAdmin::deleteChannel;
+            case "silence" -> AlertAdmin::unsilence;
+            default -> throw new UsageException("'" + what + "' (expected: rule, channel or silence)");
+        };
+        return server.administer(
+                context,
+                admin -> printResult(common, delete.apply(admin.alerts(), name), what + " " + name + " is deleted"));
     }
 
-    private int printResult(CommonOptions common, JsonObject response, String text) {
-        context.console().out().println(common.json() ? JsonText.line(response.toMap()) : text);
+    private int printResult(CommonOptions common, Record response, String text) {
+        context.console().out().println(common.json() ? JsonText.line(AlertText.fields(response)) : text);
         return ExitStatus.OK;
-    }
-
-    private static void put(Map<String, Object> body, String field, @Nullable Object value) {
-        if (value != null) {
-            body.put(field, value);
-        }
-    }
-
-    private static String pathSegment(String name) {
-        return URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20");
     }
 }

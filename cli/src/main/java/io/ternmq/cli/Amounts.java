@@ -3,9 +3,11 @@ package io.ternmq.cli;
 import io.ternmq.cli.terminal.UsageException;
 import io.ternmq.cli.text.Quantity;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
-/** Parses sizes, durations and switches on the command line. */
+/** Parses sizes, durations, switches and constants on the command line. */
 final class Amounts {
 
     private Amounts() {}
@@ -46,6 +48,22 @@ final class Amounts {
             case "off", "false", "no" -> false;
             default -> throw new UsageException(option + ": '" + text + "' (expected: on or off)");
         };
+    }
+
+    /** Returns a constant as users write it, such as {@code lag-seconds}. */
+    static String name(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    /** @throws UsageException if the text names no constant */
+    static <E extends Enum<E>> E constant(String option, Class<E> type, String text) {
+        List<String> names =
+                Stream.of(type.getEnumConstants()).map(Amounts::name).toList();
+        int index = names.indexOf(text.toLowerCase(Locale.ROOT).replace('_', '-'));
+        if (index < 0) {
+            throw new UsageException(option + ": '" + text + "' (expected: one of " + String.join(", ", names) + ")");
+        }
+        return type.getEnumConstants()[index];
     }
 
     private static long parse(String option, String text, Quantity type) {

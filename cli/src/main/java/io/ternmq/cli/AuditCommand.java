@@ -1,19 +1,16 @@
 package io.ternmq.cli;
 
-import io.ternmq.cli.client.AdminConnection;
-import io.ternmq.cli.client.AuditTrail;
-import io.ternmq.cli.client.TopicAdminClient;
+import io.ternmq.admin.AuditAdmin;
+import io.ternmq.admin.Page;
 import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.Ranges;
 import io.ternmq.client.json.JsonObject;
-import io.ternmq.client.route.TopicRoute;
-import io.ternmq.engine.OffsetRange;
-import java.nio.charset.StandardCharsets;
+import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -24,9 +21,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "audit",
         description = {
-            "Shows the audit log: resets, deletions, and command-line operations on dead letters and "
-                    + "scheduled messages. It is stored in the topic " + AuditTrail.TOPIC
-                    + " with the same retention as other messages.",
+            "Shows the audit log: every administrative change, whichever protocol made it, and failed logins."
+                    + " It is stored in the topic " + AuditAdmin.TOPIC + " with the same retention as other messages.",
             "With --json it prints a line for each entry: when, who, action, subject, and any details."
         },
         footer = {"", "Examples:", "  tern audit", "  tern audit --max 100 --json"})
@@ -52,31 +48,21 @@ final class AuditCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() {
+    public Integer call() throws IOException {
         Ranges.check("--max", countMax, 1, 100_000);
-        try (AdminConnection adminConnection = server.open(context)) {
-            Optional<TopicRoute> route = new TopicAdminClient(adminConnection).find(AuditTrail.TOPIC);
+        return server.administer(context, admin -> {
             List<String> lines = new ArrayList<>();
-            route.ifPresent(found -> found.readable().forEach(queue -> {
-                OffsetRange range =
-                        adminConnection.await(adminConnection.offsets().range(queue));
-                long offset = Math.max(range.begin(), range.end() - countMax);
-                while (offset < range.end()) {
-                    var response = adminConnection.read(queue, offset, AdminConnection.TOOLS_COUNT_MAX);
-                    response.messages()
-                            .forEach(message -> lines.add(new String(message.body(), StandardCharsets.UTF_8)));
-                    if (response.nextOffset() <= offset) {
-                        break;
-                    }
-                    offset = response.nextOffset();
-                }
-            }));
-            lines.stream()
-                    .sorted() // each line starts with its timestamp
-                    .skip(Math.max(0, lines.size() - countMax))
-                    .forEach(line -> context.console().out().println(common.json() ? line : text(line)));
-        }
-        return ExitStatus.OK;
+            String after = "";
+            while (after != null && lines.size() < countMax) {
+                var request = new Page.Request(after, Math.min(countMax - lines.size(), Page.LIMIT_MAX));
+                Page<AuditAdmin.Entry> page = admin.audit().list(null, request);
+                page.items().forEach(entry -> lines.add(entry.json()));
+                after = page.next();
+            }
+            Collections.reverse(lines);
+            lines.forEach(line -> context.console().out().println(common.json() ? line : text(line)));
+            return ExitStatus.OK;
+        });
     }
 
     private static String text(String line) {

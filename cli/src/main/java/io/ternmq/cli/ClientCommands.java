@@ -31,9 +31,7 @@ public final class ClientCommands {
         line.setOut(context.console().out())
                 .setErr(context.console().err())
                 .setUsageHelpAutoWidth(true)
-                .setParameterExceptionHandler((error, words) -> isDatabase && isOnlyForServers(error, arguments)
-                        ? reportServerOnly(error)
-                        : reportUsageError(error, words))
+                .setParameterExceptionHandler(this::reportUsageError)
                 .setExecutionExceptionHandler(this::reportFailure);
         int status = unknownCommand(line, arguments)
                 .map(unknown -> reportUsageError(unknown, arguments.toArray(String[]::new)))
@@ -57,26 +55,6 @@ public final class ClientCommands {
             family = command;
         }
         return Optional.empty();
-    }
-
-    /** Returns whether the arguments would be valid against a server. */
-    private boolean isOnlyForServers(ParameterException error, List<String> arguments) {
-        try {
-            new CommandTree(context, false).commandLine(arguments).parseArgs(arguments.toArray(String[]::new));
-            return error instanceof UnmatchedArgumentException;
-        } catch (ParameterException alsoInvalid) {
-            return false;
-        }
-    }
-
-    private int reportServerOnly(ParameterException error) {
-        String command = error.getCommandLine().getCommandSpec().qualifiedName();
-        String words = String.join(" ", ((UnmatchedArgumentException) error).getUnmatched());
-        context.console()
-                .err()
-                .println(command + ": '" + words + "' is only for a server, and the queue is in a database");
-        context.console().err().println("Try '" + command + " --help' with the same address.");
-        return ExitStatus.USAGE;
     }
 
     /** Prints the usage error on one line and a pointer to the help on the next. */

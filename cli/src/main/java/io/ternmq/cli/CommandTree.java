@@ -20,7 +20,7 @@ final class CommandTree {
     private final CommandContext context;
     private final boolean isDatabase;
 
-    /** @param isDatabase whether the queue is in a database, which selects reduced variants of some commands */
+    /** @param isDatabase whether the queue is in a database, which hides the commands for servers */
     CommandTree(CommandContext context, boolean isDatabase) {
         this.context = context;
         this.isDatabase = isDatabase;
@@ -57,12 +57,6 @@ final class CommandTree {
         commands.put(
                 "timer",
                 () -> family("Lists, reschedules and cancels pending delayed messages.", timerCommands(), arguments));
-        if (isDatabase) {
-            commands.put("topic", () -> new CommandLine(new DatabaseTopicCommands(context)));
-            commands.put("group", () -> new CommandLine(new DatabaseGroupCommands(context)));
-            commands.put("dlq", () -> new CommandLine(new DatabaseDeadLetterCommands(context)));
-            commands.put("timer", () -> new CommandLine(new DatabaseTimerCommands(context)));
-        }
         commands.put("schedule", () -> new CommandLine(new ScheduleCommands(context)));
         commands.put("alert", () -> new CommandLine(new AlertCommands(context)));
         commands.put(

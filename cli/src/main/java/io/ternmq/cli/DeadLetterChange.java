@@ -1,7 +1,7 @@
 package io.ternmq.cli;
 
 import io.ternmq.cli.terminal.UsageException;
-import io.ternmq.client.json.JsonText;
+import io.ternmq.protocol.message.PropertyNames;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -14,9 +14,6 @@ import picocli.CommandLine.Option;
 
 /** Options that select a dead letter and the changes to apply before it is resent. */
 final class DeadLetterChange {
-
-    /** Printed when the user closes the editor without a change. */
-    static final String UNCHANGED_MESSAGE = "tern dlq edit: nothing was changed, so nothing was sent";
 
     @Mixin
     private final NewBodyOptions newBody = new NewBodyOptions();
@@ -38,27 +35,6 @@ final class DeadLetterChange {
 
     @Option(names = "--property", paramLabel = "NAME=VALUE", description = "set a property; may be repeated")
     private Map<String, String> properties = Map.of();
-
-    /**
-     * A resent dead letter.
-     *
-     * @param offset its offset in the dead-letter queue
-     * @param topic the topic it was sent to
-     */
-    record Sent(String group, long offset, String topic, String id) {
-
-        String text(boolean json) {
-            if (!json) {
-                return "sent dead letter " + offset + " of group " + group + ", changed, to " + topic;
-            }
-            Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("group", group);
-            fields.put("offset", offset);
-            fields.put("topic", topic);
-            fields.put("id", id);
-            return JsonText.line(fields);
-        }
-    }
 
     /** @param terminal whether an interactive editor can be used */
     void check(boolean terminal) {
@@ -96,16 +72,16 @@ final class DeadLetterChange {
         return Optional.ofNullable(topic);
     }
 
-    Optional<String> tag() {
-        return Optional.ofNullable(tag);
-    }
-
-    List<String> keys() {
-        return keys;
-    }
-
+    /** Returns the properties to set, including the tag and the keys, under their wire names. */
     Map<String, String> properties() {
-        return properties;
+        Map<String, String> all = new LinkedHashMap<>(properties);
+        if (tag != null) {
+            all.put(PropertyNames.TAGS, tag);
+        }
+        if (!keys.isEmpty()) {
+            all.put(PropertyNames.KEYS, String.join(String.valueOf(PropertyNames.KEY_SEPARATOR), keys));
+        }
+        return all;
     }
 
     /** Returns the new body, or empty to keep the old one. Opens the editor if no option specifies a change. */

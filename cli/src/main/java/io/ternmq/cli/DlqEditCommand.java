@@ -1,22 +1,17 @@
 package io.ternmq.cli;
 
-import io.ternmq.cli.client.AdminConnection;
-import io.ternmq.cli.client.CliMessage;
-import io.ternmq.cli.client.DeadLetterAdminClient;
-import io.ternmq.cli.client.DeadLetterQueue;
-import io.ternmq.cli.client.MessageDetails;
-import io.ternmq.cli.client.Redriver;
+import io.ternmq.admin.MessageAdmin;
+import io.ternmq.admin.MessageView;
+import io.ternmq.admin.ServerAdmin;
 import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
-import io.ternmq.protocol.message.PropertyNames;
-import io.ternmq.protocol.message.SysFlag;
+import io.ternmq.client.json.JsonText;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.function.UnaryOperator;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -37,8 +32,6 @@ import picocli.CommandLine.Parameters;
             "  tern dlq edit billing --id 7F0000010B2018B4AAC2512C4C7E0000 --to orders-repaired"
         })
 final class DlqEditCommand implements Callable<Integer> {
-
-    private static final int RATE = 1_000;
 
     private final CommandContext context;
 
@@ -62,55 +55,45 @@ final class DlqEditCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         NameArguments.checkGroup(group);
         change.check(context.console().terminal());
-        try (AdminConnection adminConnection = server.open(context)) {
-            var deadLetterAdminClient = new DeadLetterAdminClient(adminConnection);
-            List<DeadLetterQueue> queues = deadLetterAdminClient.queues(group);
-            MessageDetails dead = change.id().isPresent()
-                    ? deadLetterAdminClient.withId(group, change.id().get())
-                    : deadLetterAdminClient.at(group, queues.get(0), change.offset());
-            Optional<byte[]> body = change.body(dead.body());
-            if (change.isUnchanged(dead.body(), body)) {
-                context.console().err().println(DeadLetterChange.UNCHANGED_MESSAGE);
-                return ExitStatus.FAILED;
-            }
-            var redriver = new Redriver(adminConnection, change.topic(), changed(body));
-            var rateLimiter = new PacingLimiter(RATE, context.nanoClock());
-            try (var redrive = new Redrive(deadLetterAdminClient, queues.get(0), redriver, rateLimiter)) {
-                redrive.send(dead);
-                return report(adminConnection, dead, redrive);
-            }
-        }
+        return server.administer(context, this::edit);
     }
 
-    private UnaryOperator<CliMessage> changed(Optional<byte[]> body) {
-        return message -> {
-            Map<String, String> changed = new LinkedHashMap<>(message.properties());
-            changed.putAll(change.properties());
-            change.tag().ifPresent(tag -> changed.put(PropertyNames.TAGS, tag));
-            if (!change.keys().isEmpty()) {
-                changed.put(
-                        PropertyNames.KEYS, String.join(String.valueOf(PropertyNames.KEY_SEPARATOR), change.keys()));
-            }
-            int plain = message.sysFlag() & ~(SysFlag.COMPRESSED | SysFlag.COMPRESSION_MASK);
-            return body.map(bytes -> new CliMessage(message.topic(), changed, bytes, message.flag(), plain))
-                    .orElseGet(() -> new CliMessage(
-                            message.topic(), changed, message.body(), message.flag(), message.sysFlag()));
-        };
-    }
-
-    private int report(AdminConnection adminConnection, MessageDetails dead, Redrive redrive) {
-        if (!redrive.failures().isEmpty()) {
-            context.console()
-                    .err()
-                    .println("tern dlq edit: not sent: "
-                            + redrive.failures().get(0).reason());
-            return ExitStatus.FAILED;
+    private int edit(ServerAdmin admin) throws IOException {
+        List<DeadLetterShard> shards = DeadLetterShard.all(admin, group);
+        DeadLetterShard.Located found = change.id()
+                .map(id -> DeadLetterShard.withId(shards, id))
+                .orElseGet(() -> DeadLetterShard.at(shards, change.offset()));
+        MessageView dead = found.letter().message();
+        Optional<byte[]> body = change.body(dead.body());
+        if (change.isUnchanged(dead.body(), body)) {
+            return fail("nothing was changed, so nothing was sent");
         }
-        String to = String.join("", redrive.countByTopic().keySet());
-        DeadLetterChange.Sent sent = new DeadLetterChange.Sent(group, dead.queueOffset(), to, dead.id());
-        context.console().out().println(sent.text(common.json()));
-        Map<String, Object> details = Map.of("offset", dead.queueOffset(), "id", dead.id(), "topic", to);
-        CommandAudit.add(context, adminConnection, "dlq edit", group, details);
+        String topic = change.topic().orElse(found.letter().originTopic());
+        if (topic == null) {
+            return fail("not sent: its original topic is unknown");
+        }
+        if (Lookups.find(() -> admin.topics().get(topic)).isEmpty()) {
+            return fail("not sent: topic '" + topic + "' does not exist");
+        }
+        var edit = new MessageAdmin.Edit(topic, body.orElse(null), change.properties());
+        var unused = found.shard().admin().edit(group, dead.offsetId(), edit);
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("group", group);
+        fields.put("offset", dead.offset());
+        fields.put("topic", topic);
+        fields.put("id", dead.id());
+        context.console()
+                .out()
+                .println(
+                        common.json()
+                                ? JsonText.line(fields)
+                                : "sent dead letter " + dead.offset() + " of group " + group + ", changed, to "
+                                        + topic);
         return ExitStatus.OK;
+    }
+
+    private int fail(String reason) {
+        context.console().err().println("tern dlq edit: " + reason);
+        return ExitStatus.FAILED;
     }
 }

@@ -1,13 +1,11 @@
 package io.ternmq.cli;
 
-import io.ternmq.cli.client.AdminConnection;
-import io.ternmq.cli.client.DeadLetterAdminClient;
-import io.ternmq.cli.client.DeadLetterQueue;
+import io.ternmq.admin.DeadLetterAdmin;
 import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.Listing;
 import io.ternmq.cli.terminal.Listing.Column;
-import java.util.List;
+import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -35,23 +33,18 @@ final class DlqListCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() {
-        try (AdminConnection adminConnection = server.open(context)) {
-            var deadLetterAdminClient = new DeadLetterAdminClient(adminConnection);
+    public Integer call() throws IOException {
+        return server.administer(context, admin -> {
             var listing = new Listing(
                     new Column("GROUP", "group"),
                     new Column("DEAD LETTERS", "deadLetters"),
                     new Column("REDRIVEN", "redriven"),
                     new Column("LEFT", "left"));
-            for (String group : deadLetterAdminClient.groups()) {
-                List<DeadLetterQueue> queues = deadLetterAdminClient.queues(group);
-                long count = queues.stream().mapToLong(DeadLetterQueue::count).sum();
-                long left =
-                        queues.stream().mapToLong(DeadLetterQueue::leftCount).sum();
-                listing.row(group, count, count - left, left);
+            for (DeadLetterAdmin.Summary one : admin.deadLetters().summaries()) {
+                listing.row(one.group(), one.count(), one.count() - one.left(), one.left());
             }
             listing.print(common.json(), context.console().out());
-        }
-        return ExitStatus.OK;
+            return ExitStatus.OK;
+        });
     }
 }

@@ -1,8 +1,5 @@
 package io.ternmq.cli;
 
-import io.ternmq.cli.client.AdminConnection;
-import io.ternmq.cli.client.DeadLetterAdminClient;
-import io.ternmq.cli.client.DeadLetterQueue;
 import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.UsageException;
@@ -54,20 +51,17 @@ final class DlqPurgeCommand implements Callable<Integer> {
         if (!yes && !context.console().terminal()) {
             throw new UsageException("purging the dead letters of group '" + group + "' (expected: --yes)");
         }
-        try (AdminConnection adminConnection = server.open(context)) {
-            var deadLetterAdminClient = new DeadLetterAdminClient(adminConnection);
-            long count = deadLetterAdminClient.queues(group).stream()
-                    .mapToLong(DeadLetterQueue::count)
+        return server.administer(context, admin -> {
+            long count = DeadLetterShard.all(admin, group).stream()
+                    .mapToLong(DeadLetterShard::count)
                     .sum();
             if (!yes && !isConfirmed(count)) {
                 context.console().err().println("nothing was purged");
                 return ExitStatus.FAILED;
             }
-            deadLetterAdminClient.purge(group);
-            CommandAudit.add(context, adminConnection, "dlq purge", group, Map.of("purged", count));
-            print(count);
-        }
-        return ExitStatus.OK;
+            print(admin.deadLetters().purge(group).count());
+            return ExitStatus.OK;
+        });
     }
 
     private boolean isConfirmed(long count) throws IOException {

@@ -1,18 +1,12 @@
 package io.ternmq.cli;
 
-import io.ternmq.TernMQException;
-import io.ternmq.UnavailableException;
-import io.ternmq.cli.client.AdminConnection;
-import io.ternmq.cli.client.DeadLetterAdminClient;
-import io.ternmq.cli.client.DeadLetterQueue;
-import io.ternmq.cli.client.MessageDetails;
-import io.ternmq.cli.client.Redriver;
+import io.ternmq.admin.DeadLetterAdmin;
 import io.ternmq.cli.terminal.CommonOptions;
-import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.Ranges;
 import io.ternmq.cli.terminal.UsageException;
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -26,7 +20,7 @@ import picocli.CommandLine.Parameters;
             "Resends a group's dead letters to their original topics: the selected ones, or all not "
                     + "yet redriven. The originals are kept and marked as redriven. An interrupted run resumes "
                     + "where it stopped, and may duplicate the messages that were in flight. A selected dead "
-                    + "letter is resent even if it was redriven before.",
+                    + "letter is resent even if it was redriven before, except in a database, where each is sent once.",
             "With --json it prints an object: group, redriven, topics (counts by topic), failed (objects: offset, id,"
                     + " reason), left."
         },
@@ -74,33 +68,27 @@ final class DlqRedriveCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() {
+    public Integer call() throws IOException {
         check();
-        try (AdminConnection adminConnection = server.open(context)) {
-            var deadLetterAdminClient = new DeadLetterAdminClient(adminConnection);
-            List<DeadLetterQueue> queues = deadLetterAdminClient.queues(group);
-            if (!all && queues.size() > 1) {
-                throw new UsageException("group '" + group + "' has dead letters on " + queues.size()
-                        + " brokers, so an offset is ambiguous (expected: --all)");
+        return server.administer(context, admin -> {
+            List<DeadLetterShard> shards = DeadLetterShard.all(admin, group);
+            List<DeadLetterShard.Located> chosen = new ArrayList<>();
+            offsets.forEach(offset -> chosen.add(DeadLetterShard.at(shards, offset)));
+            ids.forEach(id -> chosen.add(DeadLetterShard.withId(shards, id)));
+            var run = new RedriveRun(context, group, rate);
+            chosen.forEach(one -> run.redrive(one.shard(), List.of(one.letter())));
+            for (DeadLetterShard shard : all ? shards : List.<DeadLetterShard>of()) {
+                shard.read(0, true, 0, letters -> {
+                    run.redrive(shard, letters);
+                    return true;
+                });
             }
-            var redriver = new Redriver(adminConnection);
-            var rateLimiter = new PacingLimiter(rate, context.nanoClock());
-            var report = new RedriveReport(context, group);
-            for (DeadLetterQueue queue : queues) {
-                try (var redrive = new Redrive(deadLetterAdminClient, queue, redriver, rateLimiter)) {
-                    report.add(redrive, queue);
-                    redrive(adminConnection, queue, redrive, report);
-                } catch (TernMQException failed) {
-                    throw new UnavailableException(
-                            failed.getMessage() + " (after " + report.count() + " that were redriven)", failed);
-                }
-            }
-            report.print(common.json());
-            if (report.count() > 0) {
-                CommandAudit.add(context, adminConnection, "dlq redrive", group, Map.of("redriven", report.count()));
-            }
-            return report.failed() ? ExitStatus.FAILED : ExitStatus.OK;
-        }
+            long left = admin.deadLetters().summaries().stream()
+                    .filter(summary -> summary.group().equals(group))
+                    .mapToLong(DeadLetterAdmin.Summary::left)
+                    .sum();
+            return run.report(left, common.json(), !server.isDatabase());
+        });
     }
 
     private void check() {
@@ -113,43 +101,6 @@ final class DlqRedriveCommand implements Callable<Integer> {
                     all
                             ? "--all together with --offset or --id (expected: one of them)"
                             : "nothing is chosen (expected: --all, --offset or --id)");
-        }
-    }
-
-    private void redrive(
-            AdminConnection adminConnection, DeadLetterQueue queue, Redrive redrive, RedriveReport report) {
-        if (all) {
-            redriveAll(adminConnection, queue, redrive, report);
-            return;
-        }
-        for (long offset : offsets) {
-            redrive.send(new DeadLetterAdminClient(adminConnection).at(group, queue, offset));
-        }
-        for (String id : ids) {
-            redrive.send(new DeadLetterAdminClient(adminConnection).withId(group, id));
-        }
-    }
-
-    private void redriveAll(
-            AdminConnection adminConnection, DeadLetterQueue queue, Redrive redrive, RedriveReport report) {
-        long offset = queue.firstLeftOffset();
-        while (offset < queue.endOffset()) {
-            var response = adminConnection.read(queue.queue(), offset, AdminConnection.TOOLS_COUNT_MAX);
-            for (MessageDetails message : response.messages()) {
-                redrive.skipGap(offset, message.queueOffset());
-                if (queue.isRedriven(message)) {
-                    redrive.skip(message);
-                } else {
-                    redrive.send(message);
-                    report.progress();
-                }
-                offset = message.queueOffset() + 1;
-            }
-            redrive.skipGap(offset, response.nextOffset());
-            if (response.nextOffset() <= offset && response.messages().isEmpty()) {
-                break;
-            }
-            offset = Math.max(offset, response.nextOffset());
         }
     }
 }

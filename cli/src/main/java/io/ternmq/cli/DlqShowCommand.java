@@ -1,16 +1,16 @@
 package io.ternmq.cli;
 
-import io.ternmq.cli.client.AdminConnection;
-import io.ternmq.cli.client.DeadLetterAdminClient;
-import io.ternmq.cli.client.DeadLetterQueue;
+import io.ternmq.admin.DeadLetterAdmin;
 import io.ternmq.cli.client.MessageDetails;
 import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.Ranges;
 import io.ternmq.client.json.JsonText;
 import io.ternmq.protocol.message.PropertyNames;
+import java.io.IOException;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -70,30 +70,19 @@ final class DlqShowCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() {
+    public Integer call() throws IOException {
         NameArguments.checkGroup(group);
         Ranges.check("--max", countMax, 1, Integer.MAX_VALUE);
         Ranges.check("--from-offset", fromOffset, 0, Long.MAX_VALUE);
-        try (AdminConnection adminConnection = server.open(context)) {
-            for (DeadLetterQueue queue : new DeadLetterAdminClient(adminConnection).queues(group)) {
-                show(adminConnection, queue);
+        return server.administer(context, admin -> {
+            for (DeadLetterShard shard : DeadLetterShard.all(admin, group)) {
+                shard.read(fromOffset, onlyLeft, Integer.MAX_VALUE, letters -> {
+                    letters.stream().limit(countMax - shownCount).forEach(this::show);
+                    return shownCount < countMax;
+                });
             }
-        }
-        return ExitStatus.OK;
-    }
-
-    private void show(AdminConnection adminConnection, DeadLetterQueue queue) {
-        long offset = Math.max(fromOffset, onlyLeft ? queue.firstLeftOffset() : queue.minOffset());
-        while (offset < queue.endOffset() && shownCount < countMax) {
-            var response = adminConnection.read(queue.queue(), offset, AdminConnection.TOOLS_COUNT_MAX);
-            for (MessageDetails message : response.messages()) {
-                show(message, queue.isRedriven(message));
-            }
-            if (response.nextOffset() <= offset) {
-                break;
-            }
-            offset = response.nextOffset();
-        }
+            return ExitStatus.OK;
+        });
     }
 
     private static String failure(MessageDetails message) {
@@ -102,12 +91,11 @@ final class DlqShowCommand implements Callable<Integer> {
         return reason.isEmpty() ? "" : "  failed " + Instant.ofEpochMilli(atMs) + " " + reason;
     }
 
-    private void show(MessageDetails message, boolean redriven) {
-        if (shownCount >= countMax || (redriven && onlyLeft)) {
-            return;
-        }
+    private void show(DeadLetterAdmin.DeadLetter letter) {
         shownCount++;
-        String origin = DeadLetterAdminClient.originTopic(message).orElse("");
+        MessageDetails message = MessageDetails.of(letter.message());
+        boolean redriven = letter.isRedriven();
+        String origin = Objects.requireNonNullElse(letter.originTopic(), "");
         if (common.json()) {
             Map<String, Object> fields = MessageFormat.fields(message);
             fields.put("originTopic", origin);

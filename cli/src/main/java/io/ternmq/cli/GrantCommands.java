@@ -1,16 +1,19 @@
 package io.ternmq.cli;
 
-import io.ternmq.cli.client.AccountAdminClient;
-import io.ternmq.cli.client.AdminConnection;
+import io.ternmq.admin.AccountAdmin;
+import io.ternmq.admin.AccountView;
+import io.ternmq.admin.Grant;
 import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.UsageException;
-import io.ternmq.client.json.JsonObject;
 import io.ternmq.client.json.JsonText;
+import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -87,7 +90,8 @@ final class GrantCommands {
                             split = ",",
                             description = "allow creating, changing, resetting and deleting these groups")
                     @Nullable
-                    List<String> manageGroups) {
+                    List<String> manageGroups)
+            throws IOException {
         Map<String, List<String>> rights = new LinkedHashMap<>();
         put(rights, "topic:", send, "send");
         put(rights, "topic:", receive, "receive");
@@ -97,10 +101,13 @@ final class GrantCommands {
         if (rights.isEmpty()) {
             throw new UsageException("no rights (expected: --send, --receive, --group, --manage or --manage-group)");
         }
-        List<Map<String, String>> requests = rights.entrySet().stream()
-                .map(one -> Map.of("grant", one.getKey() + "=" + String.join(",", one.getValue())))
-                .toList();
-        return change(server, common, "grant", name, requests);
+        return change(
+                server,
+                common,
+                name,
+                rights.entrySet(),
+                (accounts, one) ->
+                        accounts.grant(name, Grant.parse(one.getKey() + "=" + String.join(",", one.getValue()))));
     }
 
     private static void put(Map<String, List<String>> rights, String kind, @Nullable List<String> names, String right) {
@@ -139,39 +146,40 @@ final class GrantCommands {
                             split = ",",
                             description = "group names or patterns, exactly as granted")
                     @Nullable
-                    List<String> groups) {
-        List<Map<String, String>> requests = new ArrayList<>();
-        (topics == null ? List.<String>of() : topics).forEach(topic -> requests.add(Map.of("on", "topic:" + topic)));
-        (groups == null ? List.<String>of() : groups).forEach(group -> requests.add(Map.of("on", "group:" + group)));
+                    List<String> groups)
+            throws IOException {
+        List<Grant.Resource> requests = new ArrayList<>();
+        (topics == null ? List.<String>of() : topics)
+                .forEach(topic -> requests.add(new Grant.Resource(Grant.Kind.TOPIC, topic)));
+        (groups == null ? List.<String>of() : groups)
+                .forEach(group -> requests.add(new Grant.Resource(Grant.Kind.GROUP, group)));
         if (requests.isEmpty()) {
             throw new UsageException("rights on what? (expected: --topic or --group)");
         }
-        return change(server, common, "revoke", name, requests);
+        return change(server, common, name, requests, (accounts, resource) -> accounts.revoke(name, resource));
     }
 
-    private int change(
+    /** @param steps at least one */
+    private <T> int change(
             ServerOptions server,
             CommonOptions common,
-            String action,
             String name,
-            List<Map<String, String>> requests) {
-        JsonObject user = null;
-        try (AdminConnection adminConnection = server.open(context)) {
-            for (Map<String, String> request : requests) {
-                user = new AccountAdminClient(adminConnection)
-                        .users(action, name, request)
-                        .get(0);
-            }
-        }
-        if (user != null) {
-            String grants = String.join(" ", user.texts("grants"));
+            Collection<T> steps,
+            BiFunction<AccountAdmin, T, AccountView> apply)
+            throws IOException {
+        return server.administer(context, admin -> {
+            List<AccountView> results = steps.stream()
+                    .map(step -> apply.apply(admin.accounts(), step))
+                    .toList();
+            AccountView user = results.get(results.size() - 1);
+            String grants = String.join(" ", UserCommands.grants(user));
             context.console()
                     .out()
                     .println(
                             common.json()
                                     ? JsonText.line(UserCommands.fields(user))
                                     : "user " + name + " has " + (grants.isEmpty() ? "no grants" : grants));
-        }
-        return ExitStatus.OK;
+            return ExitStatus.OK;
+        });
     }
 }

@@ -1,16 +1,14 @@
 package io.ternmq.cli;
 
-import io.ternmq.cli.client.AdminConnection;
-import io.ternmq.cli.client.GroupAdminClient;
-import io.ternmq.cli.client.GroupSettings;
+import io.ternmq.admin.GroupAdmin;
 import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.client.json.JsonText;
+import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.function.UnaryOperator;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -50,15 +48,14 @@ final class GroupCreateCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() {
+    public Integer call() throws IOException {
         NameArguments.checkGroup(group);
-        UnaryOperator<GroupSettings> change = options.change();
-        try (AdminConnection adminConnection = server.open(context)) {
-            var groupAdminClient = new GroupAdminClient(adminConnection);
-            Optional<GroupSettings> known = groupAdminClient.settings(group);
-            GroupSettings after = change.apply(known.orElse(GroupSettings.defaults(group)));
-            groupAdminClient.put(group, after);
-            Map<String, Object> fields = GroupOptions.fields(after);
+        GroupAdmin.Change change = options.change(server);
+        return server.administerOrCreate(context, admin -> {
+            Optional<Map<String, Object>> known =
+                    Lookups.find(() -> admin.groups().get(group)).map(view -> GroupOptions.fields(admin, group));
+            Map<String, Object> fields =
+                    GroupOptions.fields(admin, admin.groups().put(group, change).name());
             if (common.json()) {
                 Map<String, Object> line = new LinkedHashMap<>();
                 line.put("group", group);
@@ -66,12 +63,12 @@ final class GroupCreateCommand implements Callable<Integer> {
                 line.putAll(fields);
                 context.console().out().println(JsonText.line(line));
             } else {
-                String what = known.map(
-                                before -> " already exists: " + Changes.text(GroupOptions.fields(before), fields))
+                String what = known.map(before ->
+                                " already exists" + (fields.isEmpty() ? "" : ": " + Changes.text(before, fields)))
                         .orElse(" is created");
                 context.console().out().println("group " + group + what);
             }
-        }
-        return ExitStatus.OK;
+            return ExitStatus.OK;
+        });
     }
 }

@@ -1,10 +1,10 @@
 package io.ternmq.cli;
 
-import io.ternmq.cli.client.AdminConnection;
-import io.ternmq.cli.client.GroupAdminClient;
+import io.ternmq.admin.GroupView;
 import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.client.json.JsonText;
+import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -38,22 +38,18 @@ final class GroupDeleteCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() {
+    public Integer call() throws IOException {
         NameArguments.checkGroup(group);
-        try (AdminConnection adminConnection = server.open(context)) {
-            var groupAdminClient = new GroupAdminClient(adminConnection);
-            if (groupAdminClient.settings(group).isEmpty()) {
-                throw groupAdminClient.missing(group);
-            }
-            groupAdminClient.delete(group);
-            CommandAudit.add(context, adminConnection, "group delete", group, Map.of());
-        }
-        context.console()
-                .out()
-                .println(
-                        common.json()
-                                ? JsonText.line(Map.of("group", group, "deleted", true))
-                                : "group " + group + " is deleted");
-        return ExitStatus.OK;
+        return server.administer(context, admin -> {
+            GroupView deleted =
+                    admin.groups().delete(Lookups.group(admin, group).name());
+            context.console()
+                    .out()
+                    .println(
+                            common.json()
+                                    ? JsonText.line(Map.of("group", deleted.name(), "deleted", true))
+                                    : "group " + deleted.name() + " is deleted");
+            return ExitStatus.OK;
+        });
     }
 }

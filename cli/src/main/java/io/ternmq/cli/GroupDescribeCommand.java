@@ -1,18 +1,21 @@
 package io.ternmq.cli;
 
-import io.ternmq.cli.client.AdminConnection;
-import io.ternmq.cli.client.GroupAdminClient;
-import io.ternmq.cli.client.GroupClient;
-import io.ternmq.cli.client.GroupProgress;
-import io.ternmq.cli.client.GroupSettings;
+import io.ternmq.admin.Capability;
+import io.ternmq.admin.GroupView;
+import io.ternmq.admin.MemberView;
+import io.ternmq.admin.ServerAdmin;
 import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
-import io.ternmq.cli.terminal.TextTable;
+import io.ternmq.cli.terminal.Listing;
+import io.ternmq.cli.terminal.Listing.Column;
 import io.ternmq.client.json.JsonText;
+import java.io.IOException;
 import java.io.PrintWriter;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -48,85 +51,91 @@ final class GroupDescribeCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() {
+    public Integer call() throws IOException {
         NameArguments.checkGroup(group);
-        try (AdminConnection adminConnection = server.open(context)) {
-            var groupAdminClient = new GroupAdminClient(adminConnection);
-            GroupSettings settings =
-                    groupAdminClient.settings(group).orElseThrow(() -> groupAdminClient.missing(group));
-            List<GroupClient> clients = groupAdminClient.clients(group);
-            List<GroupProgress> queues = groupAdminClient.progress(group);
+        return server.administer(context, admin -> {
+            GroupView view = Lookups.group(admin, group);
+            List<MemberView> members = admin.members().ofGroup(group);
+            Listing queues = queues(admin, view);
+            Map<String, Object> settings = GroupOptions.fields(admin, group);
+            boolean knowsClients = admin.capabilities().contains(Capability.MEMBERS);
+            PrintWriter out = context.console().out();
             if (common.json()) {
-                context.console().out().println(json(clients, queues, settings));
-            } else {
-                print(context.console().out(), clients, queues);
-                printSettings(context.console().out(), settings);
+                Map<String, Object> fields = new LinkedHashMap<>();
+                fields.put("group", group);
+                fields.put(
+                        "members",
+                        knowsClients
+                                ? table(members).objects()
+                                : members.stream()
+                                        .map(member -> Map.of("clientId", member.clientId()))
+                                        .toList());
+                fields.put("queues", queues.objects());
+                if (!settings.isEmpty()) {
+                    fields.put("settings", settings);
+                }
+                out.println(JsonText.line(fields));
+                return ExitStatus.OK;
             }
-        }
-        return ExitStatus.OK;
+            out.println("group " + group + ": " + members.size() + " members, lag " + view.lagMessages());
+            if (!knowsClients) {
+                members.forEach(member -> out.println("member " + member.clientId()));
+            } else if (!members.isEmpty()) {
+                table(members).print(false, out);
+            }
+            if (queues.size() > 0) {
+                queues.print(false, out);
+            }
+            printSettings(out, settings);
+            return ExitStatus.OK;
+        });
     }
 
-    private void print(PrintWriter out, List<GroupClient> clients, List<GroupProgress> queues) {
-        long lag = queues.stream().mapToLong(GroupProgress::lag).sum();
-        out.println("group " + group + ": " + clients.size() + " members, lag " + lag);
-        if (!clients.isEmpty()) {
-            var table = new TextTable("MEMBER", "ADDRESS", "LANGUAGE", "VERSION");
-            clients.forEach(
-                    client -> table.row(client.clientId(), client.address(), client.language(), client.version()));
-            table.print(out);
+    private static Listing table(List<MemberView> members) {
+        var table = new Listing(
+                new Column("MEMBER", "clientId"),
+                new Column("ADDRESS", "address"),
+                new Column("LANGUAGE", "language"),
+                new Column("VERSION", "version"));
+        members.stream()
+                .sorted(Comparator.comparing(MemberView::clientId))
+                .forEach(member -> table.row(member.clientId(), member.address(), member.language(), member.version()));
+        return table;
+    }
+
+    private static Listing queues(ServerAdmin admin, GroupView view) {
+        var table = new Listing(
+                new Column("TOPIC", "topic"),
+                new Column("BROKER", "broker"),
+                new Column("QUEUE", "queue"),
+                new Column("END", "end"),
+                new Column("OFFSET", "offset"),
+                new Column("LAG", "lag"));
+        for (GroupView.TopicProgress topic : view.topics()) {
+            for (GroupView.PartitionProgress queue :
+                    Objects.requireNonNullElse(topic.partitions(), List.<GroupView.PartitionProgress>of())) {
+                long offset = Objects.requireNonNullElse(queue.offset(), queue.endOffset() - queue.lagMessages());
+                table.row(
+                        topic.topic(),
+                        Lookups.broker(admin, queue.broker()),
+                        queue.partition(),
+                        queue.endOffset(),
+                        offset,
+                        queue.lagMessages());
+            }
         }
-        if (!queues.isEmpty()) {
-            var table = new TextTable("TOPIC", "BROKER", "QUEUE", "END", "OFFSET", "LAG");
-            queues.forEach(row -> table.row(
-                    row.queue().topic(),
-                    row.queue().broker(),
-                    row.queue().id(),
-                    row.endOffset(),
-                    row.consumerOffset(),
-                    row.lag()));
-            table.print(out);
-        }
+        return table;
     }
 
     /** Prints only the settings that differ from the defaults. */
-    private void printSettings(PrintWriter out, GroupSettings settings) {
-        Map<String, Object> fields = GroupOptions.fields(settings);
-        Map<String, Object> defaults = GroupOptions.fields(GroupSettings.defaults(group));
-        String text = fields.entrySet().stream()
+    private static void printSettings(PrintWriter out, Map<String, Object> settings) {
+        Map<String, Object> defaults = GroupOptions.defaults();
+        String text = settings.entrySet().stream()
                 .filter(field -> !field.getValue().equals(defaults.get(field.getKey())))
                 .map(field -> field.getKey() + " " + field.getValue())
                 .collect(Collectors.joining(", "));
         if (!text.isEmpty()) {
             out.println("settings: " + text);
         }
-    }
-
-    private String json(List<GroupClient> clients, List<GroupProgress> queues, GroupSettings settings) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("group", group);
-        fields.put("members", clients.stream().map(GroupDescribeCommand::fields).toList());
-        fields.put("queues", queues.stream().map(GroupDescribeCommand::fields).toList());
-        fields.put("settings", GroupOptions.fields(settings));
-        return JsonText.line(fields);
-    }
-
-    private static Map<String, Object> fields(GroupClient client) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("clientId", client.clientId());
-        fields.put("address", client.address());
-        fields.put("language", client.language());
-        fields.put("version", client.version());
-        return fields;
-    }
-
-    private static Map<String, Object> fields(GroupProgress row) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("topic", row.queue().topic());
-        fields.put("broker", row.queue().broker());
-        fields.put("queue", row.queue().id());
-        fields.put("end", row.endOffset());
-        fields.put("offset", row.consumerOffset());
-        fields.put("lag", row.lag());
-        return fields;
     }
 }

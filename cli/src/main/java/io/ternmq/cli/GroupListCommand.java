@@ -1,13 +1,14 @@
 package io.ternmq.cli;
 
-import io.ternmq.cli.client.AdminConnection;
-import io.ternmq.cli.client.GroupAdminClient;
-import io.ternmq.cli.client.GroupProgress;
+import io.ternmq.admin.GroupView;
 import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.Listing;
 import io.ternmq.cli.terminal.Listing.Column;
 import io.ternmq.client.admin.SystemNames;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -39,26 +40,23 @@ final class GroupListCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() {
-        try (AdminConnection adminConnection = server.open(context)) {
-            var groupAdminClient = new GroupAdminClient(adminConnection);
-            var listing = new Listing(
+    public Integer call() throws IOException {
+        return server.administer(context, admin -> {
+            List<Column> columns = List.of(
                     new Column("GROUP", "group"),
                     new Column("MEMBERS", "members"),
                     new Column("LAG", "lag"),
                     new Column("RETRIES", "retryMax"));
-            for (var entry : groupAdminClient.configs().entrySet()) {
-                String group = entry.getKey();
-                if (all || !SystemNames.isGroup(group)) {
-                    long lag = groupAdminClient.progress(group).stream()
-                            .mapToLong(GroupProgress::lag)
-                            .sum();
-                    int members = groupAdminClient.clients(group).size();
-                    listing.row(group, members, lag, entry.getValue().number("retryMaxTimes", 0));
+            int count = Lookups.hasSettings(admin) ? columns.size() : columns.size() - 1;
+            var listing = new Listing(columns.subList(0, count).toArray(Column[]::new));
+            for (GroupView group : Lookups.groups(admin)) {
+                if (all || !SystemNames.isGroup(group.name())) {
+                    Object[] cells = {group.name(), group.members(), group.lagMessages(), group.retriesMax()};
+                    listing.row(Arrays.copyOf(cells, count));
                 }
             }
             listing.print(common.json(), context.console().out());
-        }
-        return ExitStatus.OK;
+            return ExitStatus.OK;
+        });
     }
 }

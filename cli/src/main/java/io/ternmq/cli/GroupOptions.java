@@ -1,18 +1,20 @@
 package io.ternmq.cli;
 
-import io.ternmq.cli.client.GroupLimit;
-import io.ternmq.cli.client.GroupSettings;
-import io.ternmq.cli.client.RetryDelays;
+import io.ternmq.admin.GroupAdmin;
+import io.ternmq.admin.GroupAdmin.Backoff;
+import io.ternmq.admin.ServerAdmin;
 import io.ternmq.cli.terminal.Ranges;
 import io.ternmq.cli.terminal.UsageException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.function.UnaryOperator;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -26,6 +28,14 @@ final class GroupOptions {
     private static final long BYTE_RATE_MAX = 1L << 40;
     private static final String CLASSIC = "classic";
     private static final String RANGE = "..";
+    private static final int RETRIES = 16;
+    private static final String MESSAGES = "limit.messages-per-second";
+    private static final String BYTES = "limit.bytes-per-second";
+    private static final String CLIENT_MESSAGES = "limit.client-messages-per-second";
+    private static final String CLIENT_BYTES = "limit.client-bytes-per-second";
+
+    /** RocketMQ's consumers never use the first entries of a list of delays. */
+    private static final int UNUSED_DELAYS = 2;
 
     @Option(
             names = "--retries",
@@ -72,71 +82,56 @@ final class GroupOptions {
     private @Nullable String broadcast;
 
     /** @throws UsageException if an option is invalid */
-    UnaryOperator<GroupSettings> change() {
-        List<UnaryOperator<GroupSettings>> changes = new ArrayList<>();
-        if (retries != null) {
-            int count = Ranges.check("--retries", retries, 0, RETRIES_MAX);
-            changes.add(settings -> settings.withRetries(count));
-        }
-        if (retryDelays != null) {
-            RetryDelays delays = delays(retryDelays.toLowerCase(Locale.ROOT));
-            changes.add(settings -> settings.withRetryDelays(delays));
-        }
-        if (consuming != null) {
-            boolean on = Amounts.isOn("--consuming", consuming);
-            changes.add(settings -> settings.withConsuming(on));
-        }
-        if (broadcast != null) {
-            boolean on = Amounts.isOn("--broadcast", broadcast);
-            changes.add(settings -> settings.withBroadcast(on));
-        }
-        addRate(changes, GroupLimit.MESSAGES, "--rate", rate, RATE_MAX);
-        addRate(changes, GroupLimit.CLIENT_MESSAGES, "--client-rate", clientRate, RATE_MAX);
-        addRate(changes, GroupLimit.BYTES, "--byte-rate", bytes("--byte-rate", byteRate), BYTE_RATE_MAX);
-        addRate(
-                changes,
-                GroupLimit.CLIENT_BYTES,
-                "--client-byte-rate",
-                bytes("--client-byte-rate", clientByteRate),
-                BYTE_RATE_MAX);
-        return settings -> {
-            GroupSettings changed = settings;
-            for (UnaryOperator<GroupSettings> change : changes) {
-                changed = change.apply(changed);
-            }
-            return changed;
-        };
+    GroupAdmin.Change change(ServerOptions server) {
+        Map<String, String> limits = new TreeMap<>();
+        BiConsumer<String, Long> limit =
+                (name, perSecond) -> limits.put(name, perSecond == 0 ? "" : perSecond.toString());
+        given(server, "--rate", rate)
+                .ifPresent(count -> limit.accept(MESSAGES, Ranges.check("--rate", count, 0, RATE_MAX)));
+        given(server, "--client-rate", clientRate)
+                .ifPresent(count -> limit.accept(CLIENT_MESSAGES, Ranges.check("--client-rate", count, 0, RATE_MAX)));
+        given(server, "--byte-rate", byteRate)
+                .ifPresent(size -> limit.accept(BYTES, Amounts.bytes("--byte-rate", size, 0, BYTE_RATE_MAX)));
+        given(server, "--client-byte-rate", clientByteRate)
+                .ifPresent(size ->
+                        limit.accept(CLIENT_BYTES, Amounts.bytes("--client-byte-rate", size, 0, BYTE_RATE_MAX)));
+        return new GroupAdmin.Change(
+                given(server, "--consuming", consuming)
+                        .map(text -> Amounts.isOn("--consuming", text))
+                        .orElse(null),
+                given(server, "--broadcast", broadcast)
+                        .map(text -> Amounts.isOn("--broadcast", text))
+                        .orElse(null),
+                null,
+                given(server, "--retries", retries)
+                        .map(count -> Ranges.check("--retries", count, 0, RETRIES_MAX))
+                        .orElse(null),
+                given(server, "--retry-delays", retryDelays)
+                        .map(text -> delays(text.toLowerCase(Locale.ROOT)))
+                        .orElse(null),
+                limits.isEmpty() ? null : limits);
     }
 
-    private static void addRate(
-            List<UnaryOperator<GroupSettings>> changes,
-            GroupLimit limit,
-            String option,
-            @Nullable Long perSecond,
-            long max) {
-        if (perSecond != null) {
-            long checked = Ranges.check(option, perSecond, 0, max);
-            changes.add(settings -> settings.withRate(limit, checked));
+    private static <T> Optional<T> given(ServerOptions server, String option, @Nullable T value) {
+        if (value != null) {
+            server.requireServerFor(option + " " + value);
         }
+        return Optional.ofNullable(value);
     }
 
-    private static @Nullable Long bytes(String option, @Nullable String text) {
-        return text == null ? null : (Long) Amounts.bytes(option, text, 0, BYTE_RATE_MAX);
-    }
-
-    private static RetryDelays delays(String text) {
+    private static Backoff delays(String text) {
         if (text.equals(CLASSIC)) {
-            return RetryDelays.CLASSIC;
+            return Backoff.CLASSIC;
         }
         int range = text.indexOf(RANGE);
         if (range >= 0) {
-            return new RetryDelays.Exponential(
-                    delayMs(text.substring(0, range)), delayMs(text.substring(range + RANGE.length())), 2);
+            return new Backoff(
+                    null, delayMs(text.substring(0, range)), delayMs(text.substring(range + RANGE.length())), 2);
         }
         List<Long> delaysMs =
                 Arrays.stream(text.split(",", -1)).map(GroupOptions::delayMs).toList();
         Ranges.check("--retry-delays (how many)", delaysMs.size(), 1, DELAYS_MAX);
-        return new RetryDelays.Listed(delaysMs);
+        return Backoff.of(delaysMs);
     }
 
     private static long delayMs(String text) {
@@ -144,27 +139,44 @@ final class GroupOptions {
                 .toMillis();
     }
 
-    /** Returns the settings keyed by their JSON names, which are also the option names. */
-    static Map<String, Object> fields(GroupSettings settings) {
+    /** Returns a group's settings keyed by their JSON names, which are also the option names; none in a database. */
+    static Map<String, Object> fields(ServerAdmin admin, String group) {
+        return Lookups.hasSettings(admin) ? fields(admin.groups().settings(group)) : Map.of();
+    }
+
+    /** Returns the fields of a new group. */
+    static Map<String, Object> defaults() {
+        return fields(new GroupAdmin.Settings("", true, true, false, 1, RETRIES, true, Map.of(), Backoff.CLASSIC));
+    }
+
+    private static Map<String, Object> fields(GroupAdmin.Settings settings) {
         Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("retries", settings.retries());
+        fields.put("retries", settings.retriesMax());
         fields.put("retry-delays", text(settings.retryDelays()));
-        fields.put("rate", settings.rate(GroupLimit.MESSAGES));
-        fields.put("byte-rate", settings.rate(GroupLimit.BYTES));
-        fields.put("client-rate", settings.rate(GroupLimit.CLIENT_MESSAGES));
-        fields.put("client-byte-rate", settings.rate(GroupLimit.CLIENT_BYTES));
-        fields.put("consuming", settings.isConsuming() ? "on" : "off");
-        fields.put("broadcast", settings.mayBroadcast() ? "on" : "off");
+        fields.put("rate", limit(settings, MESSAGES));
+        fields.put("byte-rate", limit(settings, BYTES));
+        fields.put("client-rate", limit(settings, CLIENT_MESSAGES));
+        fields.put("client-byte-rate", limit(settings, CLIENT_BYTES));
+        fields.put("consuming", settings.consumeEnabled() ? "on" : "off");
+        fields.put("broadcast", settings.broadcastEnabled() ? "on" : "off");
         return fields;
     }
 
-    private static String text(RetryDelays delays) {
-        if (delays instanceof RetryDelays.Exponential exponential) {
-            String factor = exponential.multiplier() == 2 ? "" : " x" + exponential.multiplier();
-            return Amounts.text(exponential.initialMs()) + RANGE + Amounts.text(exponential.maxMs()) + factor;
+    private static long limit(GroupAdmin.Settings settings, String attribute) {
+        return Long.parseLong(settings.attributes().getOrDefault(attribute, "0"));
+    }
+
+    private static String text(Backoff delays) {
+        if (delays.multiplier() > 0) {
+            String factor = delays.multiplier() == 2 ? "" : " x" + delays.multiplier();
+            return Amounts.text(delays.initialMs()) + RANGE + Amounts.text(delays.maxMs()) + factor;
         }
-        return delays instanceof RetryDelays.Listed listed
-                ? String.join(",", listed.delaysMs().stream().map(Amounts::text).toList())
-                : CLASSIC;
+        List<Long> delaysMs = delays.delaysMs();
+        return delaysMs == null || delaysMs.isEmpty()
+                ? CLASSIC
+                : delaysMs.stream()
+                        .skip(Math.min(UNUSED_DELAYS, delaysMs.size() - 1))
+                        .map(Amounts::text)
+                        .collect(Collectors.joining(","));
     }
 }

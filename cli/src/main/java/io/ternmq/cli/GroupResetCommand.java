@@ -1,17 +1,15 @@
 package io.ternmq.cli;
 
-import io.ternmq.Partition;
-import io.ternmq.cli.client.AdminConnection;
-import io.ternmq.cli.client.GroupAdminClient;
-import io.ternmq.cli.client.TopicAdminClient;
+import io.ternmq.admin.OffsetAdmin;
+import io.ternmq.admin.ServerAdmin;
 import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
-import io.ternmq.cli.terminal.TextTable;
-import io.ternmq.cli.terminal.UsageException;
+import io.ternmq.cli.terminal.Listing;
+import io.ternmq.cli.terminal.Listing.Column;
 import io.ternmq.client.json.JsonText;
+import java.io.IOException;
 import java.time.Instant;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -61,67 +59,43 @@ final class GroupResetCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() {
+    public Integer call() throws IOException {
         NameArguments.checkGroup(group);
         NameArguments.checkTopic(topic);
-        Instant time = time(to, context.clock().time());
-        try (AdminConnection adminConnection = server.open(context)) {
-            new TopicAdminClient(adminConnection).get(topic);
-            printResolvedTime(time);
-            print(new GroupAdminClient(adminConnection).reset(group, topic, time));
-            CommandAudit.add(
-                    context, adminConnection, "group reset", group, Map.of("topic", topic, "to", describe(time)));
-        }
-        return ExitStatus.OK;
-    }
-
-    /** @throws UsageException if {@code --to} is not earliest, latest or a past time */
-    static Instant time(String to, long nowMs) {
-        return switch (to) {
-            case "earliest" -> Instant.EPOCH;
-            case "latest" -> Instant.MAX;
-            default -> Instant.ofEpochMilli(TimeArgument.past("--to", to, nowMs));
+        long nowMs = context.clock().time();
+        OffsetAdmin.Edge edge = switch (to) {
+            case "earliest" -> OffsetAdmin.Edge.EARLIEST;
+            case "latest" -> OffsetAdmin.Edge.LATEST;
+            default -> null;
         };
+        Instant time = edge == null ? Instant.ofEpochMilli(TimeArgument.past("--to", to, nowMs)) : null;
+        return server.administer(context, admin -> {
+            var target = new OffsetAdmin.Target(Lookups.topic(admin, topic).name(), null, edge, time, null);
+            if (time != null) { // before the reset, so that a user who meant another time can abort or correct it
+                context.console()
+                        .err()
+                        .println("group " + group + " resumes in topic " + topic + " with messages stored since "
+                                + TimeArgument.describe(time.toEpochMilli(), nowMs));
+                context.console().err().flush();
+            }
+            print(admin, admin.offsets().forceReset(group, target, true));
+            return ExitStatus.OK;
+        });
     }
 
-    /** Prints the resolved time before the reset, so that a user who meant another time can abort or correct it. */
-    private void printResolvedTime(Instant time) {
-        if (!time.equals(Instant.EPOCH) && !time.equals(Instant.MAX)) {
-            context.console()
-                    .err()
-                    .println("group " + group + " resumes in topic " + topic + " with messages stored since "
-                            + TimeArgument.describe(
-                                    time.toEpochMilli(), context.clock().time()));
-            context.console().err().flush();
-        }
-    }
-
-    private String describe(Instant time) {
-        return time.equals(Instant.EPOCH) || time.equals(Instant.MAX) ? to : time.toString();
-    }
-
-    private void print(Map<Partition, Long> offsets) {
+    private void print(ServerAdmin admin, OffsetAdmin.Reset reset) {
+        var queues = new Listing(
+                new Column("BROKER", "broker"), new Column("QUEUE", "queue"), new Column("OFFSET", "offset"));
+        reset.partitions()
+                .forEach(queue -> queues.row(Lookups.broker(admin, queue.broker()), queue.partition(), queue.to()));
         if (common.json()) {
-            List<Map<String, Object>> queues = offsets.entrySet().stream()
-                    .map(entry -> fields(entry.getKey(), entry.getValue()))
-                    .toList();
             Map<String, Object> fields = new LinkedHashMap<>();
             fields.put("group", group);
             fields.put("topic", topic);
-            fields.put("queues", queues);
+            fields.put("queues", queues.objects());
             context.console().out().println(JsonText.line(fields));
-            return;
+        } else {
+            queues.print(false, context.console().out());
         }
-        var table = new TextTable("BROKER", "QUEUE", "OFFSET");
-        offsets.forEach((queue, offset) -> table.row(queue.broker(), queue.id(), offset));
-        table.print(context.console().out());
-    }
-
-    private static Map<String, Object> fields(Partition queue, long offset) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("broker", queue.broker());
-        fields.put("queue", queue.id());
-        fields.put("offset", offset);
-        return fields;
     }
 }

@@ -1,15 +1,13 @@
 package io.ternmq.cli;
 
-import io.ternmq.cli.client.AdminConnection;
-import io.ternmq.cli.client.GroupAdminClient;
-import io.ternmq.cli.client.GroupSettings;
+import io.ternmq.admin.GroupAdmin;
 import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.client.json.JsonText;
+import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.function.UnaryOperator;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -48,24 +46,24 @@ final class GroupSetCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() {
+    public Integer call() throws IOException {
         NameArguments.checkGroup(group);
-        UnaryOperator<GroupSettings> change = options.change();
-        try (AdminConnection adminConnection = server.open(context)) {
-            var groupAdminClient = new GroupAdminClient(adminConnection);
-            GroupSettings before = groupAdminClient.settings(group).orElseThrow(() -> groupAdminClient.missing(group));
-            GroupSettings after = change.apply(before);
-            groupAdminClient.put(group, after);
-            Map<String, Object> fields = GroupOptions.fields(after);
+        server.requireServerFor("set");
+        GroupAdmin.Change change = options.change(server);
+        return server.administer(context, admin -> {
+            Map<String, Object> before =
+                    GroupOptions.fields(admin, Lookups.group(admin, group).name());
+            Map<String, Object> after =
+                    GroupOptions.fields(admin, admin.groups().put(group, change).name());
             Map<String, Object> line = new LinkedHashMap<>(Map.of("group", group));
-            line.putAll(fields);
+            line.putAll(after);
             context.console()
                     .out()
                     .println(
                             common.json()
                                     ? JsonText.line(line)
-                                    : "group " + group + ": " + Changes.text(GroupOptions.fields(before), fields));
-        }
-        return ExitStatus.OK;
+                                    : "group " + group + ": " + Changes.text(before, after));
+            return ExitStatus.OK;
+        });
     }
 }

@@ -2,7 +2,7 @@ package io.ternmq.cli;
 
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Partition;
-import io.ternmq.cli.client.AdminConnection;
+import io.ternmq.cli.client.CliConnection;
 import io.ternmq.cli.client.MessageDetails;
 import io.ternmq.cli.client.QueueAccess;
 import io.ternmq.cli.terminal.CommonOptions;
@@ -122,7 +122,7 @@ final class ListCommand implements Callable<Integer> {
             OffsetRange range = access.range(queue);
             long offset = Math.max(first(access, queue), range.begin());
             while (offset < range.end() && left > 0) {
-                var response = access.read(queue, offset, Math.min(left, AdminConnection.TOOLS_COUNT_MAX));
+                var response = access.read(queue, offset, Math.min(left, CliConnection.TOOLS_COUNT_MAX));
                 response.messages().forEach(this::show);
                 left -= response.messages().size();
                 if (response.nextOffset() <= offset) {

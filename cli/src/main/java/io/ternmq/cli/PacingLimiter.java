@@ -27,4 +27,9 @@ final class PacingLimiter {
         }
         nextNs = Math.max(nextNs, nowNs) + intervalNs;
     }
+
+    /** Delays the next operation for further ones that were done together with the last. */
+    void charge(int count) {
+        nextNs += count * intervalNs;
+    }
 }

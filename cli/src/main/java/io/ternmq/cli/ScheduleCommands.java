@@ -18,10 +18,7 @@ import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -129,8 +126,8 @@ final class ScheduleCommands {
         Message message = Message.to(topic).body(RawArguments.bytes(body));
         message = key == null ? message : message.key(key);
         message = tag == null ? message : message.tag(tag);
-        Schedule schedule =
-                schedule(name, cron, form, every, message).missed(constant("--missed", MissedTicks.class, missed));
+        Schedule schedule = schedule(name, cron, form, every, message)
+                .missed(Amounts.constant("--missed", MissedTicks.class, missed));
         Schedule zoned = zone == null ? schedule : schedule.timeZone(zone(zone));
         ScheduleStatus created = call(server, schedules -> schedules.put(zoned));
         if (common.json()) {
@@ -155,7 +152,7 @@ final class ScheduleCommands {
         if (form == null) {
             throw new UsageException("--form: missing (expected: unix, quartz or spring, as --cron is given)");
         }
-        return Schedule.cron(name, constant("--form", CronForm.class, form), cron, message);
+        return Schedule.cron(name, Amounts.constant("--form", CronForm.class, form), cron, message);
     }
 
     private static ZoneId zone(String zone) {
@@ -164,16 +161,6 @@ final class ScheduleCommands {
         } catch (DateTimeException unknown) {
             throw new UsageException("--zone: '" + zone + "' (expected: a time zone such as Europe/Berlin)");
         }
-    }
-
-    private static <E extends Enum<E>> E constant(String option, Class<E> type, String text) {
-        List<String> words = Arrays.stream(type.getEnumConstants())
-                .map(constant -> constant.name().toLowerCase(Locale.ROOT))
-                .toList();
-        if (!words.contains(text)) {
-            throw new UsageException(option + ": '" + text + "' (expected: one of " + String.join(", ", words) + ")");
-        }
-        return type.getEnumConstants()[words.indexOf(text)];
     }
 
     @Command(

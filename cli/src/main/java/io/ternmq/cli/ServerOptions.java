@@ -5,10 +5,14 @@ import io.ternmq.TernMQ;
 import io.ternmq.TernMQBuilder;
 import io.ternmq.TernMQException;
 import io.ternmq.Tls;
-import io.ternmq.cli.client.AdminConnection;
+import io.ternmq.UnavailableException;
+import io.ternmq.admin.ServerAdmin;
+import io.ternmq.cli.admin.RemoteAdmin;
+import io.ternmq.cli.client.CliConnection;
 import io.ternmq.cli.client.CredentialsFile;
 import io.ternmq.cli.client.QueueAccess;
 import io.ternmq.cli.client.ServerQueue;
+import io.ternmq.cli.database.DatabaseAdmin;
 import io.ternmq.cli.database.DatabaseQueueAccess;
 import io.ternmq.cli.terminal.UsageException;
 import io.ternmq.client.ServerAddress;
@@ -92,6 +96,20 @@ public final class ServerOptions {
         return connect != null ? connect : Objects.requireNonNullElse(System.getenv("TERN_CONNECT"), DEFAULT_ADDRESS);
     }
 
+    boolean isDatabase() {
+        return DatabaseUrl.isJdbc(connect());
+    }
+
+    /**
+     * @param words the part of the command line that a database does not support
+     * @throws UsageException if the queue is in a database
+     */
+    void requireServerFor(String words) {
+        if (isDatabase()) {
+            throw new UsageException("'" + words + "' is only for a server, and the queue is in a database");
+        }
+    }
+
     public Optional<Path> configFile() {
         return config.isEmpty() ? Optional.empty() : Optional.of(Path.of(config));
     }
@@ -135,7 +153,7 @@ public final class ServerOptions {
 
     /** @throws UsageException if it is not a server address */
     private String address() {
-        if (DatabaseUrl.isJdbc(connect())) {
+        if (isDatabase()) {
             throw new UsageException(
                     "only for a server, and --connect names a database (docs/databases.md lists the commands "
                             + "for databases)");
@@ -182,7 +200,7 @@ public final class ServerOptions {
      * not respond; then this says so and assumes the port that goes with the address.
      */
     public HostPort brokerAddress(CommandContext context) {
-        try (AdminConnection connection = open(context)) {
+        try (CliConnection connection = open(context)) {
             try {
                 return connection.metadataBroker();
             } catch (TernMQException failure) {
@@ -219,8 +237,8 @@ public final class ServerOptions {
         return Amounts.duration("--timeout", timeout, TIMEOUT_MIN, TIMEOUT_MAX);
     }
 
-    AdminConnection.Options connectionOptions(CommandContext context) {
-        return new AdminConnection.Options(
+    private CliConnection.Options connectionOptions(CommandContext context) {
+        return new CliConnection.Options(
                 servers(context), timeout(), context.clock(), context.nanoClock(), credentials(), tls());
     }
 
@@ -230,7 +248,7 @@ public final class ServerOptions {
      * @param createTables whether to create missing tables in a database
      */
     QueueAccess queue(CommandContext context, boolean createTables) {
-        return DatabaseUrl.isJdbc(connect()) ? database(context, createTables) : new ServerQueue(open(context));
+        return isDatabase() ? database(context, createTables) : new ServerQueue(open(context));
     }
 
     /**
@@ -238,7 +256,7 @@ public final class ServerOptions {
      *
      * @param createTables whether to create missing tables
      */
-    DatabaseQueueAccess database(CommandContext context, boolean createTables) {
+    private DatabaseQueueAccess database(CommandContext context, boolean createTables) {
         Duration requestTimeout = timeout();
         DatabaseUrl.requireDriver(connect());
         Map<String, String> settings = Map.of("prefix", prefix, "schema", createTables ? "auto" : "check");
@@ -250,7 +268,40 @@ public final class ServerOptions {
         }
     }
 
-    AdminConnection open(CommandContext context) {
-        return new AdminConnection(connectionOptions(context));
+    /** What a command does with the admin interface. Returns its exit status. */
+    interface AdminWork {
+        int run(ServerAdmin admin) throws IOException;
+    }
+
+    /** Connects to a server or a database, depending on the address, and runs the work. */
+    int administer(CommandContext context, AdminWork work) throws IOException {
+        return administer(context, false, timeout(), work);
+    }
+
+    /** Like {@link #administer}, but first creates the tables in a database that lacks them. */
+    int administerOrCreate(CommandContext context, AdminWork work) throws IOException {
+        return administer(context, true, timeout(), work);
+    }
+
+    int administer(CommandContext context, boolean createTables, Duration callTimeout, AdminWork work)
+            throws IOException {
+        if (isDatabase()) {
+            try (DatabaseQueueAccess database = database(context, createTables)) {
+                return work.run(new DatabaseAdmin(database));
+            }
+        }
+        try (CliConnection connection = open(context)) {
+            var admin = new RemoteAdmin((request, isChange) -> connection.callAdmin(request, isChange, callTimeout));
+            int status = work.run(admin);
+            if (!admin.missingShards().isEmpty()) {
+                throw new UnavailableException("the result is incomplete: " + String.join(", ", admin.missingShards())
+                        + " has no reachable leader; see 'tern cluster status'");
+            }
+            return status;
+        }
+    }
+
+    private CliConnection open(CommandContext context) {
+        return new CliConnection(connectionOptions(context));
     }
 }

@@ -1,11 +1,10 @@
 package io.ternmq.cli;
 
-import io.ternmq.RecallResult;
-import io.ternmq.cli.client.AdminConnection;
-import io.ternmq.cli.client.TimerAdminClient;
+import io.ternmq.admin.ServerAdmin;
 import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.client.json.JsonText;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -48,19 +47,17 @@ final class TimerCancelCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() {
+    public Integer call() throws IOException {
         NameArguments.checkTopic(topic);
+        return server.administer(context, this::cancel);
+    }
+
+    private int cancel(ServerAdmin admin) {
         List<String> cancelled = new ArrayList<>();
         List<String> delivered = new ArrayList<>();
-        try (AdminConnection adminConnection = server.open(context)) {
-            var waiting = new TimerAdminClient(adminConnection);
-            for (String id : ids) {
-                boolean inTime = waiting.cancel(waiting.get(topic, id)) == RecallResult.CANCELLED;
-                (inTime ? cancelled : delivered).add(id);
-            }
-            if (!cancelled.isEmpty()) {
-                CommandAudit.add(context, adminConnection, "timer cancel", topic, Map.of("ids", cancelled));
-            }
+        for (String id : ids) {
+            String handle = Lookups.timer(admin, topic, id).handle();
+            (Lookups.attempt(() -> admin.timers().cancel(handle)) ? cancelled : delivered).add(id);
         }
         if (common.json()) {
             Map<String, Object> fields = Map.of("topic", topic, "cancelled", cancelled, "delivered", delivered);

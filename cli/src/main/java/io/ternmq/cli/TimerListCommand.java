@@ -1,17 +1,16 @@
 package io.ternmq.cli;
 
-import io.ternmq.cli.client.AdminConnection;
-import io.ternmq.cli.client.PendingTimer;
-import io.ternmq.cli.client.TimerAdminClient;
+import io.ternmq.admin.TimerAdmin;
 import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.Listing;
 import io.ternmq.cli.terminal.Listing.Column;
 import io.ternmq.cli.terminal.Ranges;
 import io.ternmq.cli.terminal.TextTable;
-import java.util.Arrays;
+import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -28,6 +27,7 @@ import picocli.CommandLine.Parameters;
         },
         footer = {"", "Examples:", "  tern timer list", "  tern timer list orders --max 100 --json"})
 final class TimerListCommand implements Callable<Integer> {
+    private static final int COUNT_MAX = 1_000;
 
     private final CommandContext context;
 
@@ -52,37 +52,40 @@ final class TimerListCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() {
+    public Integer call() throws IOException {
         if (!topic.isEmpty()) {
             NameArguments.checkTopic(topic);
         }
-        Ranges.check("--max", countMax, 1, TimerAdminClient.COUNT_MAX);
-        try (AdminConnection adminConnection = server.open(context)) {
-            TimerAdminClient.Listed listed = new TimerAdminClient(adminConnection).next(topic, "", countMax);
-            if (common.json()) {
-                print(listed.messages());
-            } else {
-                var table = new TextTable("DUE", "TOPIC", "ID");
-                long nowMs = context.clock().time();
-                listed.messages()
-                        .forEach(one -> table.row(TimeArgument.describe(one.dueMs(), nowMs), one.topic(), one.id()));
-                table.print(context.console().out());
-            }
-            if (!listed.complete()) {
+        Ranges.check("--max", countMax, 1, COUNT_MAX);
+        return server.administer(context, admin -> {
+            TimerAdmin.Listing next = admin.timers().next(topic, "", countMax);
+            print(next.messages());
+            if (!next.complete()) {
                 context.console()
                         .err()
                         .println(
                                 "tern timer list: too many messages are pending to scan them all; earlier ones may be missing");
             }
-        }
-        return ExitStatus.OK;
+            return ExitStatus.OK;
+        });
     }
 
-    private void print(List<PendingTimer> messages) {
-        var listing = new Listing(Arrays.stream(new String[] {"topic", "id", "dueMs", "recallHandle"})
-                .map(field -> new Column(field, field))
-                .toArray(Column[]::new));
-        messages.forEach(one -> listing.row(one.topic(), one.id(), one.dueMs(), one.recallHandle()));
-        listing.print(true, context.console().out());
+    private void print(List<TimerAdmin.TimedMessage> messages) {
+        if (common.json()) {
+            var listing = new Listing(Stream.of("topic", "id", "dueMs", "recallHandle")
+                    .map(field -> new Column(field, field))
+                    .toArray(Column[]::new));
+            messages.forEach(one ->
+                    listing.row(one.topic(), one.message().id(), one.deliverAt().toEpochMilli(), one.handle()));
+            listing.print(true, context.console().out());
+        } else {
+            var table = new TextTable("DUE", "TOPIC", "ID");
+            long nowMs = context.clock().time();
+            messages.forEach(one -> table.row(
+                    TimeArgument.describe(one.deliverAt().toEpochMilli(), nowMs),
+                    one.topic(),
+                    one.message().id()));
+            table.print(context.console().out());
+        }
     }
 }

@@ -1,11 +1,9 @@
 package io.ternmq.cli;
 
-import io.ternmq.cli.client.AdminConnection;
-import io.ternmq.cli.client.TimerAdminClient;
 import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
+import java.io.IOException;
 import java.time.Instant;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -50,12 +48,12 @@ final class TimerMoveCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() {
+    public Integer call() throws IOException {
         NameArguments.checkTopic(topic);
         long dueMs = newTime.dueMs(context.clock().time());
-        try (AdminConnection adminConnection = server.open(context)) {
-            var waiting = new TimerAdminClient(adminConnection);
-            if (!waiting.move(waiting.get(topic, id), dueMs)) {
+        return server.administer(context, admin -> {
+            String handle = Lookups.timer(admin, topic, id).handle();
+            if (!Lookups.attempt(() -> admin.timers().move(handle, Instant.ofEpochMilli(dueMs)))) {
                 context.console().err().println("tern timer move: " + id + " was delivered already");
                 return ExitStatus.FAILED;
             }
@@ -63,9 +61,7 @@ final class TimerMoveCommand implements Callable<Integer> {
                     .out()
                     .println(RescheduleOptions.text(
                             topic, id, dueMs, context.clock().time(), common.json()));
-            CommandAudit.add(
-                    context, adminConnection, "timer move", topic, Map.of("id", id, "to", Instant.ofEpochMilli(dueMs)));
-        }
-        return ExitStatus.OK;
+            return ExitStatus.OK;
+        });
     }
 }

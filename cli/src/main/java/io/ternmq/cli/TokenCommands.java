@@ -1,17 +1,17 @@
 package io.ternmq.cli;
 
-import io.ternmq.cli.client.AccountAdminClient;
-import io.ternmq.cli.client.AdminConnection;
+import io.ternmq.admin.AccountAdmin;
+import io.ternmq.admin.TokenView;
 import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.Listing;
 import io.ternmq.cli.terminal.Listing.Column;
-import io.ternmq.client.json.JsonObject;
 import io.ternmq.client.json.JsonText;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -51,32 +51,26 @@ final class TokenCommands {
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
             @Option(names = "--user", paramLabel = "USER", defaultValue = "", description = "only this user's tokens")
-                    String user) {
+                    String user)
+            throws IOException {
         var listing = new Listing(
                 new Column("TOKEN", "token"),
                 new Column("USER", "user"),
                 new Column("LABEL", "label"),
                 new Column("CREATED", "created"),
                 new Column("EXPIRES", "expires"));
-        try (AdminConnection adminConnection = server.open(context)) {
-            for (JsonObject token : new AccountAdminClient(adminConnection)
-                    .request("list-tokens", user, Map.of())
-                    .objects("tokens")) {
+        return server.administer(context, admin -> {
+            for (TokenView token : admin.accounts().tokens(user.isEmpty() ? null : user)) {
                 listing.row(
-                        token.text("id", ""),
-                        token.text("user", ""),
-                        token.text("label", ""),
-                        time(token, "created"),
-                        time(token, "expires"));
+                        token.id(),
+                        token.user(),
+                        token.label(),
+                        token.createdAt(),
+                        Objects.toString(token.expiresAt(), "never"));
             }
-        }
-        listing.print(common.json(), context.console().out());
-        return ExitStatus.OK;
-    }
-
-    private static String time(JsonObject token, String field) {
-        long millis = token.number(field, -1);
-        return millis < 0 ? "never" : Instant.ofEpochMilli(millis).toString();
+            listing.print(common.json(), context.console().out());
+            return ExitStatus.OK;
+        });
     }
 
     @Command(
@@ -106,25 +100,24 @@ final class TokenCommands {
                             paramLabel = "DURATION",
                             description = "lifetime of the token (default: unlimited)")
                     @Nullable
-                    String expires) {
-        Map<String, String> fields = new LinkedHashMap<>(label.isEmpty() ? Map.of() : Map.of("label", label));
-        if (expires != null) {
-            long lifetimeMs = Amounts.duration("--expires", expires, EXPIRY_MIN, EXPIRY_MAX)
-                    .toMillis();
-            fields.put("expires", Long.toString(context.clock().time() + lifetimeMs));
-        }
-        try (AdminConnection adminConnection = server.open(context)) {
-            JsonObject created = new AccountAdminClient(adminConnection).request("create-token", user, fields);
-            String secret = created.text("token", "");
-            String id = created.objects("tokens").get(0).text("id", "");
+                    String expires)
+            throws IOException {
+        Instant expiresAt = expires == null
+                ? null
+                : Instant.ofEpochMilli(context.clock().time())
+                        .plus(Amounts.duration("--expires", expires, EXPIRY_MIN, EXPIRY_MAX));
+        return server.administer(context, admin -> {
+            AccountAdmin.NewToken created = admin.accounts().createToken(user, label, expiresAt);
+            String id = created.view().id();
             context.console()
                     .out()
                     .println(
                             common.json()
-                                    ? JsonText.line(Map.of("secret", secret, "token", id))
-                                    : secret + "  (it is not shown again; 'tern token delete " + id + "' revokes it)");
-        }
-        return ExitStatus.OK;
+                                    ? JsonText.line(Map.of("secret", created.token(), "token", id))
+                                    : created.token() + "  (it is not shown again; 'tern token delete " + id
+                                            + "' revokes it)");
+            return ExitStatus.OK;
+        });
     }
 
     @Command(
@@ -137,13 +130,17 @@ final class TokenCommands {
     int delete(
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
-            @Parameters(paramLabel = "TOKEN", description = "token id, as shown by 'tern token list'") String id) {
-        try (AdminConnection adminConnection = server.open(context)) {
-            JsonObject unused = new AccountAdminClient(adminConnection).request("delete-token", id, Map.of());
-        }
-        context.console()
-                .out()
-                .println(common.json() ? JsonText.line(Map.of("token", id)) : "token " + id + " is deleted");
-        return ExitStatus.OK;
+            @Parameters(paramLabel = "TOKEN", description = "token id, as shown by 'tern token list'") String id)
+            throws IOException {
+        return server.administer(context, admin -> {
+            String deleted = admin.accounts().deleteToken(id).id();
+            context.console()
+                    .out()
+                    .println(
+                            common.json()
+                                    ? JsonText.line(Map.of("token", deleted))
+                                    : "token " + deleted + " is deleted");
+            return ExitStatus.OK;
+        });
     }
 }

@@ -1,16 +1,15 @@
 package io.ternmq.cli;
 
-import io.ternmq.cli.client.AdminConnection;
-import io.ternmq.cli.client.TopicAdminClient;
-import io.ternmq.cli.client.TopicSettings;
+import io.ternmq.admin.TopicAdmin;
+import io.ternmq.admin.TopicView;
 import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.client.json.JsonText;
+import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.function.UnaryOperator;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -50,39 +49,36 @@ final class TopicCreateCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() {
+    public Integer call() throws IOException {
         NameArguments.checkTopic(topic);
-        UnaryOperator<TopicSettings> change = options.change();
-        try (AdminConnection adminConnection = server.open(context)) {
-            TopicAdminClient topicAdminClient = new TopicAdminClient(adminConnection);
-            Optional<TopicSettings> known = topicAdminClient.settings(topic);
-            TopicSettings before = known.orElse(TopicSettings.NEW);
-            TopicSettings after = change.apply(before);
-            if (known.isEmpty() || !after.equals(before)) {
-                topicAdminClient.put(topic, before, after);
-            }
-            known.ifPresent(settings -> context.console()
+        TopicAdmin.Change change = options.change(server);
+        return server.administerOrCreate(context, admin -> {
+            Optional<TopicView> known = Lookups.find(() -> admin.topics().get(topic));
+            TopicView after = known.isPresent()
+                    ? TopicOptions.update(admin, known.get(), change)
+                    : admin.topics().put(topic, TopicOptions.forNewTopic(change, server));
+            known.ifPresent(before -> context.console()
                     .err()
                     .println("topic " + topic + " already exists: "
-                            + Changes.text(TopicOptions.fields(settings), TopicOptions.fields(after))));
+                            + Changes.text(TopicOptions.fields(admin, before), TopicOptions.fields(admin, after))));
             print(after, known.isEmpty());
-        }
-        return ExitStatus.OK;
+            return ExitStatus.OK;
+        });
     }
 
-    private void print(TopicSettings settings, boolean created) {
+    private void print(TopicView view, boolean created) {
         Optional<String> type = options.givenType();
         if (common.json()) {
             Map<String, Object> fields = new LinkedHashMap<>();
             fields.put("topic", topic);
-            fields.put("queues", settings.readQueues());
+            fields.put("queues", view.partitions());
             type.ifPresent(one -> fields.put("type", one));
             fields.put("created", created);
             context.console().out().println(JsonText.line(fields));
         } else {
             context.console()
                     .out()
-                    .println("topic " + topic + " has " + settings.readQueues() + " queues"
+                    .println("topic " + topic + " has " + view.partitions() + " queues"
                             + type.map(one -> " for " + one + " messages").orElse(""));
         }
     }

@@ -1,10 +1,10 @@
 package io.ternmq.cli;
 
-import io.ternmq.cli.client.AdminConnection;
-import io.ternmq.cli.client.TopicAdminClient;
+import io.ternmq.admin.TopicView;
 import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.client.json.JsonText;
+import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -37,20 +37,18 @@ final class TopicDeleteCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() {
+    public Integer call() throws IOException {
         NameArguments.checkTopic(topic);
-        try (AdminConnection adminConnection = server.open(context)) {
-            var topicAdminClient = new TopicAdminClient(adminConnection);
-            topicAdminClient.get(topic);
-            topicAdminClient.delete(topic);
-            CommandAudit.add(context, adminConnection, "topic delete", topic, Map.of());
-        }
-        context.console()
-                .out()
-                .println(
-                        common.json()
-                                ? JsonText.line(Map.of("topic", topic, "deleted", true))
-                                : "topic " + topic + " is deleted");
-        return ExitStatus.OK;
+        return server.administer(context, admin -> {
+            TopicView deleted =
+                    admin.topics().delete(Lookups.topic(admin, topic).name());
+            context.console()
+                    .out()
+                    .println(
+                            common.json()
+                                    ? JsonText.line(Map.of("topic", deleted.name(), "deleted", true))
+                                    : "topic " + deleted.name() + " is deleted");
+            return ExitStatus.OK;
+        });
     }
 }

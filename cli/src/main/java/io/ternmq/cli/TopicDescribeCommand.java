@@ -1,18 +1,16 @@
 package io.ternmq.cli;
 
-import io.ternmq.Partition;
-import io.ternmq.cli.client.AdminConnection;
-import io.ternmq.cli.client.TopicAdminClient;
-import io.ternmq.cli.client.TopicSettings;
+import io.ternmq.admin.Page;
+import io.ternmq.admin.PartitionView;
+import io.ternmq.admin.ServerAdmin;
+import io.ternmq.admin.TopicView;
 import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
-import io.ternmq.cli.terminal.TextTable;
+import io.ternmq.cli.terminal.Listing;
+import io.ternmq.cli.terminal.Listing.Column;
 import io.ternmq.client.json.JsonText;
-import io.ternmq.client.route.TopicRoute;
-import io.ternmq.engine.OffsetRange;
-import java.util.ArrayList;
+import java.io.IOException;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -46,71 +44,60 @@ final class TopicDescribeCommand implements Callable<Integer> {
         this.context = context;
     }
 
-    private record QueueExtent(Partition queue, long first, long end) {
-        long messages() {
-            return end - first;
-        }
-    }
-
     @Override
-    public Integer call() {
+    public Integer call() throws IOException {
         NameArguments.checkTopic(topic);
-        try (AdminConnection adminConnection = server.open(context)) {
-            TopicAdminClient topicAdminClient = new TopicAdminClient(adminConnection);
-            TopicRoute route = topicAdminClient.get(topic);
-            List<QueueExtent> queues = new ArrayList<>();
-            for (Partition queue : route.readable()) {
-                OffsetRange range =
-                        adminConnection.await(adminConnection.offsets().range(queue));
-                queues.add(new QueueExtent(queue, range.begin(), range.end()));
+        return server.administer(context, admin -> {
+            TopicView view = Lookups.topic(admin, topic);
+            long waiting = Lookups.ifPermitted(() -> admin.timers().counts().getOrDefault(topic, 0L), 0L);
+            var queues = new Listing(
+                    new Column("BROKER", "broker"),
+                    new Column("QUEUE", "queue"),
+                    new Column("FIRST", "first"),
+                    new Column("END", "end"),
+                    new Column("MESSAGES", "messages"));
+            for (PartitionView queue : Page.all(page -> admin.topics().partitions(topic, page))) {
+                if (queue.readable() || queue.messages() > 0) {
+                    queues.row(
+                            Lookups.broker(admin, queue.broker()),
+                            queue.partition(),
+                            queue.firstOffset(),
+                            queue.endOffset(),
+                            queue.messages());
+                }
             }
-            print(
-                    route,
-                    queues,
-                    topicAdminClient.waiting(topic),
-                    topicAdminClient.settings(topic).orElse(TopicSettings.NEW));
-        }
-        return ExitStatus.OK;
+            if (common.json()) {
+                printJson(admin, view, waiting, queues);
+            } else {
+                printText(admin, view, waiting, queues);
+            }
+            return ExitStatus.OK;
+        });
     }
 
-    private void print(TopicRoute route, List<QueueExtent> queues, long waiting, TopicSettings settings) {
-        String permission = PermissionText.of(route);
-        if (common.json()) {
-            Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("topic", topic);
-            fields.put("permission", permission);
-            fields.put("waiting", waiting);
-            fields.put("type", settings.type());
-            fields.put("cleanup", settings.isCompacted() ? "compaction" : "delete");
-            fields.put("deduplicate", settings.deduplication().orElse("off"));
-            fields.put(
-                    "queues", queues.stream().map(TopicDescribeCommand::fields).toList());
-            context.console().out().println(JsonText.line(fields));
-            return;
-        }
-        long messages = queues.stream().mapToLong(QueueExtent::messages).sum();
+    private void printJson(ServerAdmin admin, TopicView view, long waiting, Listing queues) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("topic", topic);
+        fields.put("permission", TopicOptions.permission(view));
+        fields.put("waiting", waiting);
+        fields.putAll(TopicOptions.fields(admin, view));
+        fields.remove("queues"); // the list takes the place of the number, at the end
+        fields.put("queues", queues.objects());
+        context.console().out().println(JsonText.line(fields));
+    }
+
+    private void printText(ServerAdmin admin, TopicView view, long waiting, Listing queues) {
         context.console()
                 .out()
-                .println("topic " + topic + ": " + queues.size() + " queues, " + permission + ", " + messages
-                        + " messages" + (waiting > 0 ? ", " + waiting + " more are delayed" : "")
-                        + (settings.type().equals("any") ? "" : ", takes " + settings.type() + " messages")
-                        + (settings.isCompacted() ? ", keeps the newest of each key" : "")
-                        + settings.deduplication()
+                .println("topic " + topic + ": " + queues.size() + " queues, "
+                        + (Lookups.hasSettings(admin) ? TopicOptions.permission(view) + ", " : "")
+                        + view.messages() + " messages"
+                        + (waiting > 0 ? ", " + waiting + " more are delayed" : "")
+                        + (view.type().equals("any") ? "" : ", takes " + view.type() + " messages")
+                        + (view.compacted() ? ", keeps the newest of each key" : "")
+                        + TopicOptions.deduplication(view)
                                 .map(window -> ", stores each id once within " + window)
                                 .orElse(""));
-        var table = new TextTable("BROKER", "QUEUE", "FIRST", "END", "MESSAGES");
-        queues.forEach(
-                row -> table.row(row.queue().broker(), row.queue().id(), row.first(), row.end(), row.messages()));
-        table.print(context.console().out());
-    }
-
-    private static Map<String, Object> fields(QueueExtent extent) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("broker", extent.queue().broker());
-        fields.put("queue", extent.queue().id());
-        fields.put("first", extent.first());
-        fields.put("end", extent.end());
-        fields.put("messages", extent.messages());
-        return fields;
+        queues.print(false, context.console().out());
     }
 }

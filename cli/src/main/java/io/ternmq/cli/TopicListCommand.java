@@ -1,11 +1,14 @@
 package io.ternmq.cli;
 
-import io.ternmq.cli.client.AdminConnection;
-import io.ternmq.cli.client.TopicAdminClient;
+import io.ternmq.admin.TopicView;
 import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.Listing;
 import io.ternmq.cli.terminal.Listing.Column;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -34,20 +37,24 @@ final class TopicListCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() {
-        try (AdminConnection adminConnection = server.open(context)) {
-            var topicAdminClient = new TopicAdminClient(adminConnection);
+    public Integer call() throws IOException {
+        return server.administer(context, admin -> {
+            Map<String, TopicView> topics = new TreeMap<>();
+            Map<String, Integer> queueCounts = new HashMap<>();
+            for (String broker : admin.shards()) { // retry and dead-letter topics need not exist in every shard
+                for (TopicView topic : Lookups.topics(admin.shard(broker), all)) {
+                    topics.putIfAbsent(topic.name(), topic);
+                    queueCounts.merge(topic.name(), topic.partitions(), Integer::sum);
+                }
+            }
             var listing = new Listing(
                     new Column("TOPIC", "topic"),
                     new Column("QUEUES", "queues"),
                     new Column("PERMISSION", "permission"));
-            for (String name : all ? topicAdminClient.allNames() : topicAdminClient.names()) {
-                topicAdminClient
-                        .find(name)
-                        .ifPresent(route -> listing.row(name, route.readable().size(), PermissionText.of(route)));
-            }
+            topics.forEach((name, topic) ->
+                    listing.row(name, queueCounts.getOrDefault(name, 0), TopicOptions.permission(topic)));
             listing.print(common.json(), context.console().out());
-        }
-        return ExitStatus.OK;
+            return ExitStatus.OK;
+        });
     }
 }

@@ -1,27 +1,38 @@
 package io.ternmq.cli;
 
-import io.ternmq.cli.client.TopicSettings;
-import io.ternmq.cli.client.TopicType;
+import io.ternmq.admin.AdminAreas;
+import io.ternmq.admin.ServerAdmin;
+import io.ternmq.admin.TopicAdmin;
+import io.ternmq.admin.TopicView;
 import io.ternmq.cli.terminal.Ranges;
 import io.ternmq.cli.terminal.UsageException;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The topic settings as options; omitted ones keep their values. */
+/** The topic settings as options; omitted ones keep their values. A database has only the number of queues. */
 final class TopicOptions {
 
     private static final int QUEUES_MAX = 65_535;
-    private static final String ANY = "any";
+    private static final int QUEUES = 4;
+    private static final int DATABASE_QUEUES_MAX = 1_024;
+    private static final int DATABASE_QUEUES = 8;
+    private static final List<String> TYPES = List.of("normal", "fifo", "delay", "transaction", "priority", "any");
+    private static final String READ_WRITE = "read-write";
+    private static final String READ_ONLY = "read-only";
+    private static final String WRITE_ONLY = "write-only";
+    private static final String DEDUPLICATION = "deduplication.window";
     private static final String OFF = "off";
 
-    @Option(names = "--queues", paramLabel = "N", description = "number of queues on each broker (4 for a new topic)")
+    @Option(
+            names = "--queues",
+            paramLabel = "N",
+            description = "number of queues on each broker (for a new topic 4, in a database 8)")
     private @Nullable Integer queueCount;
 
     @Option(
@@ -48,44 +59,60 @@ final class TopicOptions {
     private @Nullable String deduplicate;
 
     /** @throws UsageException if an option is invalid */
-    UnaryOperator<TopicSettings> change() {
-        List<UnaryOperator<TopicSettings>> changes = new ArrayList<>();
+    TopicAdmin.Change change(ServerOptions server) {
         if (queueCount != null) {
-            int count = Ranges.check("--queues", queueCount, 1, QUEUES_MAX);
-            changes.add(settings -> settings.withQueues(count));
+            Ranges.check("--queues", queueCount, 1, server.isDatabase() ? DATABASE_QUEUES_MAX : QUEUES_MAX);
         }
-        if (type != null) {
-            Optional<TopicType> declared = declared(type);
-            changes.add(settings -> settings.withType(declared));
-        }
-        if (permission != null) {
-            int bits = PermissionText.parse("--permission", permission);
-            changes.add(settings -> settings.withPermission(bits));
-        }
-        if (cleanup != null) {
-            boolean compacted = isCompaction(cleanup);
-            changes.add(settings -> settings.withCompaction(compacted));
-        }
-        if (deduplicate != null) {
-            String window = deduplicate.equalsIgnoreCase(OFF) ? "" : deduplicate;
-            changes.add(settings -> settings.withDeduplication(window));
-        }
-        return settings -> {
-            TopicSettings changed = settings;
-            for (UnaryOperator<TopicSettings> change : changes) {
-                changed = change.apply(changed);
-            }
-            return changed;
-        };
+        Optional<String> access = given(server, "--permission", permission).map(TopicOptions::checkedPermission);
+        return new TopicAdmin.Change(
+                queueCount,
+                given(server, "--type", type).map(TopicOptions::checkedType).orElse(null),
+                given(server, "--cleanup", cleanup)
+                        .map(TopicOptions::isCompaction)
+                        .orElse(null),
+                access.map(text -> !text.equals(WRITE_ONLY)).orElse(null),
+                access.map(text -> !text.equals(READ_ONLY)).orElse(null),
+                given(server, "--deduplicate", deduplicate)
+                        .map(window -> Map.of(DEDUPLICATION, window.equalsIgnoreCase(OFF) ? "" : window))
+                        .orElse(null));
     }
 
-    private static Optional<TopicType> declared(String text) {
-        Optional<TopicType> type = TopicType.parse(text);
-        if (type.isEmpty() && !text.equalsIgnoreCase(ANY)) {
+    /** Returns the change with the default number of queues, unless it has a number. */
+    static TopicAdmin.Change forNewTopic(TopicAdmin.Change change, ServerOptions server) {
+        int queues = Objects.requireNonNullElse(change.partitions(), server.isDatabase() ? DATABASE_QUEUES : QUEUES);
+        return new TopicAdmin.Change(
+                queues, change.type(), change.compacted(), change.readable(), change.writable(), change.attributes());
+    }
+
+    /** Applies a change to an existing topic, unless no option was given. */
+    static TopicView update(AdminAreas admin, TopicView before, TopicAdmin.Change change) {
+        return change.equals(new TopicAdmin.Change(null, null, null, null, null, null))
+                ? before
+                : admin.topics().update(before.name(), change);
+    }
+
+    private static Optional<String> given(ServerOptions server, String option, @Nullable String value) {
+        if (value != null) {
+            server.requireServerFor(option + " " + value);
+        }
+        return Optional.ofNullable(value);
+    }
+
+    private static String checkedType(String text) {
+        if (!TYPES.contains(text.toLowerCase(Locale.ROOT))) {
             throw new UsageException(
                     "--type: '" + text + "' (expected: normal, fifo, delay, transaction, priority or any)");
         }
-        return type;
+        return text;
+    }
+
+    private static String checkedPermission(String text) {
+        String permission = text.toLowerCase(Locale.ROOT);
+        if (!List.of(READ_WRITE, READ_ONLY, WRITE_ONLY).contains(permission)) {
+            throw new UsageException("--permission: '" + text + "' (expected: " + READ_WRITE + ", " + READ_ONLY + " or "
+                    + WRITE_ONLY + ")");
+        }
+        return permission;
     }
 
     private static boolean isCompaction(String text) {
@@ -101,14 +128,27 @@ final class TopicOptions {
         return Optional.ofNullable(type).map(text -> text.toLowerCase(Locale.ROOT));
     }
 
+    static String permission(TopicView topic) {
+        if (topic.readable()) {
+            return topic.writable() ? READ_WRITE : READ_ONLY;
+        }
+        return topic.writable() ? WRITE_ONLY : "none";
+    }
+
+    static Optional<String> deduplication(TopicView topic) {
+        return Optional.ofNullable(topic.attributes().get(DEDUPLICATION));
+    }
+
     /** Returns the settings keyed by their JSON names, which are also the option names. */
-    static Map<String, Object> fields(TopicSettings settings) {
+    static Map<String, Object> fields(ServerAdmin admin, TopicView topic) {
         Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("queues", settings.readQueues());
-        fields.put("type", settings.type());
-        fields.put("permission", PermissionText.of(settings.permission()));
-        fields.put("cleanup", settings.isCompacted() ? "compaction" : "delete");
-        fields.put("deduplicate", settings.deduplication().orElse(OFF));
+        fields.put("queues", topic.partitions());
+        if (Lookups.hasSettings(admin)) {
+            fields.put("type", topic.type());
+            fields.put("permission", permission(topic));
+            fields.put("cleanup", topic.compacted() ? "compaction" : "delete");
+            fields.put("deduplicate", deduplication(topic).orElse(OFF));
+        }
         return fields;
     }
 }

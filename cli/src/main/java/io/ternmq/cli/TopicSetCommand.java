@@ -1,15 +1,14 @@
 package io.ternmq.cli;
 
-import io.ternmq.cli.client.AdminConnection;
-import io.ternmq.cli.client.TopicAdminClient;
-import io.ternmq.cli.client.TopicSettings;
+import io.ternmq.admin.TopicAdmin;
+import io.ternmq.admin.TopicView;
 import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.client.json.JsonText;
+import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.function.UnaryOperator;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -49,19 +48,16 @@ final class TopicSetCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() {
+    public Integer call() throws IOException {
         NameArguments.checkTopic(topic);
-        UnaryOperator<TopicSettings> change = options.change();
-        try (AdminConnection adminConnection = server.open(context)) {
-            TopicAdminClient topicAdminClient = new TopicAdminClient(adminConnection);
-            TopicSettings before = topicAdminClient.settings(topic).orElseThrow(() -> topicAdminClient.missing(topic));
-            TopicSettings after = change.apply(before);
-            if (!after.equals(before)) {
-                topicAdminClient.put(topic, before, after);
-            }
-            print(TopicOptions.fields(before), TopicOptions.fields(after));
-        }
-        return ExitStatus.OK;
+        TopicAdmin.Change change = options.change(server);
+        return server.administer(context, admin -> {
+            TopicView before = Lookups.topic(admin, topic);
+            print(
+                    TopicOptions.fields(admin, before),
+                    TopicOptions.fields(admin, TopicOptions.update(admin, before, change)));
+            return ExitStatus.OK;
+        });
     }
 
     private void print(Map<String, Object> before, Map<String, Object> after) {

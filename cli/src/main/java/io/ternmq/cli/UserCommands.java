@@ -1,8 +1,11 @@
 package io.ternmq.cli;
 
 import io.ternmq.Credentials;
-import io.ternmq.cli.client.AccountAdminClient;
-import io.ternmq.cli.client.AdminConnection;
+import io.ternmq.admin.AccountAdmin;
+import io.ternmq.admin.AccountChange;
+import io.ternmq.admin.AccountView;
+import io.ternmq.admin.Grant;
+import io.ternmq.admin.Role;
 import io.ternmq.cli.client.CredentialsFile;
 import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.Console;
@@ -11,7 +14,6 @@ import io.ternmq.cli.terminal.Listing;
 import io.ternmq.cli.terminal.Listing.Column;
 import io.ternmq.cli.terminal.UsageException;
 import io.ternmq.cli.text.TextFile;
-import io.ternmq.client.json.JsonObject;
 import io.ternmq.client.json.JsonText;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,6 +23,7 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -57,7 +60,7 @@ final class UserCommands {
                 "With --json it prints an array of objects: " + FIELDS
             },
             footer = {"", "Example:", "  tern user list"})
-    int list(@Mixin ServerOptions server, @Mixin CommonOptions common) {
+    int list(@Mixin ServerOptions server, @Mixin CommonOptions common) throws IOException {
         var listing = new Listing(
                 new Column("USER", "user"),
                 new Column("ROLE", "role"),
@@ -65,19 +68,19 @@ final class UserCommands {
                 new Column("PASSWORD", "hasPassword"),
                 new Column("SECRET", "hasSecret"),
                 new Column("GRANTS", "grants"));
-        try (AdminConnection adminConnection = server.open(context)) {
-            for (JsonObject user : new AccountAdminClient(adminConnection).users("list", "", Map.of())) {
+        return server.administer(context, admin -> {
+            for (AccountView user : admin.accounts().list()) {
                 listing.row(
-                        user.text("name", ""),
-                        user.text("role", ""),
-                        Boolean.parseBoolean(user.text("enabled", "false")),
-                        Boolean.parseBoolean(user.text("hasPassword", "false")),
-                        Boolean.parseBoolean(user.text("hasSecret", "false")),
-                        common.json() ? user.texts("grants") : String.join(" ", user.texts("grants")));
+                        user.name(),
+                        user.role().label(),
+                        user.enabled(),
+                        user.hasPassword(),
+                        user.hasSecret(),
+                        common.json() ? grants(user) : String.join(" ", grants(user)));
             }
-        }
-        listing.print(common.json(), context.console().out());
-        return ExitStatus.OK;
+            listing.print(common.json(), context.console().out());
+            return ExitStatus.OK;
+        });
     }
 
     @Command(
@@ -112,7 +115,8 @@ final class UserCommands {
                             description =
                                     "write the name and secret to this file, for --credentials, instead of printing the secret")
                     @Nullable
-                    Path save) {
+                    Path save)
+            throws IOException {
         Map<String, String> fields = options.fields(context.console());
         boolean isGenerated = !fields.containsKey("secret") && !fields.containsKey("password");
         if (isGenerated) {
@@ -125,21 +129,18 @@ final class UserCommands {
         if (save != null && Files.exists(save)) {
             throw new UsageException("--save: " + save + " (expected: a file that does not exist yet)");
         }
-        Map<String, Object> created;
-        try (AdminConnection adminConnection = server.open(context)) {
-            created = fields(new AccountAdminClient(adminConnection)
-                    .users("create", name, fields)
-                    .get(0));
-        }
-        boolean isSaved = save != null && secret != null && save(save, new Credentials(name, secret));
-        if (isGenerated && !isSaved && secret != null) {
-            created.put("secret", secret);
-        }
-        print(common, created, "user " + name + " is created, role " + created.get("role"));
-        if (!common.json() && created.containsKey("secret")) {
-            context.console().out().println("secret  " + secret + "  (it is not shown again)");
-        }
-        return ExitStatus.OK;
+        return server.administer(context, admin -> {
+            Map<String, Object> created = fields(admin.accounts().put(name, change(fields), AccountAdmin.Mode.CREATE));
+            boolean isSaved = save != null && secret != null && save(save, new Credentials(name, secret));
+            if (isGenerated && !isSaved && secret != null) {
+                created.put("secret", secret);
+            }
+            print(common, created, "user " + name + " is created, role " + created.get("role"));
+            if (!common.json() && created.containsKey("secret")) {
+                context.console().out().println("secret  " + secret + "  (it is not shown again)");
+            }
+            return ExitStatus.OK;
+        });
     }
 
     private static String randomSecret() {
@@ -176,21 +177,20 @@ final class UserCommands {
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
             @Parameters(paramLabel = "USER", description = "user name") String name,
-            @Mixin UserOptions options) {
+            @Mixin UserOptions options)
+            throws IOException {
         Map<String, String> fields = options.fields(context.console());
         if (fields.isEmpty()) {
             throw new UsageException(
                     "nothing to change (expected: --role, --enabled, --secret-file or --password-file)");
         }
-        try (AdminConnection adminConnection = server.open(context)) {
+        return server.administer(context, admin -> {
             print(
                     common,
-                    fields(new AccountAdminClient(adminConnection)
-                            .users("change", name, fields)
-                            .get(0)),
+                    fields(admin.accounts().put(name, change(fields), AccountAdmin.Mode.CHANGE)),
                     "user " + name + " is changed");
-        }
-        return ExitStatus.OK;
+            return ExitStatus.OK;
+        });
     }
 
     @Command(
@@ -204,16 +204,12 @@ final class UserCommands {
     int delete(
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
-            @Parameters(paramLabel = "USER", description = "user name") String name) {
-        try (AdminConnection adminConnection = server.open(context)) {
-            print(
-                    common,
-                    fields(new AccountAdminClient(adminConnection)
-                            .users("delete", name, Map.of())
-                            .get(0)),
-                    "user " + name + " is deleted");
-        }
-        return ExitStatus.OK;
+            @Parameters(paramLabel = "USER", description = "user name") String name)
+            throws IOException {
+        return server.administer(context, admin -> {
+            print(common, fields(admin.accounts().delete(name)), "user " + name + " is deleted");
+            return ExitStatus.OK;
+        });
     }
 
     @Command(
@@ -232,15 +228,18 @@ final class UserCommands {
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
             @Parameters(paramLabel = "FILE", description = "RocketMQ's plain_acl.yml") Path file,
-            @Option(names = "--dry-run", description = "only show what would be imported") boolean isTrial) {
+            @Option(names = "--dry-run", description = "only show what would be imported") boolean isTrial)
+            throws IOException {
         PlainAcl found = PlainAcl.read(file);
         found.warnings().forEach(warning -> context.console().err().println("not imported: " + warning));
-        if (!isTrial) {
-            try (AdminConnection adminConnection = server.open(context)) {
-                var accountAdminClient = new AccountAdminClient(adminConnection);
-                found.users().forEach(user -> accountAdminClient.users("put", user.name(), user.fields()));
-            }
-        }
+        int status = isTrial
+                ? ExitStatus.OK
+                : server.administer(context, admin -> {
+                    found.users()
+                            .forEach(user ->
+                                    admin.accounts().put(user.name(), change(user.fields()), AccountAdmin.Mode.PUT));
+                    return ExitStatus.OK;
+                });
         var listing =
                 new Listing(new Column("USER", "user"), new Column("ROLE", "role"), new Column("GRANTS", "grants"));
         found.users()
@@ -249,22 +248,43 @@ final class UserCommands {
                         user.fields().getOrDefault("role", ""),
                         user.fields().getOrDefault("grants", "")));
         listing.print(common.json(), context.console().out());
-        return ExitStatus.OK;
+        return status;
     }
 
     private void print(CommonOptions common, Map<String, Object> user, String text) {
         context.console().out().println(common.json() ? JsonText.line(user) : text);
     }
 
-    static Map<String, Object> fields(JsonObject user) {
+    static Map<String, Object> fields(AccountView user) {
         Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("user", user.text("name", ""));
-        fields.put("role", user.text("role", ""));
-        for (String flag : List.of("enabled", "hasPassword", "hasSecret")) {
-            fields.put(flag, Boolean.parseBoolean(user.text(flag, "false")));
-        }
-        fields.put("grants", user.texts("grants"));
+        fields.put("user", user.name());
+        fields.put("role", user.role().label());
+        fields.put("enabled", user.enabled());
+        fields.put("hasPassword", user.hasPassword());
+        fields.put("hasSecret", user.hasSecret());
+        fields.put("grants", grants(user));
         return fields;
+    }
+
+    static List<String> grants(AccountView user) {
+        return user.grants().stream().map(Grant::toString).toList();
+    }
+
+    private static AccountChange change(Map<String, String> fields) {
+        String role = fields.get("role");
+        String enabled = fields.get("enabled");
+        String grants = fields.get("grants");
+        return new AccountChange(
+                role == null ? null : Role.parse(role),
+                enabled == null ? null : Boolean.valueOf(enabled),
+                fields.get("password"),
+                fields.get("secret"),
+                grants == null
+                        ? null
+                        : Stream.of(grants.split(" ", -1))
+                                .filter(text -> !text.isEmpty())
+                                .map(Grant::parse)
+                                .toList());
     }
 
     /**

@@ -42,7 +42,6 @@ class MessageFormatTest {
 
     private static MessageDetails message(byte[] body) {
         Map<String, String> properties = Map.of("UNIQ_KEY", "ID", "TAGS", "paid", "KEYS", "42 43");
-        return new MessageDetails(
-                "T", 3, 7, "00", 1_000, 2_000, 1, properties, body, new MessageDetails.Raw(0, 0, body));
+        return new MessageDetails("T", 3, 7, "00", 1_000, 2_000, 1, properties, body);
     }
 }

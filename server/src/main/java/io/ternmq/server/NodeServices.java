@@ -3,7 +3,6 @@ package io.ternmq.server;
 import io.ternmq.alert.AlertOperations;
 import io.ternmq.alert.Alerts;
 import io.ternmq.broker.admin.AdminExecutor;
-import io.ternmq.broker.schedule.ScheduleRequests;
 import io.ternmq.broker.schedule.ScheduleService;
 import io.ternmq.cluster.config.ShardSpec;
 import io.ternmq.http.metrics.ProcessMetrics;
@@ -44,9 +43,7 @@ final class NodeServices implements AutoCloseable {
 
     /** Starts the schedules and the alert evaluation, which the metadata shard runs for all shards. */
     void startBackgroundWork(LocalShard metadata) {
-        ScheduleService schedules = metadata.service(ScheduleService.class);
-        metadata.broker().genericRequests().register(ScheduleRequests.SUBJECT, new ScheduleRequests(schedules));
-        schedules.start();
+        metadata.service(ScheduleService.class).start();
         Alerts alerts = metadata.service(Alerts.class);
         metadata.service(AdminExecutor.class)
                 .schedulePeriodic(Alerts.EVERY_MS, unused -> alerts.evaluate(admin.as(AdminCaller.OWNER)));

@@ -94,7 +94,7 @@ final class ShardServer implements AutoCloseable {
         closers.push(listeners::close);
         local = runtime.node().lead(plan.number(), broker, listeners.identity());
         closers.push(local::close);
-        remoting = RemotingServer.start(listeners, local);
+        remoting = RemotingServer.start(listeners, local, runtime.services().admin());
         closers.push(remoting::close);
         NodeAdmin admin = runtime.services().admin();
         AdminExecutor adminExecutor = local.service(AdminExecutor.class);

@@ -153,7 +153,7 @@ class ArchitectureTest {
             .whereLayer("console")
             .mayOnlyAccessLayers("http")
             .whereLayer("cli")
-            .mayOnlyAccessLayers("admin", "client", "jdbc", "engine", "api", "protocol", "broker")
+            .mayOnlyAccessLayers("admin", "client", "jdbc", "engine", "api", "protocol")
             .whereLayer("server")
             .mayOnlyAccessLayers(
                     "cli",

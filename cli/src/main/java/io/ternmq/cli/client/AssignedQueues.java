@@ -6,7 +6,6 @@ import io.ternmq.Filter;
 import io.ternmq.Partition;
 import io.ternmq.StartAt;
 import io.ternmq.client.member.ClientRegistration;
-import io.ternmq.client.route.TopicRoute;
 import io.ternmq.engine.MemberOptions;
 import io.ternmq.engine.OffsetRange;
 import java.util.ArrayList;
@@ -24,10 +23,9 @@ final class AssignedQueues {
 
     private final AllocationStrategy strategy = AllocationStrategies.average();
     private final Map<Partition, QueueProgress> progressByQueue = new TreeMap<>();
-    private final AdminConnection adminConnection;
+    private final CliConnection connection;
     private final MemberOptions options;
     private final String topic;
-    private final TopicAdminClient topicAdminClient;
     /**
      * The queues that existed when this member joined. Newer queues are read from the beginning, so that no message is
      * skipped.
@@ -38,11 +36,10 @@ final class AssignedQueues {
     private boolean topicExists;
 
     /** @param topic the subscribed topic, as opposed to the retry topic */
-    AssignedQueues(AdminConnection adminConnection, MemberOptions options, String topic) {
-        this.adminConnection = adminConnection;
+    AssignedQueues(CliConnection connection, MemberOptions options, String topic) {
+        this.connection = connection;
         this.options = options;
         this.topic = topic;
-        this.topicAdminClient = new TopicAdminClient(adminConnection);
     }
 
     Collection<QueueProgress> all() {
@@ -69,10 +66,7 @@ final class AssignedQueues {
     List<QueueProgress> rebalance(String clientId, ClientRegistration.Membership membership) {
         Map<Partition, Filter> assigned = new TreeMap<>();
         for (Map.Entry<String, Filter> wanted : options.topics().entrySet()) {
-            List<Partition> queues = topicAdminClient
-                    .find(wanted.getKey())
-                    .map(TopicRoute::readable)
-                    .orElse(List.of());
+            List<Partition> queues = connection.readableQueues(wanted.getKey());
             if (wanted.getKey().equals(topic)) {
                 topicExists = !queues.isEmpty();
                 if (!hasBegun) {
@@ -90,11 +84,11 @@ final class AssignedQueues {
     }
 
     private QueueProgress begin(Partition queue, Filter filter) {
-        OptionalLong committed = adminConnection.await(adminConnection.offsets().committed(options.group(), queue));
+        OptionalLong committed = connection.await(connection.offsets().committed(options.group(), queue));
         if (committed.isPresent()) {
             return new QueueProgress(queue, filter, committed.getAsLong(), committed.getAsLong());
         }
-        OffsetRange range = adminConnection.await(adminConnection.offsets().range(queue));
+        OffsetRange range = connection.await(connection.offsets().range(queue));
         boolean fromEnd = options.start() == StartAt.LATEST && initialQueues.contains(queue);
         return new QueueProgress(queue, filter, fromEnd ? range.end() : range.begin(), -1);
     }
@@ -107,7 +101,7 @@ final class AssignedQueues {
                 offsets.put(progress.queue(), progress.offsetToCommit());
             }
         }
-        adminConnection.await(adminConnection.offsets().commit(options.group(), offsets));
+        connection.await(connection.offsets().commit(options.group(), offsets));
         for (QueueProgress progress : queues) {
             Long offset = offsets.get(progress.queue());
             if (offset != null) {

@@ -52,7 +52,7 @@ public final class CliConsumer implements QueueAccess.Member {
 
     private final BlockingQueue<Runnable> events = new LinkedBlockingQueue<>();
     private final Queue<Delivery> ready = new ArrayDeque<>();
-    private final AdminConnection adminConnection;
+    private final CliConnection connection;
     private final MemberOptions options;
     private final String topic;
     private final ClientRegistration clientRegistration;
@@ -80,27 +80,26 @@ public final class CliConsumer implements QueueAccess.Member {
     }
 
     /**
-     * @param adminConnection owned by this consumer and closed with it
+     * @param connection owned by this consumer and closed with it
      * @param notices receives a line when an operation fails and is retried
      */
-    public CliConsumer(AdminConnection adminConnection, Subscription subscription, Consumer<String> notices) {
-        this.adminConnection = adminConnection;
+    public CliConsumer(CliConnection connection, Subscription subscription, Consumer<String> notices) {
+        this.connection = connection;
         this.options = subscription.memberOptions();
         this.topic = subscription.topic();
-        this.clock = adminConnection.options().clock();
+        this.clock = connection.options().clock();
         this.notices = notices;
-        this.outageReporter =
-                new OutageReporter(notices, adminConnection.options().nanoClock());
+        this.outageReporter = new OutageReporter(notices, connection.options().nanoClock());
         String clientId = "tern@" + ProcessHandle.current().pid() + "#"
                 + Long.toHexString(ThreadLocalRandom.current().nextLong());
         this.clientRegistration = new ClientRegistration(new ClientRegistration.Parts(
                 clientId,
-                adminConnection.connections(),
-                adminConnection.routes(),
+                connection.connections(),
+                connection.routes(),
                 clock,
-                adminConnection.options().timeoutMs()));
-        this.assigned = new AssignedQueues(adminConnection, options, topic);
-        adminConnection.connections().on(RequestCode.RESET_CONSUMER_CLIENT_OFFSET, this::onResetRequest);
+                connection.options().timeoutMs()));
+        this.assigned = new AssignedQueues(connection, options, topic);
+        connection.connections().on(RequestCode.RESET_CONSUMER_CLIENT_OFFSET, this::onResetRequest);
     }
 
     @Override
@@ -114,12 +113,12 @@ public final class CliConsumer implements QueueAccess.Member {
     /** Returns false if the topic does not exist and auto-creation is disabled. */
     private boolean tryJoin() {
         rebalanceAtMs = clock.time() + RETRY_AFTER_MS;
-        adminConnection.routes().invalidate(topic);
-        TopicRoute route = adminConnection.await(adminConnection.routes().route(topic));
+        connection.routes().invalidate(topic);
+        TopicRoute route = connection.await(connection.routes().route(topic));
         if (route.brokers().isEmpty() && !canAutoCreate()) {
             return false;
         }
-        membership = adminConnection.await(clientRegistration.join(options, () -> events.add(() -> rebalanceAtMs = 0)));
+        membership = connection.await(clientRegistration.join(options, () -> events.add(() -> rebalanceAtMs = 0)));
         rebalance();
         return true;
     }
@@ -127,9 +126,7 @@ public final class CliConsumer implements QueueAccess.Member {
     /** Returns whether the topic's first message would create it. */
     private boolean canAutoCreate() {
         try {
-            return !adminConnection
-                    .await(adminConnection.routes().writable(topic))
-                    .isEmpty();
+            return !connection.await(connection.routes().writable(topic)).isEmpty();
         } catch (InvalidRequestException noAutoCreate) {
             return false;
         }
@@ -188,9 +185,9 @@ public final class CliConsumer implements QueueAccess.Member {
         attempt("commit", () -> assigned.commit(assigned.all()));
         ClientRegistration.Membership joined = membership;
         if (joined != null) {
-            attempt("leave", () -> adminConnection.await(joined.leave()));
+            attempt("leave", () -> connection.await(joined.leave()));
         }
-        adminConnection.close();
+        connection.close();
     }
 
     private void tick(long nowMs) {
@@ -230,7 +227,7 @@ public final class CliConsumer implements QueueAccess.Member {
         Object ticket = progress.beginPull();
         var request = new ReadRequest(
                 options.group(), progress.queue(), progress.pullOffset(), progress.filter(), PULL_COUNT_MAX, WAIT);
-        var unused = adminConnection
+        var unused = connection
                 .read(request)
                 .whenComplete((found, failure) -> events.add(() -> onPullResult(progress, ticket, found, failure)));
     }

@@ -1,6 +1,7 @@
 package io.ternmq.cli.client;
 
 import io.netty.buffer.ByteBuf;
+import io.ternmq.admin.MessageView;
 import io.ternmq.client.message.Bodies;
 import io.ternmq.client.message.RecordReader;
 import io.ternmq.protocol.message.MessageRecord;
@@ -20,7 +21,6 @@ import java.util.Optional;
  * @param reconsumeTimes the number of failed deliveries
  * @param properties all user and system properties
  * @param body the body, decompressed if the codec is available
- * @param stored the raw form, for resending it unchanged
  */
 @SuppressWarnings("ArrayRecordComponent") // messages are shown, never compared
 public record MessageDetails(
@@ -32,28 +32,29 @@ public record MessageDetails(
         long storedMs,
         int reconsumeTimes,
         Map<String, String> properties,
-        byte[] body,
-        Raw stored) {
-
-    /**
-     * A message's flags and body as stored, possibly compressed.
-     *
-     * @param flag the application-defined flag
-     * @param sysFlag RocketMQ's system flags, including the compression bits
-     */
-    @SuppressWarnings("ArrayRecordComponent") // sent again, never compared
-    public record Raw(int flag, int sysFlag, byte[] body) {}
+        byte[] body) {
+    public static MessageDetails of(MessageView message) {
+        return new MessageDetails(
+                message.topic(),
+                message.partition(),
+                message.offset(),
+                message.offsetId(),
+                message.sent().toEpochMilli(),
+                message.stored().toEpochMilli(),
+                message.attempts(),
+                message.properties(),
+                message.body());
+    }
 
     /** Decodes the messages in a response body. */
     static List<MessageDetails> read(String topic, ByteBuf body) {
-        return RecordReader.each(topic, body, MessageDetails::of);
+        return RecordReader.each(topic, body, MessageDetails::copy);
     }
 
     /** Copies a validated record. */
-    static MessageDetails of(MessageRecord record) {
+    private static MessageDetails copy(MessageRecord record) {
         Map<String, String> properties = new LinkedHashMap<>();
         record.forEachProperty(properties::put);
-        var raw = new Raw(record.flag(), record.sysFlag(), record.body());
         return new MessageDetails(
                 record.topic(),
                 record.queueId(),
@@ -63,18 +64,12 @@ public record MessageDetails(
                 record.storeTimestamp(),
                 record.reconsumeTimes(),
                 properties,
-                Bodies.decompress(raw.body(), raw.sysFlag()),
-                raw);
+                Bodies.decompress(record.body(), record.sysFlag()));
     }
 
     /** Returns the producer-assigned unique key, or the offset id if there is none. */
     public String id() {
         return properties.getOrDefault(PropertyNames.UNIQUE_KEY, offsetId);
-    }
-
-    /** Returns the position in the broker's log, which is never reused. */
-    public long position() {
-        return OffsetMessageId.decode(offsetId).position();
     }
 
     /** Returns the tag, or an empty string. */

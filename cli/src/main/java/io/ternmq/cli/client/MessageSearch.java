@@ -14,10 +14,10 @@ import java.util.concurrent.CompletableFuture;
 /** Looks messages up by key or id. Thread-safe. */
 public final class MessageSearch {
 
-    private final AdminConnection adminConnection;
+    private final CliConnection connection;
 
-    public MessageSearch(AdminConnection adminConnection) {
-        this.adminConnection = adminConnection;
+    public MessageSearch(CliConnection connection) {
+        this.connection = connection;
     }
 
     /**
@@ -41,7 +41,7 @@ public final class MessageSearch {
 
     /** Finds a message on one broker by its producer-assigned id. */
     CompletableFuture<Optional<MessageDetails>> byUniqueKey(Partition queue, String id) {
-        ServerConnection broker = adminConnection.routes().connection(queue.broker());
+        ServerConnection broker = connection.routes().connection(queue.broker());
         return queryBroker(broker, queue.topic(), id, 1, true)
                 .thenApply(found -> found.stream()
                         .filter(message -> message.id().equals(id))
@@ -50,8 +50,8 @@ public final class MessageSearch {
 
     private List<MessageDetails> query(String topic, String key, int countMax, boolean unique) {
         List<MessageDetails> messages = new ArrayList<>();
-        for (ServerConnection broker : adminConnection.brokersOf(topic)) {
-            messages.addAll(adminConnection.await(queryBroker(broker, topic, key, countMax, unique)));
+        for (ServerConnection broker : connection.brokersOf(topic)) {
+            messages.addAll(connection.await(queryBroker(broker, topic, key, countMax, unique)));
         }
         return messages;
     }
@@ -59,7 +59,7 @@ public final class MessageSearch {
     private CompletableFuture<List<MessageDetails>> queryBroker(
             ServerConnection broker, String topic, String key, int countMax, boolean unique) {
         String what = "search topic " + topic;
-        return adminConnection
+        return connection
                 .call(RequestCode.QUERY_MESSAGE, what)
                 .field("topic", topic)
                 .field("key", key)
@@ -75,15 +75,15 @@ public final class MessageSearch {
     }
 
     /** Finds a message by the log position in its offset id. */
-    Optional<MessageDetails> byOffsetId(String topic, String id) {
+    private Optional<MessageDetails> byOffsetId(String topic, String id) {
         OffsetMessageId offsetId;
         try {
             offsetId = OffsetMessageId.decode(id);
         } catch (IllegalArgumentException otherForm) {
             return Optional.empty();
         }
-        for (ServerConnection broker : adminConnection.brokersOf(topic)) {
-            CompletableFuture<List<MessageDetails>> found = adminConnection
+        for (ServerConnection broker : connection.brokersOf(topic)) {
+            CompletableFuture<List<MessageDetails>> found = connection
                     .call(RequestCode.VIEW_MESSAGE_BY_ID, "find message " + id)
                     .field("topic", topic)
                     .field("offset", offsetId.position())
@@ -92,7 +92,7 @@ public final class MessageSearch {
                             response -> response.code() == ResponseCode.SUCCESS
                                     ? MessageDetails.read(topic, response.body())
                                     : List.of());
-            Optional<MessageDetails> message = adminConnection.await(found).stream()
+            Optional<MessageDetails> message = connection.await(found).stream()
                     .filter(one -> one.offsetId().equalsIgnoreCase(id))
                     .findFirst();
             if (message.isPresent()) {

@@ -25,31 +25,27 @@ public final class MessageSender {
     /** The command line sends bodies unchanged. */
     private static final int NEVER_COMPRESSED = Integer.MAX_VALUE;
 
-    private final AdminConnection adminConnection;
+    private final CliConnection connection;
     private final SendClient sendClient;
     private final List<Partition> queues;
     private final MessageIds ids;
     private final AtomicInteger turn = new AtomicInteger();
 
     /** @throws io.ternmq.TernMQException if the topic does not exist and cannot be auto-created, or is not writable */
-    public MessageSender(AdminConnection adminConnection, String topic) {
-        this.adminConnection = adminConnection;
+    public MessageSender(CliConnection connection, String topic) {
+        this.connection = connection;
         this.sendClient = new SendClient(
-                new SendContext(GROUP, adminConnection.options().timeoutMs(), adminConnection.routes()),
+                new SendContext(GROUP, connection.options().timeoutMs(), connection.routes()),
                 new Bodies(NEVER_COMPRESSED),
-                adminConnection.options().clock());
-        this.queues = adminConnection.await(adminConnection.routes().writable(topic));
+                connection.options().clock());
+        this.queues = connection.await(connection.routes().writable(topic));
         this.ids = new MessageIds(
-                () -> Instant.ofEpochMilli(adminConnection.options().clock().time()));
+                () -> Instant.ofEpochMilli(connection.options().clock().time()));
     }
 
     /** Sends a message and waits until it is stored. */
     public RawSendResult send(CliMessage message) {
-        return adminConnection.await(sendAsync(message));
-    }
-
-    public CompletableFuture<RawSendResult> sendAsync(CliMessage message) {
-        return send(prepare(message));
+        return connection.await(send(prepare(message)));
     }
 
     /** Assigns a queue and an id to a message, which stay the same on retries. */
@@ -63,9 +59,9 @@ public final class MessageSender {
                 id,
                 MessageProperties.format(properties),
                 message.body(),
-                message.flag(),
-                message.sysFlag(),
-                adminConnection.options().clock().time());
+                0,
+                0,
+                connection.options().clock().time());
     }
 
     public CompletableFuture<RawSendResult> send(WireMessage wireMessage) {
@@ -78,11 +74,11 @@ public final class MessageSender {
      */
     public CompletableFuture<RawSendResult> sendUnlessStored(WireMessage wireMessage) {
         Partition queue = wireMessage.partition();
-        adminConnection.routes().invalidate(queue.topic());
-        return adminConnection
+        connection.routes().invalidate(queue.topic());
+        return connection
                 .routes()
                 .writable(queue.topic())
-                .thenCompose(queues -> new MessageSearch(adminConnection).byUniqueKey(queue, wireMessage.id()))
+                .thenCompose(queues -> new MessageSearch(connection).byUniqueKey(queue, wireMessage.id()))
                 .thenCompose(found -> found.isPresent()
                         ? CompletableFuture.completedFuture(stored(found.get(), queue))
                         : send(wireMessage));

@@ -72,18 +72,18 @@ public interface QueueAccess extends AutoCloseable {
     default List<Partition> get(String topic) {
         List<Partition> queues = find(topic);
         if (queues.isEmpty()) {
-            throw missing(topic, topics());
+            throw missing("topic", topic, topics());
         }
         return queues;
     }
 
-    /** Returns the exception for an unknown topic, with a spelling suggestion from {@code known}. */
-    static InvalidRequestException missing(String topic, List<String> known) {
-        String suggestion = NearestWord.of(topic, known)
-                .map(name -> "; did you mean '" + name + "'?")
+    /** Returns the exception for an unknown topic or group, with a spelling suggestion from {@code known}. */
+    static InvalidRequestException missing(String kind, String name, List<String> known) {
+        String suggestion = NearestWord.of(name, known)
+                .map(nearest -> "; did you mean '" + nearest + "'?")
                 .orElse("");
-        return new InvalidRequestException(
-                "topic '" + topic + "' does not exist" + suggestion + " (expected: one that 'tern topic list' shows)");
+        return new InvalidRequestException(kind + " '" + name + "' does not exist" + suggestion
+                + " (expected: one that 'tern " + kind + " list' shows)");
     }
 
     /** Returns a queue's first retained offset and its end offset (exclusive). */

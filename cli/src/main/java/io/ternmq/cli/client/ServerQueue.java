@@ -3,7 +3,6 @@ package io.ternmq.cli.client;
 import io.ternmq.Health;
 import io.ternmq.Partition;
 import io.ternmq.client.offset.PullClient;
-import io.ternmq.client.route.TopicRoute;
 import io.ternmq.client.send.RawSendResult;
 import io.ternmq.client.send.WireMessage;
 import io.ternmq.engine.OffsetRange;
@@ -17,13 +16,11 @@ import java.util.function.Function;
 /** {@link QueueAccess} for a server or cluster. */
 public final class ServerQueue implements QueueAccess {
 
-    private final AdminConnection adminConnection;
-    private final TopicAdminClient topicAdminClient;
+    private final CliConnection connection;
 
-    /** @param adminConnection closed with this object */
-    public ServerQueue(AdminConnection adminConnection) {
-        this.adminConnection = adminConnection;
-        this.topicAdminClient = new TopicAdminClient(adminConnection);
+    /** @param connection closed with this object */
+    public ServerQueue(CliConnection connection) {
+        this.connection = connection;
     }
 
     private record ServerSend(MessageSender sender, WireMessage draft) implements PreparedSend {
@@ -41,57 +38,57 @@ public final class ServerQueue implements QueueAccess {
 
     @Override
     public Health health() {
-        return adminConnection.await(adminConnection.admin().health());
+        return connection.await(connection.admin().health());
     }
 
     @Override
     public List<String> topics() {
-        return topicAdminClient.names();
+        return connection.await(connection.admin().topics());
     }
 
     @Override
     public List<Partition> find(String topic) {
-        return topicAdminClient.find(topic).map(TopicRoute::readable).orElse(List.of());
+        return connection.readableQueues(topic);
     }
 
     @Override
     public OffsetRange range(Partition queue) {
-        return adminConnection.await(adminConnection.offsets().range(queue));
+        return connection.await(connection.offsets().range(queue));
     }
 
     @Override
     public long offsetAt(Partition queue, Instant time) {
-        return adminConnection.await(adminConnection.offsets().at(queue, time));
+        return connection.await(connection.offsets().at(queue, time));
     }
 
     @Override
     public PullClient.Found<MessageDetails> read(Partition queue, long offset, int countMax) {
-        return adminConnection.read(queue, offset, countMax);
+        return connection.read(queue, offset, countMax);
     }
 
     @Override
     public List<MessageDetails> byKey(String topic, String key, int countMax) {
-        return new MessageSearch(adminConnection).byKey(topic, key, countMax);
+        return new MessageSearch(connection).byKey(topic, key, countMax);
     }
 
     @Override
     public Optional<MessageDetails> byId(String topic, String id) {
-        return new MessageSearch(adminConnection).byId(topic, id);
+        return new MessageSearch(connection).byId(topic, id);
     }
 
     @Override
     public Function<CliMessage, PreparedSend> sender(String topic) {
-        MessageSender sender = new MessageSender(adminConnection, topic);
+        MessageSender sender = new MessageSender(connection, topic);
         return message -> new ServerSend(sender, sender.prepare(message));
     }
 
     @Override
     public Member member(CliConsumer.Subscription subscription, Consumer<String> notices) {
-        return new CliConsumer(adminConnection, subscription, notices);
+        return new CliConsumer(connection, subscription, notices);
     }
 
     @Override
     public void close() {
-        adminConnection.close();
+        connection.close();
     }
 }

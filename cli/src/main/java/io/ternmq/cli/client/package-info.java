@@ -1,13 +1,5 @@
-/**
- * The admin requests that the public API does not cover, and messages with all their system properties, as operators
- * need them. Everything uses the client library: its connections, routes, offsets, reads, sends and group membership.
- * <pre>
- *   commands ──► MessageSender  MessageSearch  Redriver  CliConsumer  TopicAdminClient  …
- *                     └──────────────┴──────┬──────┴──────────┴──────────────┘
- *                                     AdminConnection ──► module client
- * </pre>
- * Start at {@link io.ternmq.cli.client.AdminConnection}.
- */
+/** How {@code pub}, {@code sub} and {@code list} reach a server. They show offset ids and system properties, which the
+ * public API hides, so they use the client library's parts directly. Start at {@link io.ternmq.cli.client.QueueAccess}. */
 @NullMarked
 package io.ternmq.cli.client;
 

@@ -1,12 +1,14 @@
 package io.ternmq.cli.database;
 
 import io.ternmq.Message;
+import io.ternmq.admin.MessageView;
 import io.ternmq.cli.client.CliMessage;
 import io.ternmq.cli.client.MessageDetails;
+import io.ternmq.client.lease.RetryDelayLevels;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.protocol.message.PropertyNames;
-import io.ternmq.shard.delay.DelayLevels;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,18 +37,45 @@ final class CliMessageConverter {
                 message.storedAt().toEpochMilli(),
                 message.attempt() - 1,
                 properties,
-                message.body(),
-                new MessageDetails.Raw(0, 0, message.body()));
+                message.body());
+    }
+
+    static MessageView toView(StoredMessage message, String offsetId, int bodyBytesMax) {
+        MessageDetails details = toDetails(message);
+        Map<String, String> properties = details.properties();
+        byte[] body = message.body();
+        return new MessageView(
+                message.id(),
+                offsetId,
+                details.topic(),
+                details.queueId(),
+                message.offset(),
+                properties.get(PropertyNames.KEYS),
+                properties.get(PropertyNames.TAGS),
+                message.sentAt(),
+                message.storedAt(),
+                "",
+                details.reconsumeTimes(),
+                properties,
+                body.length,
+                body.length <= bodyBytesMax ? body : Arrays.copyOf(body, bodyBytesMax),
+                false,
+                null);
     }
 
     static Message toMessage(CliMessage outgoing) {
-        Message message = Message.to(outgoing.topic()).body(outgoing.body());
-        for (Map.Entry<String, String> each : outgoing.properties().entrySet()) {
+        return withProperties(Message.to(outgoing.topic()).body(outgoing.body()), outgoing.properties());
+    }
+
+    /** @param properties under their wire names */
+    static Message withProperties(Message original, Map<String, String> properties) {
+        Message message = original;
+        for (Map.Entry<String, String> each : properties.entrySet()) {
             String value = each.getValue();
             message = switch (each.getKey()) {
                 case PropertyNames.KEYS -> message.keys(List.of(value.split(" ", -1)));
                 case PropertyNames.TAGS -> message.tag(value);
-                case PropertyNames.DELAY_LEVEL -> message.delay(DelayLevels.delay(Integer.parseInt(value)));
+                case PropertyNames.DELAY_LEVEL -> message.delay(RetryDelayLevels.delay(Integer.parseInt(value)));
                 case PropertyNames.TIMER_DELIVER_MS -> message.deliverAt(Instant.ofEpochMilli(Long.parseLong(value)));
                 default -> message.property(each.getKey(), value);
             };

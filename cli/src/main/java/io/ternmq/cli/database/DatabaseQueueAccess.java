@@ -2,7 +2,6 @@ package io.ternmq.cli.database;
 
 import io.ternmq.Filter;
 import io.ternmq.Health;
-import io.ternmq.InvalidRequestException;
 import io.ternmq.Message;
 import io.ternmq.Partition;
 import io.ternmq.QueueSelector;
@@ -15,6 +14,7 @@ import io.ternmq.cli.client.QueueAccess;
 import io.ternmq.client.offset.PullClient;
 import io.ternmq.client.send.RawSendResult;
 import io.ternmq.engine.Engine;
+import io.ternmq.engine.EngineAdmin;
 import io.ternmq.engine.OffsetRange;
 import io.ternmq.engine.ReadRequest;
 import io.ternmq.engine.ReadResponse;
@@ -54,7 +54,7 @@ public final class DatabaseQueueAccess implements QueueAccess {
     }
 
     /** Returns the database-specific operations. */
-    public DatabaseTools tools() {
+    DatabaseTools tools() {
         return tools;
     }
 
@@ -63,8 +63,12 @@ public final class DatabaseQueueAccess implements QueueAccess {
      *
      * @throws io.ternmq.OutcomeUnknownException on timeout
      */
-    public <T> T await(CompletableFuture<T> response) {
+    <T> T await(CompletableFuture<T> response) {
         return Awaiting.get(response, timeout);
+    }
+
+    EngineAdmin admin() {
+        return engine().admin();
     }
 
     private Engine engine() {
@@ -104,7 +108,7 @@ public final class DatabaseQueueAccess implements QueueAccess {
     }
 
     /** Reads up to {@code countMax} messages in their stored form. */
-    public ReadResponse stored(Partition queue, long offset, int countMax) {
+    ReadResponse stored(Partition queue, long offset, int countMax) {
         return await(engine().read(new ReadRequest(
                 ReadRequest.TOOLS_GROUP, queue, offset, Filter.all(), countMax, Duration.ZERO)));
     }
@@ -196,11 +200,6 @@ public final class DatabaseQueueAccess implements QueueAccess {
     @Override
     public Member member(CliConsumer.Subscription subscription, Consumer<String> notices) {
         return new DatabaseMember(tools.queue(), subscription, notices, nanoClock);
-    }
-
-    public static InvalidRequestException missingGroup(String group) {
-        return new InvalidRequestException(
-                "group '" + group + "' does not exist (expected: one that 'tern group list' shows)");
     }
 
     @Override

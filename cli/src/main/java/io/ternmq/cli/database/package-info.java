@@ -1,4 +1,5 @@
-/** The commands' access to a queue in a database. Start at {@link io.ternmq.cli.database.DatabaseQueueAccess}. */
+/** A queue in a database, for the commands: its messages, and its implementation of the admin interface. Start at
+ * {@link io.ternmq.cli.database.DatabaseAdmin}. */
 @NullMarked
 package io.ternmq.cli.database;
 

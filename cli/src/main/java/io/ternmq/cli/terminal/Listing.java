@@ -28,9 +28,18 @@ public final class Listing {
         rows.add(cells);
     }
 
+    public int size() {
+        return rows.size();
+    }
+
+    /** Returns the rows as JSON objects. */
+    public List<Map<String, Object>> objects() {
+        return rows.stream().map(this::fields).toList();
+    }
+
     public void print(boolean json, PrintWriter out) {
         if (json) {
-            out.println(JsonText.line(rows.stream().map(this::fields).toList()));
+            out.println(JsonText.line(objects()));
             return;
         }
         var table = new TextTable(columns.stream().map(Column::title).toArray(String[]::new));

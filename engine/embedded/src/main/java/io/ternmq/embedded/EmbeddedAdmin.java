@@ -4,10 +4,10 @@ import io.ternmq.Health;
 import io.ternmq.Lag;
 import io.ternmq.TopicDescription;
 import io.ternmq.admin.OffsetAdmin;
+import io.ternmq.admin.PartitionOffsets;
 import io.ternmq.admin.TopicAdmin.Change;
 import io.ternmq.broker.admin.AdminExecutor;
 import io.ternmq.broker.admin.AdminService;
-import io.ternmq.broker.admin.Consumption;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.request.Client;
 import io.ternmq.engine.EngineAdmin;
@@ -156,8 +156,7 @@ final class EmbeddedAdmin implements EngineAdmin, AutoCloseable {
         return execute(adminService -> {
             Lag sum = Lag.NONE;
             if (adminService.groups().exists(group)) {
-                for (Consumption.PartitionOffsets partition :
-                        adminService.consumption().of(group, List.of(topic))) {
+                for (PartitionOffsets partition : adminService.consumption().of(group, List.of(topic))) {
                     Duration age = Duration.ofMillis(adminService.consumption().waitingMs(partition));
                     sum = sum.plus(new Lag(partition.lag(), age));
                 }

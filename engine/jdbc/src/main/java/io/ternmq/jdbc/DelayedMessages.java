@@ -9,7 +9,9 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /** Lists and reschedules pending delayed messages for operators. Thread-safe. */
@@ -68,6 +70,32 @@ public final class DelayedMessages {
                     }
                 }
                 return found;
+            }
+        });
+    }
+
+    /** Returns the message that a recall handle names; empty if it is no longer pending. */
+    public CompletableFuture<Optional<Delayed>> find(String handle) {
+        JdbcRecallHandle wanted = JdbcRecallHandle.parse(handle);
+        return next(Optional.empty(), Optional.of(wanted.id()), Integer.MAX_VALUE)
+                .thenApply(found -> found.stream()
+                        .filter(one -> JdbcRecallHandle.parse(one.handle()).seq() == wanted.seq())
+                        .findFirst());
+    }
+
+    /** Counts the pending messages by topic. */
+    public CompletableFuture<Map<String, Long>> counts() {
+        String select = dialect.sql("SELECT t.name, COUNT(*) FROM tern_waiting w"
+                + " JOIN tern_part p ON p.id = w.part JOIN tern_topic t ON t.id = p.topic"
+                + " WHERE w.half IS NULL AND w.due > $now GROUP BY t.name");
+        return session.submit("counting delayed messages", connection -> {
+            try (PreparedStatement statement = connection.prepareStatement(select);
+                    ResultSet rows = statement.executeQuery()) {
+                Map<String, Long> counts = new TreeMap<>();
+                while (rows.next()) {
+                    counts.put(rows.getString(1), rows.getLong(2));
+                }
+                return counts;
             }
         });
     }

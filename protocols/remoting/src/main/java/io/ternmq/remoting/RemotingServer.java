@@ -2,13 +2,14 @@ package io.ternmq.remoting;
 
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
-import io.ternmq.broker.admin.AdminExecutor;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.RateLimitedLog;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.ShardIdentity;
+import io.ternmq.node.admin.NodeAdmin;
 import io.ternmq.protocol.remoting.NameCache;
 import io.ternmq.protocol.remoting.RemotingFrameDecoder;
+import io.ternmq.remoting.admin.AdminExchanges;
 import io.ternmq.remoting.admin.RemotingConsumerSender;
 import io.ternmq.remoting.connection.AdmissionControl;
 import io.ternmq.remoting.connection.Dispatcher;
@@ -38,10 +39,9 @@ public final class RemotingServer implements AutoCloseable {
 
     private final RemotingListeners listeners;
     private final Future<?> idleCheck;
-    private final AdminExecutor adminExecutor;
     private final Map<EventLoop, LoopContext> contexts = new ConcurrentHashMap<>();
 
-    private RemotingServer(RemotingListeners listeners, LocalShard shard) {
+    private RemotingServer(RemotingListeners listeners, LocalShard shard, NodeAdmin admin) {
         this.listeners = listeners;
         RemotingSettings settings = listeners.settings();
         Broker broker = shard.broker();
@@ -52,7 +52,6 @@ public final class RemotingServer implements AutoCloseable {
                 new BrokerIdentity(
                         identity.clusterName(), identity.brokerName(), identity.address(), identity.storeHost()),
                 settings.creation());
-        adminExecutor = access.management();
         broker.transactionChecks().register(new RemotingTransactionCheckSender(settings.brokerName()));
         broker.consumerInspector().register(new RemotingConsumerSender(settings.brokerName()));
         AdmissionControl admissionControl = new AdmissionControl(settings.limits(), broker.memory());
@@ -62,8 +61,7 @@ public final class RemotingServer implements AutoCloseable {
                     loop,
                     admissionControl,
                     new Dispatcher(
-                            RequestTable.forLoop(
-                                    access, names, () -> settings.tls().peerClientContext(broker.timeMs())),
+                            RequestTable.forLoop(access, new AdminExchanges(admin, shard), names),
                             broker.authentication(),
                             warnings),
                     flush -> broker.clientLoop(loop, flush));
@@ -94,8 +92,8 @@ public final class RemotingServer implements AutoCloseable {
     }
 
     /** Serves the shard on the listeners, and closes them when it is closed. */
-    public static RemotingServer start(RemotingListeners listeners, LocalShard shard) {
-        return new RemotingServer(listeners, shard);
+    public static RemotingServer start(RemotingListeners listeners, LocalShard shard, NodeAdmin admin) {
+        return new RemotingServer(listeners, shard, admin);
     }
 
     public int brokerPort() {
@@ -122,7 +120,6 @@ public final class RemotingServer implements AutoCloseable {
     @Override
     public void close() {
         listeners.close();
-        adminExecutor.close();
         idleCheck.cancel(false);
         contexts.values().forEach(LoopContext::close);
     }

@@ -1,12 +1,13 @@
 package io.ternmq.remoting;
 
-import io.netty.handler.ssl.SslContext;
 import io.ternmq.broker.account.Principal;
 import io.ternmq.protocol.remoting.NameCache;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.remoting.admin.AccountHandler;
 import io.ternmq.remoting.admin.AclRequests;
+import io.ternmq.remoting.admin.AdminCallHandler;
+import io.ternmq.remoting.admin.AdminExchanges;
 import io.ternmq.remoting.admin.BrokerRequests;
 import io.ternmq.remoting.admin.ConsumerRequests;
 import io.ternmq.remoting.admin.GroupOffsetRequests;
@@ -19,7 +20,6 @@ import io.ternmq.remoting.client.HeartbeatHandler;
 import io.ternmq.remoting.client.LockHandler;
 import io.ternmq.remoting.client.OffsetRequests;
 import io.ternmq.remoting.client.UnregisterHandler;
-import io.ternmq.remoting.connection.MetadataShardForwarder;
 import io.ternmq.remoting.connection.RemotingHandler;
 import io.ternmq.remoting.context.RemotingContext;
 import io.ternmq.remoting.lease.ChangeInvisibleTimeHandler;
@@ -35,24 +35,20 @@ import io.ternmq.remoting.send.SendBackHandler;
 import io.ternmq.remoting.transaction.RemotingEndTransactionHandler;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /** Maps request codes to handlers for one event loop. Unmapped codes get a 'not supported' response. */
 final class RequestTable {
     private final Map<Integer, RemotingHandler> handlers = new HashMap<>();
 
-    private RequestTable() {}
+    private final AdminExchanges admin;
 
-    /**
-     * Builds the table.
-     *
-     * @param peerTls the TLS context for requests forwarded to other nodes; empty for plaintext
-     */
-    static Map<Integer, RemotingHandler> forLoop(
-            RemotingContext context, NameCache names, Supplier<Optional<SslContext>> peerTls) {
-        RequestTable table = new RequestTable();
+    private RequestTable(AdminExchanges admin) {
+        this.admin = admin;
+    }
+
+    static Map<Integer, RemotingHandler> forLoop(RemotingContext context, AdminExchanges admin, NameCache names) {
+        RequestTable table = new RequestTable(admin);
         table.messages(context, names);
         table.leases(context);
         table.clients(context);
@@ -60,7 +56,7 @@ final class RequestTable {
         table.topics(context);
         table.groups(context);
         table.operations(context);
-        table.metadataShard(context, peerTls);
+        table.wholeServer(context);
         UnsupportedRequests.REASONS.forEach((code, reason) -> table.handlers.putIfAbsent(
                 code,
                 (exchange, request) -> exchange.respond(
@@ -80,7 +76,7 @@ final class RequestTable {
         add(new RemotingRecallHandler(context), RequestCode.RECALL_MESSAGE);
         add(new ReplyHandler(context, names), RequestCode.SEND_REPLY_MESSAGE, RequestCode.SEND_REPLY_MESSAGE_V2);
         add(new RemotingPullHandler(context, names), RequestCode.PULL_MESSAGE, RequestCode.LITE_PULL_MESSAGE);
-        MessageRequests messages = new MessageRequests(context);
+        MessageRequests messages = new MessageRequests(context, admin);
         add(Principal::requireRead, messages::byKey, RequestCode.QUERY_MESSAGE);
         add(Principal::requireRead, messages::byPosition, RequestCode.VIEW_MESSAGE_BY_ID);
         add(Principal::requireRead, messages::peek, RequestCode.PEEK_MESSAGE);
@@ -109,7 +105,6 @@ final class RequestTable {
         add(new LockHandler(context), RequestCode.LOCK_BATCH_MQ, RequestCode.UNLOCK_BATCH_MQ);
         AssignmentRequests assignments = new AssignmentRequests(context);
         add(assignments::queues, RequestCode.QUERY_ASSIGNMENT);
-        add(assignments::mode, RequestCode.SET_MESSAGE_REQUEST_MODE);
         OffsetRequests offsets = new OffsetRequests(context);
         add(offsets::committed, RequestCode.QUERY_CONSUMER_OFFSET);
         add(offsets::commit, RequestCode.UPDATE_CONSUMER_OFFSET);
@@ -135,7 +130,7 @@ final class RequestTable {
     }
 
     private void topics(RemotingContext context) {
-        TopicRequests topics = new TopicRequests(context);
+        TopicRequests topics = new TopicRequests(context, admin);
         add(topics::put, RequestCode.UPDATE_AND_CREATE_TOPIC);
         add(
                 topics::put,
@@ -149,10 +144,11 @@ final class RequestTable {
     }
 
     private void groups(RemotingContext context) {
-        GroupRequests groups = new GroupRequests(context);
+        GroupRequests groups = new GroupRequests(context, admin);
         add(groups::put, RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP);
         add(groups::putAll, RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST);
         add(groups::delete, RequestCode.DELETE_SUBSCRIPTIONGROUP);
+        add(groups::setMode, RequestCode.SET_MESSAGE_REQUEST_MODE);
         add(groups::get, RequestCode.GET_SUBSCRIPTIONGROUP_CONFIG);
         add(groups::list, RequestCode.GET_ALL_SUBSCRIPTIONGROUP_CONFIG);
         add(Principal::requireRead, groups::consumersOfTopic, RequestCode.QUERY_TOPIC_CONSUME_BY_WHO);
@@ -162,7 +158,7 @@ final class RequestTable {
         add(groups::consumers, RequestCode.GET_CONSUMER_CONNECTION_LIST);
         add(Principal::requireRead, groups::producers, RequestCode.GET_PRODUCER_CONNECTION_LIST);
         add(Principal::requireRead, groups::allProducers, RequestCode.GET_ALL_PRODUCER_INFO);
-        GroupOffsetRequests progress = new GroupOffsetRequests(context);
+        GroupOffsetRequests progress = new GroupOffsetRequests(context, admin);
         add(Principal::requireRead, progress::ofGroup, RequestCode.GET_CONSUME_STATS);
         add(Principal::requireRead, progress::ofAllGroups, RequestCode.GET_BROKER_CONSUME_STATS);
         add(Principal::requireRead, progress::timeSpans, RequestCode.QUERY_CONSUME_TIME_SPAN);
@@ -172,35 +168,30 @@ final class RequestTable {
         add(progress::reset, RequestCode.INVOKE_BROKER_TO_RESET_OFFSET);
     }
 
-    /**
-     * Registers requests for cluster-wide data, which the metadata shard holds: users, schedules and key-value
-     * settings.
-     */
-    private void metadataShard(RemotingContext context, Supplier<Optional<SslContext>> peerTls) {
-        RequestTable local = new RequestTable();
-        local.add(new AccountHandler(context), RequestCode.TERN_ACCOUNTS);
-        AclRequests users = new AclRequests(context);
-        local.add(users::createUser, RequestCode.AUTH_CREATE_USER);
-        local.add(users::updateUser, RequestCode.AUTH_UPDATE_USER);
-        local.add(users::deleteUser, RequestCode.AUTH_DELETE_USER);
-        local.add(users::getUser, RequestCode.AUTH_GET_USER);
-        local.add(users::listUsers, RequestCode.AUTH_LIST_USER);
-        local.add(users::putAcl, RequestCode.AUTH_CREATE_ACL, RequestCode.AUTH_UPDATE_ACL);
-        local.add(users::deleteAcl, RequestCode.AUTH_DELETE_ACL);
-        local.add(users::getAcl, RequestCode.AUTH_GET_ACL);
-        local.add(users::listAcls, RequestCode.AUTH_LIST_ACL);
-        local.add(new ScheduleHandler(context), RequestCode.TERN_SCHEDULES);
-        BrokerRequests broker = new BrokerRequests(context);
-        local.add(broker::putValue, RequestCode.PUT_KV_CONFIG);
-        local.add(broker::getValue, RequestCode.GET_KV_CONFIG);
-        local.add(broker::deleteValue, RequestCode.DELETE_KV_CONFIG);
-        local.add(broker::listValues, RequestCode.GET_KVLIST_BY_NAMESPACE);
-        local.handlers.forEach((code, handler) ->
-                add(new MetadataShardForwarder(context.broker()::metadataShard, peerTls, handler), code));
+    /** Registers the requests for what exists once in a cluster. Any shard accepts them. */
+    private void wholeServer(RemotingContext context) {
+        add(new AdminCallHandler(admin), RequestCode.TERN_ADMIN_CALL);
+        add(new AccountHandler(admin), RequestCode.TERN_ACCOUNTS);
+        AclRequests users = new AclRequests(admin);
+        add(users::createUser, RequestCode.AUTH_CREATE_USER);
+        add(users::updateUser, RequestCode.AUTH_UPDATE_USER);
+        add(users::deleteUser, RequestCode.AUTH_DELETE_USER);
+        add(users::getUser, RequestCode.AUTH_GET_USER);
+        add(users::listUsers, RequestCode.AUTH_LIST_USER);
+        add(users::putAcl, RequestCode.AUTH_CREATE_ACL, RequestCode.AUTH_UPDATE_ACL);
+        add(users::deleteAcl, RequestCode.AUTH_DELETE_ACL);
+        add(users::getAcl, RequestCode.AUTH_GET_ACL);
+        add(users::listAcls, RequestCode.AUTH_LIST_ACL);
+        add(new ScheduleHandler(admin), RequestCode.TERN_SCHEDULES);
+        BrokerRequests broker = new BrokerRequests(context, admin);
+        add(broker::putValue, RequestCode.PUT_KV_CONFIG);
+        add(broker::getValue, RequestCode.GET_KV_CONFIG);
+        add(broker::deleteValue, RequestCode.DELETE_KV_CONFIG);
+        add(broker::listValues, RequestCode.GET_KVLIST_BY_NAMESPACE);
     }
 
     private void operations(RemotingContext context) {
-        BrokerRequests broker = new BrokerRequests(context);
+        BrokerRequests broker = new BrokerRequests(context, admin);
         add(Principal::requireRead, broker::runtimeStats, RequestCode.GET_BROKER_RUNTIME_INFO);
         add(Principal::requireRead, broker::settings, RequestCode.GET_BROKER_CONFIG, RequestCode.GET_NAMESRV_CONFIG);
         add(Principal::requireRead, broker::traffic, RequestCode.VIEW_BROKER_STATS_DATA);

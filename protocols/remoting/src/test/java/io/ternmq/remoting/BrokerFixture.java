@@ -11,6 +11,8 @@ import io.ternmq.log.TurnedClock;
 import io.ternmq.log.storage.DiskDirectory;
 import io.ternmq.log.storage.LogDirectory;
 import io.ternmq.node.Node;
+import io.ternmq.node.admin.NodeAdmin;
+import io.ternmq.node.admin.local.AdminSettings;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.net.EventLoops;
 import io.ternmq.protocol.remoting.RemotingFrame;
@@ -40,6 +42,7 @@ final class BrokerFixture implements AutoCloseable {
     private final Shard shard;
     private final Broker broker;
     private final Node node;
+    private final NodeAdmin admin;
     private final EventLoops loops =
             EventLoops.of(new MultiThreadIoEventLoopGroup(2, NioIoHandler.newFactory()), NioServerSocketChannel::new);
     private final RemotingServer server;
@@ -73,7 +76,8 @@ final class BrokerFixture implements AutoCloseable {
         broker = new Broker(shard, membership, replies, clock);
         RemotingListeners listeners = RemotingListeners.bind(settings, loops);
         node = Node.standalone(broker, listeners.identity());
-        server = RemotingServer.start(listeners, node.router().metadata().local());
+        admin = new NodeAdmin(node, new AdminSettings(number -> Path.of("unused"), 0, false, false, 10, List::of));
+        server = RemotingServer.start(listeners, node.router().metadata().local(), admin);
     }
 
     private static LogDirectory open(Path folder) {
@@ -145,6 +149,7 @@ final class BrokerFixture implements AutoCloseable {
     public void close() {
         clients.forEach(TestClient::close);
         server.close();
+        admin.close();
         node.close();
         loops.close();
         broker.close();

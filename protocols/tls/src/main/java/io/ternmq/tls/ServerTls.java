@@ -1,14 +1,9 @@
 package io.ternmq.tls;
 
-import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
-import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
-import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
-import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,29 +56,6 @@ public final class ServerTls {
             identity = reload(files.get(), identity);
         }
         return identity;
-    }
-
-    /**
-     * Returns the client context for connections to other nodes, which must have the same certificate. Empty if no
-     * certificate is configured, in which case nodes use plain text.
-     *
-     * @param nowMs epoch milliseconds
-     */
-    public Optional<SslContext> peerClientContext(long nowMs) {
-        if (!hasCertificate()) {
-            return Optional.empty();
-        }
-        ServerIdentity current = identity(nowMs);
-        try {
-            return Optional.of(SslContextBuilder.forClient()
-                    .sslProvider(SslProvider.JDK)
-                    .keyManager(current.key(), current.chain().toArray(new X509Certificate[0]))
-                    .trustManager(new ClusterCertificateTrust(() -> current))
-                    .endpointIdentificationAlgorithm(null) // possession of the shared key identifies a cluster node
-                    .build());
-        } catch (SSLException e) {
-            throw new IllegalStateException("Cannot use the server's key for TLS connections to other nodes", e);
-        }
     }
 
     /**

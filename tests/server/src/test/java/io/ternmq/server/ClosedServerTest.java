@@ -16,8 +16,10 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.netty.NettyChannelBuilder;
 import io.ternmq.Credentials;
-import io.ternmq.cli.client.AccountAdminClient;
-import io.ternmq.cli.client.AdminConnection;
+import io.ternmq.admin.AccountAdmin;
+import io.ternmq.admin.AccountChange;
+import io.ternmq.cli.admin.RemoteAdmin;
+import io.ternmq.cli.client.CliConnection;
 import io.ternmq.cli.client.CredentialsFile;
 import io.ternmq.client.route.ServerList;
 import io.ternmq.client.wire.Call;
@@ -78,16 +80,20 @@ class ClosedServerTest {
     static void startServer() throws Exception {
         server = ServerFixture.start(folder, "access=required");
         Credentials admin = CredentialsFile.read(folder.resolve("admin.credentials"));
-        try (AdminConnection adminConnection = new AdminConnection(new AdminConnection.Options(
+        try (CliConnection connection = new CliConnection(new CliConnection.Options(
                 ServerList.of(List.of(address())),
                 Duration.ofMillis(TIMEOUT_MS),
                 SystemEpochClock.INSTANCE,
                 SystemNanoClock.INSTANCE,
                 Optional.of(admin),
                 Optional.empty()))) {
-            assertThat(new AccountAdminClient(adminConnection)
-                            .users("create", "newcomer", Map.of("secret", "newcomers-secret")))
-                    .hasSize(1);
+            var change = new AccountChange(null, null, null, "newcomers-secret", null);
+            var remote = new RemoteAdmin(
+                    (request, isChange) -> connection.callAdmin(request, isChange, Duration.ofMillis(TIMEOUT_MS)));
+            assertThat(remote.accounts()
+                            .put("newcomer", change, AccountAdmin.Mode.CREATE)
+                            .hasSecret())
+                    .isTrue();
         }
     }
 

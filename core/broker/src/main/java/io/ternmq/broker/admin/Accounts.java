@@ -3,7 +3,6 @@ package io.ternmq.broker.admin;
 import io.ternmq.admin.AccountAdmin;
 import io.ternmq.admin.AccountChange;
 import io.ternmq.admin.AccountView;
-import io.ternmq.admin.AuditAdmin;
 import io.ternmq.admin.Grant;
 import io.ternmq.admin.TokenView;
 import io.ternmq.broker.account.AccessToken;
@@ -20,31 +19,24 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Admin operations on users, grants and tokens. A change is durable and in effect when its method returns. Admin
  * threads only.
  */
 public final class Accounts implements AccountAdmin {
-    private static final Logger LOG = LoggerFactory.getLogger(Accounts.class);
 
     private final ShardAccess shard;
     private final AccountRecords records;
-    private final AdminService adminService;
 
     /**
      * @param shard enforces the caller's permissions
-     * @param adminService writes the audit log
      */
-    Accounts(ShardAccess shard, AdminService adminService) {
+    Accounts(ShardAccess shard) {
         this.shard = shard;
-        this.adminService = adminService;
         this.records = shard.broker().authentication().records();
     }
 
@@ -78,32 +70,26 @@ public final class Accounts implements AccountAdmin {
         shard.principal().requireAdmin();
         Objects.requireNonNullElse(change.grants(), List.<Grant>of()).forEach(Accounts::checkPattern);
         AccountRecords.Prepared prepared = records.prepare(name, change); // slow: hashes the password
-        return audited(
-                "user put",
-                change.toString(),
-                change(decision -> records.put(decision, prepared, mode != Mode.CHANGE, mode != Mode.CREATE)));
+        return view(change(decision -> records.put(decision, prepared, mode != Mode.CHANGE, mode != Mode.CREATE)));
     }
 
     @Override
     public AccountView grant(String name, Grant grant) {
         shard.principal().requireAdmin();
         checkPattern(grant);
-        return audited("user grant", grant.toString(), change(decision -> records.grant(decision, name, grant)));
+        return view(change(decision -> records.grant(decision, name, grant)));
     }
 
     @Override
     public AccountView revoke(String name, Grant.Resource resource) {
         shard.principal().requireAdmin();
-        return audited(
-                "user revoke",
-                resource.toString(),
-                change(decision -> records.revoke(decision, name, resource.kind(), resource.pattern())));
+        return view(change(decision -> records.revoke(decision, name, resource.kind(), resource.pattern())));
     }
 
     @Override
     public AccountView delete(String name) {
         shard.principal().requireAdmin();
-        return audited("user delete", "", change(decision -> records.delete(decision, name)));
+        return view(change(decision -> records.delete(decision, name)));
     }
 
     @Override
@@ -122,7 +108,6 @@ public final class Accounts implements AccountAdmin {
         AccessToken accessToken =
                 records.token(secret, user, label, expiresAt == null ? Long.MAX_VALUE : expiresAt.toEpochMilli());
         AccessToken created = change(decision -> records.putToken(decision, accessToken));
-        audit("token create", user, created.id());
         return new NewToken(secret, viewOf(created));
     }
 
@@ -135,7 +120,6 @@ public final class Accounts implements AccountAdmin {
                 .orElseThrow(() -> new RejectedException(
                         ErrorCode.UNKNOWN_NAME, "token: " + id + " (expected: the id of one that exists)"));
         AccessToken unused = change(decision -> records.deleteToken(decision, found));
-        audit("token delete", found.user(), id);
         return viewOf(found);
     }
 
@@ -148,35 +132,6 @@ public final class Accounts implements AccountAdmin {
         });
         found.sort(Comparator.comparing(AccessToken::createdMs));
         return found;
-    }
-
-    private AccountView audited(String action, String detail, Account account) {
-        audit(action, account.name(), detail);
-        return view(account);
-    }
-
-    /** Writes the audit entry. The change is already committed, so a failure is only logged. */
-    private void audit(String action, String subject, String detail) {
-        if (adminService.client() instanceof InternalProducer) {
-            return; // the node audits the calls that it makes
-        }
-        String principal =
-                shard.principal().name().isEmpty() ? "owner" : shard.principal().name();
-        try {
-            adminService.appendAudit(
-                    action,
-                    subject,
-                    principal + "@" + AuditText.address(adminService.client().address()),
-                    Map.of("what", detail));
-        } catch (RejectedException rejected) {
-            LOG.warn(
-                    "Failed to write the audit entry to {}: {} {} by {}: {}",
-                    AuditAdmin.TOPIC,
-                    action,
-                    subject,
-                    principal,
-                    rejected.detail());
-        }
     }
 
     private <T> T change(Function<Decision, T> rule) {

@@ -61,7 +61,7 @@ public final class AdminService {
             throw AdminErrors.illegal("users: not stored in this shard (expected: a request to " + first.brokerName()
                     + " at " + first.address() + ", which holds the users of all shards)");
         });
-        return new Accounts(shard, this);
+        return new Accounts(shard);
     }
 
     /**

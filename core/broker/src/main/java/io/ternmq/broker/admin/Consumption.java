@@ -1,5 +1,6 @@
 package io.ternmq.broker.admin;
 
+import io.ternmq.admin.PartitionOffsets;
 import io.ternmq.broker.core.StoreTimes;
 import io.ternmq.broker.member.ConsumerGroupView;
 import io.ternmq.broker.member.TopicSubscription;
@@ -22,30 +23,6 @@ public final class Consumption {
 
     Consumption(ShardAccess shard) {
         this.shard = shard;
-    }
-
-    /**
-     * A group's position in a partition.
-     *
-     * @param committed the committed offset; negative if there is none
-     * @param inFlight messages delivered but not acknowledged
-     * @param begin the offset of the oldest retained message
-     * @param end the offset that the next message will get
-     */
-    public record PartitionOffsets(String topic, int partition, long committed, long inFlight, long begin, long end) {
-        /** Returns whether the group has a committed offset. */
-        public boolean hasCommitted() {
-            return committed >= 0;
-        }
-
-        /** Returns the offset of the next message to consume, skipping messages deleted by retention. */
-        public long next() {
-            return Math.max(begin, committed);
-        }
-
-        public long lag() {
-            return Math.max(0, end - next());
-        }
     }
 
     /** Returns the group's position in each readable partition of the topics. Unknown topics are skipped. */
@@ -111,8 +88,8 @@ public final class Consumption {
 
     /** Returns the store time of the message at the offset in epoch milliseconds, or {@link StoreTimes#NONE}. */
     public long storedMs(PartitionOffsets partition, long offset) {
-        Topic topic = shard.topic(partition.topic);
-        return new StoreTimes(shard.shard(), shard.scratch()).at(topic.queueNo(partition.partition), offset);
+        Topic topic = shard.topic(partition.topic());
+        return new StoreTimes(shard.shard(), shard.scratch()).at(topic.queueNo(partition.partition()), offset);
     }
 
     /** Returns the age of the group's next message; 0 if there is none. */

@@ -20,6 +20,7 @@ import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.command.StateCommands;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -39,6 +40,9 @@ public final class DeadLetters implements DeadLetterAdmin {
 
     /** The maximum number of groups in one search. */
     private static final int SEARCHED_MAX = 512;
+
+    /** A batch stops after this long, well within the time that a command waits for its response. */
+    private static final long BATCH_MS_MAX = 1_000;
 
     private static final ReadLimits ONE = new ReadLimits(1, 1, 1);
 
@@ -114,6 +118,24 @@ public final class DeadLetters implements DeadLetterAdmin {
     }
 
     @Override
+    public Page<DeadLetter> read(String group, long offset, boolean onlyLeft, int countMax, int bodyBytesMax) {
+        Topic topic = topic(group);
+        RedriveMarks marks = marks(topic);
+        long from = Math.max(offset, onlyLeft ? marks.floor() : 0);
+        var query = new MessageQuery(topic.name(), 0, false, null, null, from, MessageQuery.Filter.ALL, bodyBytesMax);
+        Page<MessageView> page = messages.browse(query, Page.Request.first(countMax));
+        String cursor = page.next();
+        return new Page<>(
+                page.items().stream()
+                        .map(message -> view(message, marks))
+                        .filter(letter -> !onlyLeft || !letter.isRedriven())
+                        .toList(),
+                cursor == null
+                        ? null
+                        : String.valueOf(MergedScan.positions(cursor).get(topic.queueNo(0))));
+    }
+
+    @Override
     public DeadLetter get(String group, String id) {
         Topic topic = topic(group);
         return view(messages.get(topic.name(), id), marks(topic));
@@ -127,16 +149,92 @@ public final class DeadLetters implements DeadLetterAdmin {
         try {
             RedriveMarks marks = marks(topic);
             if (!redrive(topic, dead.message().offset(), marks, edit)) {
-                throw new RejectedException(
-                        ErrorCode.BUSY,
-                        "individually redriven dead letters: " + marks.aheadCount() + " after offset " + marks.floor()
-                                + " (expected: fewer; redrive the one at that offset, or all)");
+                throw tooManyMarks(marks);
             }
             saveMarks(topic, marks);
         } finally {
             redriveLock.unlock();
         }
         return dead;
+    }
+
+    private static RejectedException tooManyMarks(RedriveMarks marks) {
+        return new RejectedException(
+                ErrorCode.BUSY,
+                "individually redriven dead letters: " + marks.aheadCount() + " after offset " + marks.floor()
+                        + " (expected: fewer; redrive the one at that offset, or all)");
+    }
+
+    @Override
+    public List<JobAdmin.StepOutcome> redriveAt(String group, Batch batch) {
+        shard.principal().requireOperator();
+        Topic topic = topic(group);
+        List<JobAdmin.StepOutcome> outcomes = new ArrayList<>();
+        redriveLock.lock();
+        try {
+            long deadlineMs = shard.shard().timeMs() + BATCH_MS_MAX;
+            RedriveMarks marks = marks(topic);
+            try {
+                for (long offset : batch.offsets()) {
+                    raiseFloor(topic, marks);
+                    outcomes.add(new JobAdmin.StepOutcome(
+                            Long.toString(offset), redriveIfPossible(topic, offset, marks), null));
+                    if (shard.shard().timeMs() >= deadlineMs) {
+                        break;
+                    }
+                }
+            } catch (RejectedException rejection) {
+                if (outcomes
+                        .isEmpty()) { // otherwise the caller learns what was done, and meets the rejection in its next
+                    // batch
+                    throw rejection;
+                }
+            }
+            raiseFloor(topic, marks);
+            saveMarks(topic, marks);
+        } finally {
+            redriveLock.unlock();
+        }
+        return outcomes;
+    }
+
+    /** Returns why the dead letter has nowhere to go; null if it was redriven. */
+    private @Nullable String redriveIfPossible(Topic dead, long offset, RedriveMarks marks) {
+        String origin =
+                read(dead.queueNo(0), offset, record -> Objects.requireNonNullElse(originTopic(record::property), ""));
+        if (origin == null || origin.isEmpty()) {
+            return origin == null ? "it no longer exists" : "its original topic is unknown";
+        }
+        if (shard.catalog().topic(origin) == null) {
+            return "topic '" + origin + "' does not exist";
+        }
+        if (!redrive(dead, offset, marks, Edit.NONE)) {
+            throw tooManyMarks(marks);
+        }
+        return null;
+    }
+
+    /** Moves the floor over dead letters that are gone or marked, which frees their marks. */
+    private void raiseFloor(Topic topic, RedriveMarks marks) {
+        int queueNo = topic.queueNo(0);
+        marks.advanceFloor(shard.shard().queues().minOffset(queueNo));
+        IndexEntries entries = new IndexEntries(1);
+        for (long at = marks.floor(); at < shard.shard().queues().maxOffset(queueNo); at++) {
+            if (!exists(queueNo, at, entries)) {
+                marks.advanceFloor(at + 1);
+            } else if (marks.isRedriven(at, entries.position(0))) {
+                marks.markRedriven(at, entries.position(0));
+            } else {
+                return;
+            }
+        }
+    }
+
+    /** Copies the offset's index entry, and returns whether it has a message. */
+    private boolean exists(int queueNo, long offset, IndexEntries entry) {
+        return shard.shard().queues().copy(queueNo, offset, 1, entry) == 1
+                && entry.firstOffset() == offset
+                && !entry.isHole(0);
     }
 
     /** A message ready to be resent, and the log position that identifies it in the marks. */
@@ -147,7 +245,7 @@ public final class DeadLetters implements DeadLetterAdmin {
         if (offset > marks.floor() && !marks.hasCapacity()) {
             return false;
         }
-        Found found = read(dead.queueNo(0), offset, edit);
+        Found found = read(dead.queueNo(0), offset, record -> new Found(resent(record, edit), record.position()));
         if (found != null) {
             SentMessage unused = shard.producer().send(found.resent);
             marks.markRedriven(offset, found.position);
@@ -156,8 +254,8 @@ public final class DeadLetters implements DeadLetterAdmin {
     }
 
     /** Returns null if there is no message at the offset. */
-    private @Nullable Found read(int queueNo, long offset, Edit edit) {
-        Found[] found = {null};
+    private <T> @Nullable T read(int queueNo, long offset, Function<MessageRecord, T> reader) {
+        List<T> found = new ArrayList<>(1);
         ReadResult unused = shard.shard()
                 .reader()
                 .read(
@@ -167,13 +265,12 @@ public final class DeadLetters implements DeadLetterAdmin {
                         TagFilter.ALL,
                         (buffer, index, length, at) -> {
                             if (at == offset) {
-                                MessageRecord record = new MessageRecord().wrap(buffer, index, length);
-                                found[0] = new Found(resent(record, edit), record.position());
+                                found.add(reader.apply(new MessageRecord().wrap(buffer, index, length)));
                             }
                             return true;
                         },
                         shard.scratch());
-        return found[0];
+        return found.isEmpty() ? null : found.get(0);
     }
 
     private static ResendRequest resent(MessageRecord record, Edit edit) {
@@ -231,9 +328,7 @@ public final class DeadLetters implements DeadLetterAdmin {
                         IndexEntries entries = new IndexEntries(1);
                         while (offset < shard.shard().queues().maxOffset(topic.queueNo(0))) {
                             long at = offset++;
-                            boolean exists = shard.shard().queues().copy(topic.queueNo(0), at, 1, entries) == 1
-                                    && entries.firstOffset() == at
-                                    && !entries.isHole(0);
+                            boolean exists = exists(topic.queueNo(0), at, entries);
                             if (!exists && marks.floor() == at) {
                                 marks.advanceFloor(offset);
                             } else if (exists && marks.isRedriven(at, entries.position(0))) {

@@ -5,6 +5,7 @@ import io.ternmq.admin.GroupView;
 import io.ternmq.admin.GroupView.PartitionProgress;
 import io.ternmq.admin.GroupView.TopicProgress;
 import io.ternmq.admin.Page;
+import io.ternmq.admin.PartitionOffsets;
 import io.ternmq.broker.member.ConsumerGroupView;
 import io.ternmq.broker.member.TopicSubscription;
 import io.ternmq.broker.traffic.Traffic;
@@ -127,7 +128,8 @@ public final class Groups implements GroupAdmin {
                 policy(group.retryDelays())));
     }
 
-    private static RetryPolicy policy(Backoff backoff) {
+    /** Throws {@link IllegalArgumentException} if the backoff is invalid. */
+    public static RetryPolicy policy(Backoff backoff) {
         if (backoff.delaysMs() != null) {
             return new RetryPolicy.Custom(backoff.delaysMs());
         }
@@ -202,7 +204,7 @@ public final class Groups implements GroupAdmin {
         }
         Map<String, TopicProgress> topics = new TreeMap<>();
         consumption.of(group.name(), consumption.topics(group.name())).stream()
-                .collect(Collectors.groupingBy(Consumption.PartitionOffsets::topic))
+                .collect(Collectors.groupingBy(PartitionOffsets::topic))
                 .forEach((topic, partitionOffsets) -> topics.put(
                         topic, progress(group.name(), topic, partitionOffsets, filters.get(topic), withPartitions)));
         for (String topic : new TreeSet<>(filters.keySet())) {
@@ -262,7 +264,7 @@ public final class Groups implements GroupAdmin {
     private TopicProgress progress(
             String group,
             String topic,
-            List<Consumption.PartitionOffsets> partitionOffsets,
+            List<PartitionOffsets> partitionOffsets,
             @Nullable String filter,
             boolean withPartitions) {
         List<PartitionProgress> partitions = partitionOffsets.stream()
@@ -279,7 +281,7 @@ public final class Groups implements GroupAdmin {
                 withPartitions ? partitions : null);
     }
 
-    private PartitionProgress progress(String group, Consumption.PartitionOffsets offsets) {
+    private PartitionProgress progress(String group, PartitionOffsets offsets) {
         return new PartitionProgress(
                 offsets.partition(),
                 offsets.hasCommitted() ? offsets.committed() : null,

@@ -1,10 +1,13 @@
 package io.ternmq.broker.admin;
 
+import io.ternmq.admin.IndexPage;
 import io.ternmq.admin.MessageAdmin;
+import io.ternmq.admin.MessageKeyQuery;
 import io.ternmq.admin.MessageQuery;
 import io.ternmq.admin.MessageTrace;
 import io.ternmq.admin.MessageView;
 import io.ternmq.admin.Page;
+import io.ternmq.admin.PartitionOffsets;
 import io.ternmq.admin.SentMessage;
 import io.ternmq.log.ReadLimits;
 import io.ternmq.log.ReadResult;
@@ -256,29 +259,18 @@ public final class Messages implements MessageAdmin {
         return positions.toLongArray();
     }
 
-    /** Index entries of a partition, with its offset range. */
-    public record Indexed(long begin, long end, List<IndexedMessage> messages) {}
-
-    /**
-     * An index entry.
-     *
-     * @param position the record's log position
-     * @param sizeBytes the record size; 0 if the message no longer exists
-     */
-    public record IndexedMessage(long position, int sizeBytes, int tagHash) {}
-
     /** Returns index entries starting at an offset. Throws if the partition does not exist. */
-    public Indexed index(String topicName, int partition, long from, int countMax) {
+    public IndexPage index(String topicName, int partition, long from, int countMax) {
         Topic topic = shard.topic(topicName);
         int queueNo = topic.queueNo(partitions(topic, partition)[0]);
         QueueIndex queues = shard.shard().queues();
         IndexEntries entries = new IndexEntries(countMax);
         int count = queues.copy(queueNo, Math.max(0, from), countMax, entries);
-        return new Indexed(
+        return new IndexPage(
                 queues.minOffset(queueNo),
                 queues.maxOffset(queueNo),
                 IntStream.range(0, count)
-                        .mapToObj(i -> new IndexedMessage(entries.position(i), entries.size(i), entries.tagHash(i)))
+                        .mapToObj(i -> new IndexPage.Entry(entries.position(i), entries.size(i), entries.tagHash(i)))
                         .toList());
     }
 
@@ -294,7 +286,7 @@ public final class Messages implements MessageAdmin {
         Topic topic = shard.topic(topicName);
         int count = 0;
         long rest = 0;
-        for (Consumption.PartitionOffsets partitionOffsets : new Consumption(shard).of(group, List.of(topicName))) {
+        for (PartitionOffsets partitionOffsets : new Consumption(shard).of(group, List.of(topicName))) {
             long next = partitionOffsets.next();
             if (partition != null && partition != partitionOffsets.partition()) {
                 continue;

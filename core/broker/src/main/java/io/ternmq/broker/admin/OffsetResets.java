@@ -1,6 +1,7 @@
 package io.ternmq.broker.admin;
 
 import io.ternmq.admin.OffsetAdmin;
+import io.ternmq.admin.PartitionOffsets;
 import io.ternmq.broker.member.ConsumerGroupView;
 import io.ternmq.broker.member.ConsumerKind;
 import io.ternmq.shard.catalog.Topic;
@@ -75,7 +76,7 @@ public final class OffsetResets implements OffsetAdmin {
         store(
                 to,
                 consumption.of(from, topics).stream()
-                        .filter(Consumption.PartitionOffsets::hasCommitted)
+                        .filter(PartitionOffsets::hasCommitted)
                         .map(source -> new CommittedOffset(to, source.topic(), source.partition(), source.committed()))
                         .toList());
     }

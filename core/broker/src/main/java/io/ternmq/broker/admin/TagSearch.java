@@ -1,5 +1,6 @@
 package io.ternmq.broker.admin;
 
+import io.ternmq.admin.MessageKeyQuery;
 import io.ternmq.log.LogReader;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.log.index.IndexEntries;

@@ -51,7 +51,6 @@ public final class Broker implements AutoCloseable {
     private final QueueOwnership queueOwnership;
     private final QueueLocking locking;
     private final Authentication authentication;
-    private final GenericRequests genericRequests = new GenericRequests();
     private volatile Supplier<Replicas> replicas = () -> Replicas.NONE;
     private volatile Cluster cluster = Cluster.NONE;
     private volatile Supplier<List<PeerShard>> peerShards = List::of;
@@ -270,10 +269,6 @@ public final class Broker implements AutoCloseable {
     /** Returns the check that every outgoing message must pass. */
     public Authorizer authorizer() {
         return authentication.authorizer();
-    }
-
-    public GenericRequests genericRequests() {
-        return genericRequests;
     }
 
     /**

@@ -1,7 +1,6 @@
 package io.ternmq.broker.schedule;
 
 import io.ternmq.admin.LastRun;
-import io.ternmq.broker.core.GenericRequests;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
 import java.time.Instant;
@@ -16,8 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Serves generic string-map requests for schedules, with the fields of {@link ScheduleText} plus each schedule's
  * status. Thread-safe.
  */
-public final class ScheduleRequests implements GenericRequests.Handler {
-    public static final String SUBJECT = "schedules";
+public final class ScheduleRequests {
 
     private final ScheduleService scheduleService;
 
@@ -25,7 +23,7 @@ public final class ScheduleRequests implements GenericRequests.Handler {
         this.scheduleService = scheduleService;
     }
 
-    @Override
+    /** Returns the schedules after the action; fails with a {@link RejectedException} if it is rejected. */
     public CompletableFuture<List<Map<String, String>>> handle(String action, String name, Map<String, String> fields) {
         try {
             return switch (action) {
@@ -40,21 +38,23 @@ public final class ScheduleRequests implements GenericRequests.Handler {
                 case "pause" -> one(scheduleService.pause(name));
                 case "resume" -> one(scheduleService.resume(name));
                 case "run" -> one(scheduleService.run(name));
-                default ->
-                    throw new RejectedException(
-                            ErrorCode.ILLEGAL,
-                            "action: " + action + " (expected: list, get, put, delete, pause, resume or run)");
+                default -> throw unknownAction(action);
             };
         } catch (RejectedException refused) {
             return CompletableFuture.failedFuture(refused);
         }
     }
 
+    public static RejectedException unknownAction(String action) {
+        return new RejectedException(
+                ErrorCode.ILLEGAL, "action: " + action + " (expected: list, get, put, delete, pause, resume or run)");
+    }
+
     private static CompletableFuture<List<Map<String, String>>> one(CompletableFuture<ScheduleView> view) {
         return view.thenApply(found -> List.of(toFields(found)));
     }
 
-    private static Map<String, String> toFields(ScheduleView view) {
+    public static Map<String, String> toFields(ScheduleView view) {
         Map<String, String> texts = new LinkedHashMap<>(ScheduleText.fields(view.schedule()));
         texts.put("name", view.schedule().name());
         texts.put("next", view.next().stream().map(Instant::toString).collect(Collectors.joining(",")));

@@ -13,6 +13,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,7 +47,7 @@ record AdminRequest(String operation, List<byte[]> arguments) implements ShardRe
                 call.arguments().stream().map(RecordCodec::encode).toList());
     }
 
-    AdminCall decode() {
+    AdminCall decode(BiFunction<byte[], Type, @Nullable Object> decoder) {
         AdminOperation named = AdminOperation.named(operation);
         Type[] types = named.method().getGenericParameterTypes();
         if (types.length != arguments.size()) {
@@ -55,7 +56,7 @@ record AdminRequest(String operation, List<byte[]> arguments) implements ShardRe
         }
         List<@Nullable Object> values = new ArrayList<>();
         for (int i = 0; i < types.length; i++) {
-            values.add(RecordCodec.decode(arguments.get(i), types[i]));
+            values.add(decoder.apply(arguments.get(i), types[i]));
         }
         return new AdminCall(named, values);
     }
@@ -75,7 +76,8 @@ record AdminRequest(String operation, List<byte[]> arguments) implements ShardRe
         Principal principal = client.principal();
         shard.service(AdminDispatcher.Server.class).serve(client, callback, server -> {
             try {
-                return new Response(RecordCodec.encode(server.invoke(principal, decode())), null, "", "");
+                return new Response(
+                        RecordCodec.encode(server.invoke(principal, decode(RecordCodec::decode))), null, "", "");
             } catch (RuntimeException failure) {
                 return Response.of(AdminThreads.translate(failure));
             }

@@ -44,7 +44,7 @@ class AdminEncodingTest {
                             .toList();
                     AdminRequest sent = AdminRequest.of(new AdminCall(operation, arguments));
                     AdminCall received = RecordCodec.decode(RecordCodec.encode(sent), AdminRequest.class)
-                            .decode();
+                            .decode(RecordCodec::decode);
                     assertThat(received.arguments()).usingRecursiveComparison().isEqualTo(arguments);
 
                     Object result = method.getReturnType() == void.class

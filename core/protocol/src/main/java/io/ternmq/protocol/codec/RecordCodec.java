@@ -28,6 +28,9 @@ public final class RecordCodec {
 
     static final int DEPTH_MAX = 32;
 
+    /** Bounds the heap that an input of tiny values can claim. */
+    private static final int VALUES_MAX = 4_000_000;
+
     private RecordCodec() {}
 
     /** @throws IllegalArgumentException if the value contains an unsupported type */
@@ -48,7 +51,12 @@ public final class RecordCodec {
 
     /** @throws IllegalArgumentException if the bytes are malformed, or hold a value of another type */
     public static @Nullable Object decode(byte[] bytes, Type type) {
-        return new ValueReader(bytes).readAll(DeclaredType.of(type, Map.of()));
+        return decode(bytes, type, VALUES_MAX);
+    }
+
+    /** Like {@link #decode(byte[], Type)}, with a lower limit on the number of values, for input from clients. */
+    public static @Nullable Object decode(byte[] bytes, Type type, int valuesMax) {
+        return new ValueReader(bytes, valuesMax).readAll(DeclaredType.of(type, Map.of()));
     }
 
     /** Returns the first type argument with which a class implements a generic interface, directly or not. */

@@ -26,15 +26,15 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads one value in the format of {@link RecordCodec}. */
 final class ValueReader {
-    /** Bounds the heap that an input of tiny values can claim. */
-    private static final int VALUES_MAX = 4_000_000;
 
     private final byte[] input;
+    private final int valuesMax;
     private final List<String> names = new ArrayList<>();
     private int position;
     private int valueCount;
 
-    ValueReader(byte[] input) {
+    ValueReader(byte[] input, int valuesMax) {
+        this.valuesMax = valuesMax;
         this.input = input;
     }
 
@@ -48,8 +48,8 @@ final class ValueReader {
     }
 
     private @Nullable Object read(DeclaredType type, int depth) {
-        if (depth > RecordCodec.DEPTH_MAX || ++valueCount > VALUES_MAX) {
-            throw malformed("too many values", VALUES_MAX + " at most, " + RecordCodec.DEPTH_MAX + " levels deep");
+        if (depth > RecordCodec.DEPTH_MAX || ++valueCount > valuesMax) {
+            throw malformed("too many values", valuesMax + " at most, " + RecordCodec.DEPTH_MAX + " levels deep");
         }
         Class<?> raw = type.raw();
         if (raw == Optional.class) {

@@ -139,5 +139,8 @@ public final class RequestCode {
     /** Queries and modifies users, permissions and tokens. */
     public static final int TERN_ACCOUNTS = 910_003;
 
+    /** Calls an operation of the admin interface; the bodies are an {@link AdminCallRequest} and its response. */
+    public static final int TERN_ADMIN_CALL = 910_004;
+
     private RequestCode() {}
 }

@@ -4,6 +4,7 @@ import io.netty.buffer.Unpooled;
 import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.Page;
+import io.ternmq.admin.ServerAdmin;
 import io.ternmq.broker.request.Callback;
 import io.ternmq.broker.request.Client;
 import io.ternmq.node.admin.AdminCaller;
@@ -303,13 +304,23 @@ public final class HttpCall {
     private <T> void execute(
             boolean isPaced, Function<AdminAreas, T> request, Consumer<T> next, Consumer<Problem> otherwise) {
         String broker = get(BROKER);
+        executeOnServer(isPaced, all -> request.apply(broker == null ? all : all.shard(broker)), next, otherwise);
+    }
+
+    /** Runs an admin request and responds with the bytes that it returns, which must be few. */
+    public void respondBytes(String type, Function<ServerAdmin, byte[]> request) {
+        executeOnServer(false, request, result -> bytes(type, Buffer.buffer(result)), this::problem);
+    }
+
+    private <T> void executeOnServer(
+            boolean isPaced, Function<ServerAdmin, T> request, Consumer<T> next, Consumer<Problem> otherwise) {
         requireParametersRead();
         admin.submit(
                 new AdminCaller(
                         client.principal(), origin().address(), caller.name().isEmpty() ? "http" : caller.name()),
                 loop,
                 isPaced,
-                all -> new Result<>(request.apply(broker == null ? all : all.shard(broker)), all.missingShards()),
+                all -> new Result<>(request.apply(all), all.missingShards()),
                 future -> then(
                         future,
                         result -> {

@@ -8,13 +8,11 @@ import io.ternmq.admin.AccountView;
 import io.ternmq.admin.Grant;
 import io.ternmq.admin.Role;
 import io.ternmq.admin.TokenView;
-import io.ternmq.broker.admin.Accounts;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.remoting.body.JsonObjectBody;
 import io.ternmq.remoting.connection.Exchange;
 import io.ternmq.remoting.connection.RemotingHandler;
-import io.ternmq.remoting.context.RemotingContext;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
 import java.time.Instant;
@@ -31,10 +29,10 @@ import org.jspecify.annotations.Nullable;
  * users or tokens as JSON and contains no secret except a newly created token.
  */
 public final class AccountHandler implements RemotingHandler {
-    private final RemotingContext context;
+    private final AdminExchanges admin;
 
-    public AccountHandler(RemotingContext context) {
-        this.context = context;
+    public AccountHandler(AdminExchanges admin) {
+        this.admin = admin;
     }
 
     @Override
@@ -42,10 +40,11 @@ public final class AccountHandler implements RemotingHandler {
         String action = request.getRequired("action");
         String name = Objects.requireNonNullElse(request.get("name"), "");
         Map<String, String> fields = fields(request.body());
-        context.query(exchange, adminService -> execute(adminService.accounts(), action, name, fields));
+        admin.queryServer(exchange, server -> execute(server.accounts(), action, name, fields));
     }
 
-    private static JsonObjectBody execute(Accounts accounts, String action, String name, Map<String, String> fields) {
+    private static JsonObjectBody execute(
+            AccountAdmin accounts, String action, String name, Map<String, String> fields) {
         return switch (action) {
             case "list" -> users(accounts.list());
             case "get" -> users(List.of(accounts.get(name)));

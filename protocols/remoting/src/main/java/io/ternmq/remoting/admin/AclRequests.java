@@ -4,13 +4,11 @@ import io.ternmq.admin.AccountAdmin;
 import io.ternmq.admin.AccountChange;
 import io.ternmq.admin.AccountView;
 import io.ternmq.admin.Grant;
-import io.ternmq.broker.admin.Accounts;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.remoting.body.AclBody;
 import io.ternmq.remoting.body.JsonArray;
 import io.ternmq.remoting.body.UserRow;
 import io.ternmq.remoting.connection.Exchange;
-import io.ternmq.remoting.context.RemotingContext;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
 import java.util.List;
@@ -18,10 +16,10 @@ import java.util.Objects;
 
 /** Handles RocketMQ's user and ACL requests. Passwords are accepted but never returned. */
 public final class AclRequests {
-    private final RemotingContext context;
+    private final AdminExchanges admin;
 
-    public AclRequests(RemotingContext context) {
-        this.context = context;
+    public AclRequests(AdminExchanges admin) {
+        this.admin = admin;
     }
 
     public void createUser(Exchange exchange, RemotingFrame request) {
@@ -35,30 +33,29 @@ public final class AclRequests {
     private void putUser(Exchange exchange, RemotingFrame request, AccountAdmin.Mode mode) {
         String name = request.getRequired("username");
         AccountChange change = UserRow.parse(request.body()).change();
-        context.update(exchange, adminService -> {
-            AccountView unused = adminService.accounts().put(name, change, mode);
+        admin.updateServer(exchange, server -> {
+            AccountView unused = server.accounts().put(name, change, mode);
         });
     }
 
     public void deleteUser(Exchange exchange, RemotingFrame request) {
         String name = request.getRequired("username");
-        context.update(exchange, adminService -> {
-            AccountView unused = adminService.accounts().delete(name);
+        admin.updateServer(exchange, server -> {
+            AccountView unused = server.accounts().delete(name);
         });
     }
 
     public void getUser(Exchange exchange, RemotingFrame request) {
         String name = request.getRequired("username");
-        context.query(
-                exchange, adminService -> UserRow.of(adminService.accounts().get(name)));
+        admin.queryServer(exchange, server -> UserRow.of(server.accounts().get(name)));
     }
 
     /** Lists the users whose names contain the filter text. */
     public void listUsers(Exchange exchange, RemotingFrame request) {
         String text = text(request, "filter");
-        context.query(
+        admin.queryServer(
                 exchange,
-                adminService -> new JsonArray(adminService.accounts().list().stream()
+                server -> new JsonArray(server.accounts().list().stream()
                         .filter(user -> user.name().contains(text))
                         .map(UserRow::of)
                         .toList()));
@@ -71,8 +68,8 @@ public final class AclRequests {
         if (grants.isEmpty()) {
             throw new RejectedException(ErrorCode.ILLEGAL, "policies: none (expected: one with an entry)");
         }
-        context.update(exchange, adminService -> {
-            Accounts accounts = adminService.accounts();
+        admin.updateServer(exchange, server -> {
+            AccountAdmin accounts = server.accounts();
             for (Grant grant : grants) {
                 AccountView unused = accounts.grant(name, grant);
             }
@@ -83,31 +80,30 @@ public final class AclRequests {
     public void deleteAcl(Exchange exchange, RemotingFrame request) {
         String name = AclBody.user(request.getRequired("subject"));
         String resource = text(request, "resource");
-        context.update(exchange, adminService -> {
+        admin.updateServer(exchange, server -> {
             AccountView unused;
             if (resource.isEmpty()) {
                 AccountChange nothingGranted = new AccountChange(null, null, null, null, List.of());
-                unused = adminService.accounts().put(name, nothingGranted, AccountAdmin.Mode.CHANGE);
+                unused = server.accounts().put(name, nothingGranted, AccountAdmin.Mode.CHANGE);
             } else {
                 Grant.Resource subject = AclBody.subject(resource);
-                unused = adminService.accounts().revoke(name, subject);
+                unused = server.accounts().revoke(name, subject);
             }
         });
     }
 
     public void getAcl(Exchange exchange, RemotingFrame request) {
         String name = AclBody.user(request.getRequired("subject"));
-        context.query(
-                exchange, adminService -> AclBody.of(adminService.accounts().get(name)));
+        admin.queryServer(exchange, server -> AclBody.of(server.accounts().get(name)));
     }
 
     /** Lists the ACLs that match both the subject filter and the resource filter (substring match). */
     public void listAcls(Exchange exchange, RemotingFrame request) {
         String subject = text(request, "subjectFilter");
         String resource = text(request, "resourceFilter");
-        context.query(
+        admin.queryServer(
                 exchange,
-                adminService -> new JsonArray(adminService.accounts().list().stream()
+                server -> new JsonArray(server.accounts().list().stream()
                         .filter(user -> ("User:" + user.name()).contains(subject))
                         .filter(user -> user.grants().stream()
                                 .anyMatch(grant -> AclBody.resource(grant).contains(resource)))

@@ -1,17 +1,16 @@
 package io.ternmq.remoting.admin;
 
+import io.ternmq.admin.GroupAdmin;
 import io.ternmq.admin.OffsetAdmin;
-import io.ternmq.broker.admin.AdminService;
-import io.ternmq.broker.admin.Consumption;
-import io.ternmq.broker.admin.Consumption.PartitionOffsets;
+import io.ternmq.admin.PartitionOffsets;
+import io.ternmq.admin.TopicAdmin;
+import io.ternmq.node.admin.local.ShardDiagnostics;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.remoting.body.JsonBody;
 import io.ternmq.remoting.body.JsonObjectBody;
 import io.ternmq.remoting.body.QueueName;
 import io.ternmq.remoting.connection.Exchange;
 import io.ternmq.remoting.context.RemotingContext;
-import io.ternmq.shard.catalog.GroupConfig;
-import io.ternmq.shard.catalog.TopicConfig;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -27,27 +26,23 @@ public final class GroupOffsetRequests {
     private static final long TO_THE_END = -1;
 
     private final RemotingContext context;
+    private final AdminExchanges admin;
 
-    public GroupOffsetRequests(RemotingContext context) {
+    public GroupOffsetRequests(RemotingContext context, AdminExchanges admin) {
         this.context = context;
+        this.admin = admin;
     }
 
     /** Returns a group's offsets in the requested topics, or in all its topics if none is given. */
     public void ofGroup(Exchange exchange, RemotingFrame request) {
         String group = request.getRequired("consumerGroup");
         List<String> requested = requestedTopics(request.get("topic"), request.get("topicList"));
-        context.query(
+        admin.queryDiagnostics(
                 exchange,
-                adminService -> stats(
-                        adminService,
+                shard -> stats(
+                        shard,
                         group,
-                        adminService
-                                .consumption()
-                                .of(
-                                        group,
-                                        requested.isEmpty()
-                                                ? adminService.consumption().consumed(group)
-                                                : requested)));
+                        shard.offsets(group, requested.isEmpty() ? shard.consumedTopics(group) : requested)));
     }
 
     private static List<String> requestedTopics(@Nullable String topic, @Nullable String topicList) {
@@ -60,17 +55,15 @@ public final class GroupOffsetRequests {
     /** Returns the offsets of all groups, per topic. */
     public void ofAllGroups(Exchange exchange, RemotingFrame request) {
         boolean orderedOnly = request.getBoolean("isOrder", false);
-        context.query(exchange, adminService -> {
+        admin.queryDiagnostics(exchange, shard -> {
             List<JsonBody> rows = new ArrayList<>();
             long lag = 0;
-            for (GroupConfig group : adminService.groups().configs()) {
+            for (GroupAdmin.Settings group : shard.groups()) {
                 List<JsonBody> topics = new ArrayList<>();
-                for (String topic : adminService.consumption().consumed(group.name())) {
-                    List<PartitionOffsets> queues = adminService.consumption().of(group.name(), List.of(topic));
-                    if (!queues.isEmpty()
-                            && (!orderedOnly
-                                    || adminService.topics().config(topic).ordered())) {
-                        topics.add(stats(adminService, group.name(), queues));
+                for (String topic : shard.consumedTopics(group.name())) {
+                    List<PartitionOffsets> queues = shard.offsets(group.name(), List.of(topic));
+                    if (!queues.isEmpty() && (!orderedOnly || shard.topic(topic).ordered())) {
+                        topics.add(stats(shard, group.name(), queues));
                         lag += queues.stream().mapToLong(PartitionOffsets::lag).sum();
                     }
                 }
@@ -83,20 +76,18 @@ public final class GroupOffsetRequests {
         });
     }
 
-    private JsonBody stats(AdminService adminService, String group, List<PartitionOffsets> queues) {
+    private JsonBody stats(ShardDiagnostics shard, String group, List<PartitionOffsets> queues) {
         Map<QueueName, JsonBody> rows = new LinkedHashMap<>();
         for (PartitionOffsets queue : queues) {
             rows.put(
                     context.queue(queue.topic(), queue.partition()),
                     JsonObjectBody.of("brokerOffset", queue.end())
                             .with("consumerOffset", queue.next())
-                            .with(
-                                    "lastTimestamp",
-                                    Math.max(0, adminService.consumption().storedMs(queue, queue.next() - 1)))
+                            .with("lastTimestamp", Math.max(0, shard.storedMs(queue, queue.next() - 1)))
                             .with("pullOffset", queue.next() + queue.inFlight()));
         }
         Set<String> topics = queues.stream().map(PartitionOffsets::topic).collect(Collectors.toSet());
-        return JsonObjectBody.of("consumeTps", adminService.groups().deliveredPerSecond(group, topics))
+        return JsonObjectBody.of("consumeTps", shard.deliveredPerSecond(group, topics))
                 .with("offsetTable", rows);
     }
 
@@ -104,17 +95,16 @@ public final class GroupOffsetRequests {
     public void timeSpans(Exchange exchange, RemotingFrame request) {
         String topic = request.getRequired("topic");
         String group = request.getRequired("group");
-        context.query(exchange, adminService -> {
+        admin.queryDiagnostics(exchange, shard -> {
             List<JsonBody> spans = new ArrayList<>();
-            Consumption consumption = adminService.consumption();
-            TopicConfig unused = adminService.topics().config(topic);
-            for (PartitionOffsets queue : consumption.of(group, List.of(topic))) {
-                long oldestMs = consumption.storedMs(queue, queue.begin());
+            TopicAdmin.Settings unused = shard.topic(topic);
+            for (PartitionOffsets queue : shard.offsets(group, List.of(topic))) {
+                long oldestMs = shard.storedMs(queue, queue.begin());
                 spans.add(JsonObjectBody.of(
                                 "consumeTimeStamp",
-                                queue.committed() > 0 ? consumption.storedMs(queue, queue.committed() - 1) : oldestMs)
-                        .with("delayTime", consumption.waitingMs(queue))
-                        .with("maxTimeStamp", consumption.storedMs(queue, queue.end() - 1))
+                                queue.committed() > 0 ? shard.storedMs(queue, queue.committed() - 1) : oldestMs)
+                        .with("delayTime", shard.waitingMs(queue))
+                        .with("maxTimeStamp", shard.storedMs(queue, queue.end() - 1))
                         .with("messageQueue", context.queue(topic, queue.partition()))
                         .with("minTimeStamp", oldestMs));
             }
@@ -124,11 +114,11 @@ public final class GroupOffsetRequests {
 
     /** Returns the committed offsets of all groups, keyed by topic@group and then by queue. */
     public void allOffsets(Exchange exchange, RemotingFrame request) {
-        context.query(exchange, adminService -> {
+        admin.queryDiagnostics(exchange, shard -> {
             Map<String, Map<Integer, Long>> offsets = new TreeMap<>();
-            for (GroupConfig group : adminService.groups().configs()) {
-                Set<String> topics = adminService.consumption().topics(group.name());
-                for (PartitionOffsets queue : adminService.consumption().of(group.name(), topics)) {
+            for (GroupAdmin.Settings group : shard.groups()) {
+                Set<String> topics = shard.committedTopics(group.name());
+                for (PartitionOffsets queue : shard.offsets(group.name(), topics)) {
                     if (queue.hasCommitted()) {
                         offsets.computeIfAbsent(queue.topic() + "@" + group.name(), key -> new TreeMap<>())
                                 .put(queue.partition(), queue.committed());
@@ -147,18 +137,18 @@ public final class GroupOffsetRequests {
         String topic = request.getRequired("topic");
         String compareGroup = request.get("compareGroup");
         String filterGroups = request.get("filterGroups");
-        Set<String> excluded = filterGroups == null ? Set.of() : Set.of(filterGroups.split(","));
-        context.query(exchange, adminService -> {
+        Set<String> excluded = filterGroups == null ? Set.of() : Set.copyOf(List.of(filterGroups.split(",")));
+        admin.queryDiagnostics(exchange, shard -> {
             Map<Integer, Long> offsets = new TreeMap<>();
-            for (String group : adminService.consumption().groups(topic)) {
-                for (PartitionOffsets queue : adminService.consumption().of(group, List.of(topic))) {
+            for (String group : shard.groupsOf(topic)) {
+                for (PartitionOffsets queue : shard.offsets(group, List.of(topic))) {
                     if (queue.hasCommitted() && !excluded.contains(group)) {
                         offsets.merge(queue.partition(), queue.committed(), Math::min);
                     }
                 }
             }
             if (compareGroup != null) {
-                for (PartitionOffsets queue : adminService.consumption().of(compareGroup, List.of(topic))) {
+                for (PartitionOffsets queue : shard.offsets(compareGroup, List.of(topic))) {
                     offsets.computeIfPresent(
                             queue.partition(),
                             (queueId, offset) -> offset > queue.committed() ? Long.MAX_VALUE : offset);
@@ -173,9 +163,8 @@ public final class GroupOffsetRequests {
         String from = request.getRequired("srcGroup");
         String to = request.getRequired("destGroup");
         String topic = request.get("topic");
-        context.update(
-                exchange,
-                adminService -> adminService.offsets().copy(to, from, topic == null || topic.isBlank() ? null : topic));
+        admin.update(
+                exchange, shard -> shard.offsets().copy(to, from, topic == null || topic.isBlank() ? null : topic));
     }
 
     /**
@@ -196,18 +185,10 @@ public final class GroupOffsetRequests {
                 !isExact && timeMs == TO_THE_END ? OffsetAdmin.Edge.LATEST : null,
                 isExact || timeMs == TO_THE_END ? null : Instant.ofEpochMilli(timeMs),
                 isExact ? offset : null);
-        context.runAdmin(
-                exchange,
-                adminService -> adminService.offsets().resetReaders(group, target, isForced || isExact),
-                result -> {
-                    Map<QueueName, Long> offsets = new LinkedHashMap<>();
-                    Map<Integer, Long> partitionOffsets = new LinkedHashMap<>();
-                    result.partitions().forEach(queue -> {
-                        offsets.put(context.queue(topic, queue.partition()), queue.to());
-                        partitionOffsets.put(queue.partition(), queue.to());
-                    });
-                    context.broker().consumerInspector().resetOffsets(group, topic, partitionOffsets);
-                    exchange.succeed(JsonObjectBody.of("offsetTable", offsets));
-                });
+        admin.onShard(exchange, shard -> shard.offsets().forceReset(group, target, isForced || isExact), result -> {
+            Map<QueueName, Long> offsets = new LinkedHashMap<>();
+            result.partitions().forEach(queue -> offsets.put(context.queue(topic, queue.partition()), queue.to()));
+            exchange.succeed(JsonObjectBody.of("offsetTable", offsets));
+        });
     }
 }

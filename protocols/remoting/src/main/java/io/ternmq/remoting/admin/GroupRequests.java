@@ -1,10 +1,13 @@
 package io.ternmq.remoting.admin;
 
+import io.ternmq.admin.GroupAdmin;
+import io.ternmq.admin.MemberAdmin;
 import io.ternmq.broker.member.ConsumerGroupView;
 import io.ternmq.broker.member.Member;
 import io.ternmq.broker.member.TopicSubscription;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.ResponseCode;
+import io.ternmq.remoting.body.AssignmentBodies;
 import io.ternmq.remoting.body.ConsumerEnumNames;
 import io.ternmq.remoting.body.GroupRow;
 import io.ternmq.remoting.body.JsonBody;
@@ -12,12 +15,13 @@ import io.ternmq.remoting.body.JsonObjectBody;
 import io.ternmq.remoting.body.SubscriptionJson;
 import io.ternmq.remoting.connection.Exchange;
 import io.ternmq.remoting.context.RemotingContext;
-import io.ternmq.shard.catalog.GroupConfig;
-import io.ternmq.shard.catalog.RetryPolicy;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /** Handles admin requests for consumer and producer groups and their members. */
 public final class GroupRequests {
@@ -29,9 +33,11 @@ public final class GroupRequests {
             JsonObjectBody.of("counter", 0).with("stateVersion", 0).with("timestamp", 0);
 
     private final RemotingContext context;
+    private final AdminExchanges admin;
 
-    public GroupRequests(RemotingContext context) {
+    public GroupRequests(RemotingContext context, AdminExchanges admin) {
         this.context = context;
+        this.admin = admin;
     }
 
     /** Creates or updates a group. */
@@ -45,18 +51,17 @@ public final class GroupRequests {
 
     /** Applies the rows in order; the first rejection becomes the response. */
     private void put(Exchange exchange, List<GroupRow> rows) {
-        context.update(
+        admin.update(
                 exchange,
-                adminService -> rows.forEach(row -> {
-                    GroupConfig unused = adminService.groups().put(config(row));
-                }));
+                shard -> rows.forEach(row -> shard.groups()
+                        .replace(settings(
+                                row, AdminExchanges.find(() -> shard.groups().settings(row.name()))))));
     }
 
-    private GroupConfig config(GroupRow row) {
-        GroupConfig existing = context.catalog().group(row.name());
+    private static GroupAdmin.Settings settings(GroupRow row, GroupAdmin.@Nullable Settings existing) {
         Map<String, String> attributes = existing == null ? Map.of() : existing.attributes();
-        RetryPolicy retryPolicy = existing == null ? RetryPolicy.CLASSIC : existing.retryPolicy();
-        return new GroupConfig(
+        GroupAdmin.Backoff retryPolicy = existing == null ? GroupAdmin.Backoff.CLASSIC : existing.retryDelays();
+        return new GroupAdmin.Settings(
                 row.name(),
                 row.consumeEnabled(),
                 row.broadcastEnabled(),
@@ -72,46 +77,49 @@ public final class GroupRequests {
     public void delete(Exchange exchange, RemotingFrame request) {
         String group = request.getRequired("groupName");
         boolean withOffsets = request.getBoolean("cleanOffset", request.getBoolean("removeOffset", false));
-        context.update(exchange, adminService -> {
-            boolean unused = adminService.groups().remove(group, withOffsets);
-        });
+        admin.update(exchange, shard -> shard.groups().remove(group, withOffsets));
     }
 
     public void get(Exchange exchange, RemotingFrame request) {
         String group = request.getRequired("group");
-        context.query(
-                exchange, adminService -> GroupRow.of(adminService.groups().config(group)));
+        admin.query(exchange, shard -> GroupRow.of(shard.groups().settings(group)));
     }
 
     public void list(Exchange exchange, RemotingFrame request) {
-        context.query(exchange, adminService -> {
+        admin.query(exchange, shard -> {
             Map<String, JsonBody> groups = new LinkedHashMap<>();
-            adminService.groups().configs().forEach(group -> groups.put(group.name(), GroupRow.of(group)));
+            shard.groups().allSettings().forEach(group -> groups.put(group.name(), GroupRow.of(group)));
             return JsonObjectBody.of("dataVersion", NO_VERSION)
                     .with("forbiddenTable", Map.of())
                     .with("subscriptionGroupTable", groups);
         });
     }
 
+    /** Stores the mode in which a group consumes a topic. */
+    public void setMode(Exchange exchange, RemotingFrame request) {
+        AssignmentBodies.Mode body = AssignmentBodies.mode(request.body());
+        MemberAdmin.Mode mode = switch (body.mode()) {
+            case "POP" -> MemberAdmin.Mode.LEASE;
+            case "PULL" -> MemberAdmin.Mode.OFFSET;
+            default ->
+                throw new RejectedException(ErrorCode.ILLEGAL, "mode: '" + body.mode() + "' (expected: PULL or POP)");
+        };
+        admin.update(exchange, shard -> shard.members().setMode(body.group(), body.topic(), mode, body.sharedCount()));
+    }
+
     /** Lists the groups that consume a topic. */
     public void consumersOfTopic(Exchange exchange, RemotingFrame request) {
         String topic = request.getRequired("topic");
-        context.query(
-                exchange,
-                adminService -> JsonObjectBody.of(
-                        "groupList", adminService.consumption().groups(topic)));
+        admin.queryDiagnostics(exchange, shard -> JsonObjectBody.of("groupList", shard.groupsOf(topic)));
     }
 
     /** Lists the topics that a group consumes. */
     public void topicsOfGroup(Exchange exchange, RemotingFrame request) {
         String group = request.getRequired("group");
-        context.query(
+        admin.queryDiagnostics(
                 exchange,
-                adminService -> JsonObjectBody.of(
-                                "brokerAddr", context.identity().address())
-                        .with(
-                                "topicList",
-                                new TreeSet<>(adminService.consumption().topics(group))));
+                shard -> JsonObjectBody.of("brokerAddr", context.identity().address())
+                        .with("topicList", new TreeSet<>(shard.committedTopics(group))));
     }
 
     public void subscription(Exchange exchange, RemotingFrame request) {

@@ -1,9 +1,9 @@
 package io.ternmq.remoting.admin;
 
 import io.netty.buffer.ByteBuf;
-import io.ternmq.broker.admin.AdminService;
-import io.ternmq.broker.admin.MessageKeyQuery;
-import io.ternmq.broker.receive.LeaseRequest;
+import io.ternmq.admin.MessageKeyQuery;
+import io.ternmq.admin.TimerAdmin;
+import io.ternmq.node.admin.local.ShardDiagnostics;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.remoting.body.JsonBody;
@@ -11,8 +11,6 @@ import io.ternmq.remoting.body.JsonObjectBody;
 import io.ternmq.remoting.connection.Exchange;
 import io.ternmq.remoting.context.RecordBuffer;
 import io.ternmq.remoting.context.RemotingContext;
-import io.ternmq.shard.timer.NextTimers;
-import io.ternmq.shard.timer.RecallHandle;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -25,15 +23,18 @@ public final class MessageRequests {
     /** The index type that clients since 5.5 send for a query by tag. */
     private static final String BY_TAG = "T";
 
+    private static final int ANY_QUEUE = -1;
     private static final int FOUND_MAX = 64;
     private static final int BYTES_EXPECTED = 8 * 1024;
     private static final int PEEKED_COUNT_MAX = 256;
     private static final int PEEKED_BYTES_MAX = 256 * 1024;
 
     private final RemotingContext context;
+    private final AdminExchanges admin;
 
-    public MessageRequests(RemotingContext context) {
+    public MessageRequests(RemotingContext context, AdminExchanges admin) {
         this.context = context;
+        this.admin = admin;
     }
 
     /** Finds a topic's messages by key or tag, newest first. */
@@ -46,26 +47,17 @@ public final class MessageRequests {
                 request.getLong("beginTimestamp"),
                 request.getLong("endTimestamp"),
                 unique ? FOUND_MAX : Math.max(1, Math.min(request.getInt("maxNum"), FOUND_MAX)));
-        readRecords(
-                exchange,
-                (adminService, records) -> {
-                    adminService.messages().find(query, records);
-                    return 0L;
-                },
-                (records, rest) -> {
-                    if (!records.isReadable()) {
-                        records.release();
-                        exchange.respond(
-                                ResponseCode.QUERY_NOT_FOUND, "no message with that key or tag in the time range");
-                        return;
-                    }
-                    exchange.begin(ResponseCode.SUCCESS, null)
-                            .field("indexLastUpdateTimestamp", context.clock().time())
-                            .field(
-                                    "indexLastUpdatePhyoffset",
-                                    context.broker().stats().committedPosition());
-                    exchange.end(records);
-                });
+        readRecords(exchange, (shard, records) -> shard.find(query, records), (records, position) -> {
+            if (!records.isReadable()) {
+                records.release();
+                exchange.respond(ResponseCode.QUERY_NOT_FOUND, "no message with that key or tag in the time range");
+                return;
+            }
+            exchange.begin(ResponseCode.SUCCESS, null)
+                    .field("indexLastUpdateTimestamp", context.clock().time())
+                    .field("indexLastUpdatePhyoffset", position);
+            exchange.end(records);
+        });
     }
 
     /** Returns the message at a log position, as encoded in an offset message id. */
@@ -81,17 +73,14 @@ public final class MessageRequests {
      * none.
      */
     void byPosition(Exchange exchange, long position, Consumer<ByteBuf> next) {
-        readRecords(
-                exchange,
-                (adminService, records) -> adminService.messages().read(position, records) ? 1L : 0L,
-                (record, found) -> {
-                    if (found > 0) {
-                        next.accept(record);
-                    } else {
-                        record.release();
-                        exchange.respond(ResponseCode.SYSTEM_ERROR, "no message at position " + position);
-                    }
-                });
+        readRecords(exchange, (shard, records) -> shard.read(position, records) ? 1L : 0L, (record, found) -> {
+            if (found > 0) {
+                next.accept(record);
+            } else {
+                record.release();
+                exchange.respond(ResponseCode.SYSTEM_ERROR, "no message at position " + position);
+            }
+        });
     }
 
     /** Returns messages from the group's committed offset on, including in-flight ones, without delivering them. */
@@ -103,15 +92,8 @@ public final class MessageRequests {
         context.receiving().check(exchange.connection(), group, topic, queueId);
         readRecords(
                 exchange,
-                (adminService, records) -> adminService
-                        .messages()
-                        .peek(
-                                group,
-                                topic,
-                                queueId == LeaseRequest.ANY_QUEUE ? null : queueId,
-                                count,
-                                PEEKED_BYTES_MAX,
-                                records),
+                (shard, records) -> shard.peek(
+                        group, topic, queueId == ANY_QUEUE ? null : queueId, count, PEEKED_BYTES_MAX, records),
                 (records, rest) -> {
                     exchange.begin(records.isReadable() ? ResponseCode.SUCCESS : ResponseCode.PULL_NOT_FOUND, null)
                             .field("popTime", context.broker().timeMs())
@@ -127,14 +109,14 @@ public final class MessageRequests {
 
     /** Reads records on an admin thread. {@code next} must release them. */
     private void readRecords(
-            Exchange exchange, BiFunction<AdminService, RecordBuffer, Long> reader, ObjLongConsumer<ByteBuf> next) {
-        context.runAdmin(
+            Exchange exchange, BiFunction<ShardDiagnostics, RecordBuffer, Long> reader, ObjLongConsumer<ByteBuf> next) {
+        admin.diagnose(
                 exchange,
-                adminService -> {
+                shard -> {
                     RecordBuffer records = new RecordBuffer(exchange.connection(), BYTES_EXPECTED);
                     boolean succeeded = false;
                     try {
-                        RecordsRead result = new RecordsRead(records.buffer(), reader.apply(adminService, records));
+                        RecordsRead result = new RecordsRead(records.buffer(), reader.apply(shard, records));
                         succeeded = true;
                         return result;
                     } finally {
@@ -153,32 +135,32 @@ public final class MessageRequests {
         int count = request.getInt("count");
         String topic = Objects.requireNonNullElse(request.get("topic"), "");
         String id = Objects.requireNonNullElse(request.get("id"), "");
-        context.query(exchange, adminService -> {
-            NextTimers.Found found = adminService.timers().find(topic, id, count);
+        admin.query(exchange, shard -> {
+            TimerAdmin.Listing found = shard.timers().next(topic, id, count);
             return JsonObjectBody.of("complete", found.complete())
-                    .with("timers", found.timers().stream().map(this::timer).toList());
+                    .with(
+                            "timers",
+                            found.messages().stream()
+                                    .map(MessageRequests::timer)
+                                    .toList());
         });
     }
 
-    private JsonBody timer(NextTimers.PendingTimer timer) {
-        String handle = timer.isTimer()
-                ? new RecallHandle(context.identity().brokerName(), timer.key()).encode()
-                : null; // A message with a delay level cannot be recalled.
-        return JsonObjectBody.of("topic", timer.key().topic())
-                .with("id", timer.key().uniqueKey())
-                .with("dueMs", timer.key().dueMs())
-                .with("bytes", timer.bytes())
-                .with("offsetId", timer.offsetId())
-                .with("recallHandle", handle);
+    private static JsonBody timer(TimerAdmin.TimedMessage timer) {
+        return JsonObjectBody.of("topic", timer.topic())
+                .with("id", timer.message().id())
+                .with("dueMs", timer.deliverAt().toEpochMilli())
+                .with("bytes", timer.message().bodyBytes())
+                .with("offsetId", timer.message().offsetId())
+                .with("recallHandle", timer.handle().isEmpty() ? null : timer.handle());
     }
 
     /** Returns the number of pending scheduled messages per topic. */
     public void timerCounts(Exchange exchange, RemotingFrame request) {
         long nowMs = context.clock().time();
-        context.query(exchange, adminService -> {
+        admin.query(exchange, shard -> {
             Map<String, JsonBody> counts = new LinkedHashMap<>();
-            adminService
-                    .timers()
+            shard.timers()
                     .counts()
                     .forEach((topic, count) ->
                             counts.put(topic, JsonObjectBody.of("count", count).with("timeStamp", nowMs)));

@@ -1,9 +1,11 @@
 package io.ternmq.remoting.admin;
 
+import io.ternmq.admin.AdminAreas;
+import io.ternmq.admin.IndexPage;
+import io.ternmq.admin.Page;
 import io.ternmq.admin.PartitionView;
-import io.ternmq.broker.admin.Messages;
+import io.ternmq.admin.TopicAdmin;
 import io.ternmq.broker.member.TopicSubscription;
-import io.ternmq.broker.traffic.Traffic;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.remoting.body.JsonBody;
@@ -13,12 +15,11 @@ import io.ternmq.remoting.body.SubscriptionJson;
 import io.ternmq.remoting.body.TopicRow;
 import io.ternmq.remoting.connection.Exchange;
 import io.ternmq.remoting.context.RemotingContext;
-import io.ternmq.shard.catalog.Topic;
-import io.ternmq.shard.catalog.TopicConfig;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Handles admin requests for topics. */
@@ -27,9 +28,11 @@ public final class TopicRequests {
     private static final int INDEX_ROWS_MAX = 1_024;
 
     private final RemotingContext context;
+    private final AdminExchanges admin;
 
-    public TopicRequests(RemotingContext context) {
+    public TopicRequests(RemotingContext context, AdminExchanges admin) {
         this.context = context;
+        this.admin = admin;
     }
 
     /** Creates or updates a topic. */
@@ -51,42 +54,39 @@ public final class TopicRequests {
 
     /** Applies the rows in order; the first rejection becomes the response. */
     private void put(Exchange exchange, List<TopicRow> rows) {
-        context.update(
+        admin.update(
                 exchange,
-                adminService -> rows.forEach(row -> {
-                    Topic existing = context.catalog().topic(row.name());
-                    Map<String, String> attributes =
-                            existing == null ? Map.of() : existing.config().attributes();
-                    TopicConfig unused = adminService
-                            .topics()
-                            .put(new TopicConfig(
+                shard -> rows.forEach(row -> {
+                    TopicAdmin.Settings existing =
+                            AdminExchanges.find(() -> shard.topics().settings(row.name()));
+                    Map<String, String> attributes = AttributeChanges.apply(
+                            existing == null ? Map.of() : existing.attributes(), row.attributes());
+                    shard.topics()
+                            .replace(new TopicAdmin.Settings(
                                     row.name(),
                                     row.readQueues(),
                                     row.writeQueues(),
                                     row.permission(),
                                     row.ordered(),
-                                    AttributeChanges.apply(attributes, row.attributes())));
+                                    attributes));
                 }));
     }
 
     /** Deletes a topic if it exists. */
     public void delete(Exchange exchange, RemotingFrame request) {
         String topic = request.getRequired("topic");
-        context.update(exchange, adminService -> {
-            boolean unused = adminService.topics().remove(topic);
-        });
+        admin.update(exchange, shard -> shard.topics().remove(topic));
     }
 
     public void get(Exchange exchange, RemotingFrame request) {
         String topic = request.getRequired("topic");
-        context.query(
-                exchange, adminService -> TopicRow.of(adminService.topics().config(topic)));
+        admin.query(exchange, shard -> TopicRow.of(shard.topics().settings(topic)));
     }
 
     public void list(Exchange exchange, RemotingFrame request) {
-        context.query(exchange, adminService -> {
+        admin.query(exchange, shard -> {
             Map<String, JsonBody> topics = new LinkedHashMap<>();
-            adminService.topics().configs().forEach(topic -> topics.put(topic.name(), TopicRow.of(topic)));
+            shard.topics().allSettings().forEach(topic -> topics.put(topic.name(), TopicRow.of(topic)));
             return JsonObjectBody.of("dataVersion", GroupRequests.NO_VERSION)
                     .with("mappingDataVersion", GroupRequests.NO_VERSION)
                     .with("topicConfigTable", topics)
@@ -98,9 +98,9 @@ public final class TopicRequests {
     /** Returns the offset range of each queue of a topic. */
     public void stats(Exchange exchange, RemotingFrame request) {
         String topic = request.getRequired("topic");
-        context.query(exchange, adminService -> {
+        admin.query(exchange, shard -> {
             Map<QueueName, JsonBody> queues = new LinkedHashMap<>();
-            for (PartitionView queue : adminService.topics().partitions(topic)) {
+            for (PartitionView queue : partitions(shard, topic)) {
                 queues.put(
                         context.queue(topic, queue.partition()),
                         JsonObjectBody.of(
@@ -111,12 +111,16 @@ public final class TopicRequests {
                                 .with("maxOffset", queue.endOffset())
                                 .with("minOffset", queue.firstOffset()));
             }
-            double sentPerSecond = context.traffic()
-                    .stats(Traffic.Direction.SENT, topic, "")
-                    .minute()
-                    .messagesPerSecond();
+            double sentPerSecond = shard.topics().get(topic).sentPerSecond();
             return JsonObjectBody.of("offsetTable", queues).with("topicPutTps", sentPerSecond);
         });
+    }
+
+    /** Returns the partitions that are readable, writable or still hold messages. */
+    private static List<PartitionView> partitions(AdminAreas shard, String topic) {
+        return Page.all(page -> shard.topics().partitions(topic, page)).stream()
+                .filter(queue -> queue.readable() || queue.writable() || queue.messages() > 0)
+                .toList();
     }
 
     /**
@@ -125,12 +129,6 @@ public final class TopicRequests {
     public void index(Exchange exchange, RemotingFrame request) {
         String topic = request.getRequired("topic");
         int queueId = request.getInt("queueId");
-        Topic existing = context.catalog().topic(topic);
-        if (existing == null || !existing.hasQueue(queueId)) {
-            exchange.respond(
-                    ResponseCode.SYSTEM_ERROR, "there is no queue " + queueId + " of the topic '" + topic + "'");
-            return;
-        }
         long from = request.getLong("index");
         int count = Math.max(1, Math.min(request.getInt("count"), INDEX_ROWS_MAX));
         String group =
@@ -140,9 +138,14 @@ public final class TopicRequests {
         String remark = !group.isEmpty() && topicSubscription == null
                 ? "no consumer of the group '" + group + "' is online"
                 : null;
-        context.query(exchange, adminService -> {
-            Messages.Indexed found = adminService.messages().index(topic, queueId, from, count);
-            return JsonObjectBody.of("filterData", remark)
+        admin.diagnose(exchange, shard -> Optional.ofNullable(shard.index(topic, queueId, from, count)), page -> {
+            if (page.isEmpty()) {
+                exchange.respond(
+                        ResponseCode.SYSTEM_ERROR, "there is no queue " + queueId + " of the topic '" + topic + "'");
+                return;
+            }
+            IndexPage found = page.get();
+            exchange.succeed(JsonObjectBody.of("filterData", remark)
                     .with("maxQueueIndex", found.end())
                     .with("minQueueIndex", found.begin())
                     .with(
@@ -152,11 +155,11 @@ public final class TopicRequests {
                                     .toList())
                     .with(
                             "subscriptionData",
-                            topicSubscription == null ? null : SubscriptionJson.of(topicSubscription));
+                            topicSubscription == null ? null : SubscriptionJson.of(topicSubscription)));
         });
     }
 
-    private static JsonBody row(Messages.IndexedMessage message, @Nullable TopicSubscription topicSubscription) {
+    private static JsonBody row(IndexPage.Entry message, @Nullable TopicSubscription topicSubscription) {
         boolean exists = message.sizeBytes() > 0;
         return JsonObjectBody.of(
                         "eval", exists && topicSubscription != null && topicSubscription.mayMatch(message.tagHash()))

@@ -2,8 +2,8 @@ package io.ternmq.remoting.body;
 
 import com.fasterxml.jackson.core.JsonParser;
 import io.netty.buffer.ByteBuf;
-import io.ternmq.shard.catalog.GroupConfig;
-import io.ternmq.shard.catalog.RetryPolicy;
+import io.ternmq.admin.GroupAdmin;
+import io.ternmq.admin.GroupAdmin.Backoff;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,10 +32,10 @@ public record GroupRow(
         int retryMax,
         boolean notifyMembers,
         Map<String, String> attributes,
-        @Nullable RetryPolicy retryPolicy) {
+        @Nullable Backoff retryPolicy) {
     private static final int RETRY_MAX_DEFAULT = 16;
 
-    public static JsonBody of(GroupConfig group) {
+    public static JsonBody of(GroupAdmin.Settings group) {
         return JsonObjectBody.of("attributes", group.attributes())
                 .with("brokerId", 0)
                 .with("consumeBroadcastEnable", group.broadcastEnabled())
@@ -44,10 +44,10 @@ public record GroupRow(
                 .with("consumeMessageOrderly", group.ordered())
                 .with("consumeTimeoutMinute", 15)
                 .with("groupName", group.name())
-                .with("groupRetryPolicy", RetryPolicyJson.of(group.retryPolicy()))
+                .with("groupRetryPolicy", RetryPolicyJson.of(group.retryDelays()))
                 .with("groupSysFlag", 0)
                 .with("notifyConsumerIdsChangedEnable", group.notifyMembers())
-                .with("retryMaxTimes", group.retryMax())
+                .with("retryMaxTimes", group.retriesMax())
                 .with("retryQueueNums", group.retryQueues())
                 .with("whichBrokerWhenConsumeSlowly", 1);
     }
@@ -83,7 +83,7 @@ public record GroupRow(
         private int retryMax = RETRY_MAX_DEFAULT;
         private boolean notifyMembers = true;
         private Map<String, String> attributes = Map.of();
-        private @Nullable RetryPolicy retryPolicy;
+        private @Nullable Backoff retryPolicy;
 
         void field(String field, JsonParser value) throws IOException {
             switch (field) {

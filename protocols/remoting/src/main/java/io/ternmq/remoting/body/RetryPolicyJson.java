@@ -1,7 +1,8 @@
 package io.ternmq.remoting.body;
 
 import com.fasterxml.jackson.core.JsonParser;
-import io.ternmq.shard.catalog.RetryPolicy;
+import io.ternmq.admin.GroupAdmin.Backoff;
+import io.ternmq.node.admin.local.ShardDiagnostics;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,20 +17,18 @@ final class RetryPolicyJson {
 
     private RetryPolicyJson() {}
 
-    static JsonBody of(RetryPolicy policy) {
-        if (policy instanceof RetryPolicy.Exponential exponential) {
+    static JsonBody of(Backoff policy) {
+        if (policy.multiplier() > 0) {
             return JsonObjectBody.of(
                             "exponentialRetryPolicy",
-                            JsonObjectBody.of("initial", exponential.initialMs())
-                                    .with("max", exponential.maxMs())
-                                    .with("multiplier", exponential.multiplier()))
+                            JsonObjectBody.of("initial", policy.initialMs())
+                                    .with("max", policy.maxMs())
+                                    .with("multiplier", policy.multiplier()))
                     .with("type", EXPONENTIAL);
         }
         return JsonObjectBody.of(
                         "customizedRetryPolicy",
-                        policy instanceof RetryPolicy.Custom custom
-                                ? JsonObjectBody.of("next", custom.delaysMs())
-                                : null)
+                        policy.delaysMs() != null ? JsonObjectBody.of("next", policy.delaysMs()) : null)
                 .with("type", CUSTOMIZED);
     }
 
@@ -38,7 +37,7 @@ final class RetryPolicyJson {
      *
      * @throws BodyFormatException if the policy is invalid
      */
-    static RetryPolicy parse(JsonParser json) throws IOException {
+    static Backoff parse(JsonParser json) throws IOException {
         Builder builder = new Builder();
         try {
             JsonStreams.readFields(json, builder::field);
@@ -50,8 +49,8 @@ final class RetryPolicyJson {
 
     private static final class Builder {
         private String type = CUSTOMIZED;
-        private RetryPolicy.@Nullable Exponential exponential;
-        private RetryPolicy.@Nullable Custom custom;
+        private @Nullable Backoff exponential;
+        private @Nullable Backoff custom;
 
         void field(String field, JsonParser value) throws IOException {
             switch (field) {
@@ -62,19 +61,19 @@ final class RetryPolicyJson {
             }
         }
 
-        RetryPolicy toPolicy() {
-            RetryPolicy chosen = switch (type) {
+        Backoff toPolicy() {
+            Backoff chosen = switch (type) {
                 case EXPONENTIAL -> exponential;
                 case CUSTOMIZED -> custom;
                 default ->
                     throw new IllegalArgumentException(
                             "type: '" + type + "' (expected: " + EXPONENTIAL + " or " + CUSTOMIZED + ")");
             };
-            return chosen == null ? RetryPolicy.CLASSIC : chosen;
+            return chosen == null ? Backoff.CLASSIC : chosen;
         }
     }
 
-    private static RetryPolicy.Exponential parseExponential(JsonParser json) throws IOException {
+    private static Backoff parseExponential(JsonParser json) throws IOException {
         long[] values = {5_000, 7_200_000, 2};
         JsonStreams.readFields(json, (name, value) -> {
             switch (name) {
@@ -84,17 +83,22 @@ final class RetryPolicyJson {
                 default -> {}
             }
         });
-        return new RetryPolicy.Exponential(values[0], values[1], values[2]);
+        return checked(new Backoff(null, values[0], values[1], values[2]));
     }
 
-    private static RetryPolicy.@Nullable Custom parseCustom(JsonParser json) throws IOException {
-        RetryPolicy.@Nullable Custom[] custom = {null};
+    private static @Nullable Backoff parseCustom(JsonParser json) throws IOException {
+        @Nullable Backoff[] custom = {null};
         JsonStreams.readFields(json, (name, value) -> {
             if (name.equals("next")) {
                 List<Long> delaysMs = JsonStreams.readArray(value, JsonParser::getValueAsLong);
-                custom[0] = new RetryPolicy.Custom(delaysMs);
+                custom[0] = checked(new Backoff(delaysMs, 0, 0, 0));
             }
         });
         return custom[0];
+    }
+
+    private static Backoff checked(Backoff backoff) {
+        ShardDiagnostics.check(backoff);
+        return backoff;
     }
 }

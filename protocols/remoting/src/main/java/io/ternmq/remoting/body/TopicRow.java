@@ -2,7 +2,7 @@ package io.ternmq.remoting.body;
 
 import com.fasterxml.jackson.core.JsonParser;
 import io.netty.buffer.ByteBuf;
-import io.ternmq.shard.catalog.TopicConfig;
+import io.ternmq.admin.TopicAdmin;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +23,7 @@ public record TopicRow(
     private static final int QUEUES_DEFAULT = 16;
     private static final int PERMISSION_DEFAULT = 6;
 
-    public static JsonBody of(TopicConfig topic) {
+    public static JsonBody of(TopicAdmin.Settings topic) {
         return JsonObjectBody.of("attributes", topic.attributes())
                 .with("order", topic.ordered())
                 .with("perm", topic.permission())

@@ -6,7 +6,6 @@ import io.ternmq.remoting.body.AssignmentBodies;
 import io.ternmq.remoting.body.JsonObjectBody;
 import io.ternmq.remoting.body.QueueName;
 import io.ternmq.remoting.connection.Exchange;
-import io.ternmq.remoting.connection.ExchangeCallback;
 import io.ternmq.remoting.context.RemotingContext;
 
 /** Handles server-side queue assignment, for consumers that do not rebalance on the client. */
@@ -39,17 +38,5 @@ public final class AssignmentRequests {
         return queue.brokerName().isEmpty()
                 ? context.queue(topic, queue.id())
                 : new QueueName(topic, queue.brokerName(), queue.id());
-    }
-
-    /** Persists the mode in which a group consumes a topic. */
-    public void mode(Exchange exchange, RemotingFrame request) {
-        AssignmentBodies.Mode body = AssignmentBodies.mode(request.body());
-        assignments.set(
-                exchange.connection(),
-                body.topic(),
-                body.group(),
-                body.mode(),
-                body.sharedCount(),
-                new ExchangeCallback<>(exchange, done -> exchange.succeed()));
     }
 }

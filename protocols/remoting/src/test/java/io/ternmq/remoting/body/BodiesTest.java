@@ -3,10 +3,10 @@ package io.ternmq.remoting.body;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ternmq.admin.GroupAdmin;
+import io.ternmq.admin.GroupAdmin.Backoff;
+import io.ternmq.admin.TopicAdmin;
 import io.ternmq.broker.member.TopicSubscription;
-import io.ternmq.shard.catalog.GroupConfig;
-import io.ternmq.shard.catalog.RetryPolicy;
-import io.ternmq.shard.catalog.TopicConfig;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -42,26 +42,24 @@ class BodiesTest {
 
     @Test
     void aGroupIsReadAsItWasWritten() {
-        GroupRow group = new GroupRow("g", false, false, true, 2, 3, false, Map.of("a", "1"), RetryPolicy.CLASSIC);
+        GroupRow group = new GroupRow("g", false, false, true, 2, 3, false, Map.of("a", "1"), Backoff.CLASSIC);
         String written = text(GroupRow.of(
-                new GroupConfig("g", false, false, true, 2, 3, false, Map.of("a", "1"), RetryPolicy.CLASSIC)));
+                new GroupAdmin.Settings("g", false, false, true, 2, 3, false, Map.of("a", "1"), Backoff.CLASSIC)));
 
         assertThat(GroupRow.parse(HeartbeatBodyTest.bytes(written))).isEqualTo(group);
         String list = "{\"groupConfigList\":[" + written + "]}";
         assertThat(GroupRow.parseList(HeartbeatBodyTest.bytes(list))).containsExactly(group);
     }
 
-    static Stream<RetryPolicy> everyRetryPolicy() {
+    static Stream<Backoff> everyRetryPolicy() {
         return Stream.of(
-                RetryPolicy.CLASSIC,
-                new RetryPolicy.Exponential(1_000, 60_000, 3),
-                new RetryPolicy.Custom(List.of(1_000L, 2_000L)));
+                Backoff.CLASSIC, new Backoff(null, 1_000, 60_000, 3), new Backoff(List.of(1_000L, 2_000L), 0, 0, 0));
     }
 
     @ParameterizedTest
     @MethodSource("everyRetryPolicy")
-    void aRetryPolicyIsReadAsItWasWritten(RetryPolicy policy) {
-        GroupConfig group = new GroupConfig("g", true, true, false, 1, 16, true, Map.of(), policy);
+    void aRetryPolicyIsReadAsItWasWritten(Backoff policy) {
+        GroupAdmin.Settings group = new GroupAdmin.Settings("g", true, true, false, 1, 16, true, Map.of(), policy);
 
         assertThat(GroupRow.parse(HeartbeatBodyTest.bytes(text(GroupRow.of(group))))
                         .retryPolicy())
@@ -71,9 +69,9 @@ class BodiesTest {
     @Test
     void whatARetryPolicyLeavesOutIsAsInRocketMq() {
         assertThat(retryPolicy("{\"type\":\"EXPONENTIAL\",\"exponentialRetryPolicy\":{}}"))
-                .isEqualTo(new RetryPolicy.Exponential(5_000, 7_200_000, 2));
-        assertThat(retryPolicy("{\"type\":\"EXPONENTIAL\"}")).isEqualTo(RetryPolicy.CLASSIC);
-        assertThat(retryPolicy("{}")).isEqualTo(RetryPolicy.CLASSIC);
+                .isEqualTo(new Backoff(null, 5_000, 7_200_000, 2));
+        assertThat(retryPolicy("{\"type\":\"EXPONENTIAL\"}")).isEqualTo(Backoff.CLASSIC);
+        assertThat(retryPolicy("{}")).isEqualTo(Backoff.CLASSIC);
         assertThat(GroupRow.parse(HeartbeatBodyTest.bytes("{\"groupName\":\"g\"}"))
                         .retryPolicy())
                 .isNull();
@@ -96,14 +94,14 @@ class BodiesTest {
                 .hasMessageContaining(reason);
     }
 
-    private static RetryPolicy retryPolicy(String json) {
+    private static Backoff retryPolicy(String json) {
         return GroupRow.parse(HeartbeatBodyTest.bytes("{\"groupName\":\"g\",\"groupRetryPolicy\":" + json + "}"))
                 .retryPolicy();
     }
 
     @Test
     void aTopicIsReadAsItWasWritten() {
-        String written = text(TopicRow.of(new TopicConfig("t", 2, 3, 4, true, Map.of("a", "1"))));
+        String written = text(TopicRow.of(new TopicAdmin.Settings("t", 2, 3, 4, true, Map.of("a", "1"))));
 
         assertThat(TopicRow.parseList(HeartbeatBodyTest.bytes("{\"topicConfigList\":[" + written + "]}")))
                 .containsExactly(new TopicRow("t", 2, 3, 4, true, Map.of("a", "1")));

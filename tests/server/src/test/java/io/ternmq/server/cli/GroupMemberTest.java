@@ -5,20 +5,17 @@ import static org.awaitility.Awaitility.await;
 
 import io.ternmq.Filter;
 import io.ternmq.StartAt;
-import io.ternmq.cli.client.AdminConnection;
+import io.ternmq.cli.client.CliConnection;
 import io.ternmq.cli.client.CliConsumer;
 import io.ternmq.cli.client.CliMessage;
-import io.ternmq.cli.client.GroupAdminClient;
 import io.ternmq.cli.client.MessageDetails;
 import io.ternmq.cli.client.MessageSender;
-import io.ternmq.cli.client.TopicAdminClient;
 import io.ternmq.client.route.ServerList;
 import io.ternmq.protocol.remoting.HostPort;
 import io.ternmq.server.ServerFixture;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -42,25 +39,25 @@ class GroupMemberTest {
 
     private final List<String> notices = new ArrayList<>();
     private ServerFixture server;
-    private AdminConnection adminConnection;
+    private CliConnection connection;
 
     @BeforeEach
     void start() {
         server = ServerFixture.start(folder);
         HostPort address = new HostPort("127.0.0.1", server.server().nameServerPort());
-        adminConnection = new AdminConnection(new AdminConnection.Options(
+        connection = new CliConnection(new CliConnection.Options(
                 ServerList.of(List.of(address)),
                 TIMEOUT,
                 SystemEpochClock.INSTANCE,
                 SystemNanoClock.INSTANCE,
                 Optional.empty(),
                 Optional.empty()));
-        new TopicAdminClient(adminConnection).put("T", QUEUES);
+        new ServerCommands(server.address()).succeed("topic create T --queues " + QUEUES);
     }
 
     @AfterEach
     void stop() {
-        adminConnection.close();
+        connection.close();
         server.close();
     }
 
@@ -111,7 +108,7 @@ class GroupMemberTest {
         try (CliConsumer member = member()) {
             member.join();
             assertThat(bodies(member)).hasSize(QUEUES);
-            new GroupAdminClient(adminConnection).reset("G", "T", Instant.EPOCH);
+            new ServerCommands(server.address()).succeed("group reset G --topic T --to earliest");
             assertThat(bodies(member)).hasSize(QUEUES);
         }
     }
@@ -146,7 +143,7 @@ class GroupMemberTest {
 
     private CliConsumer member() {
         var subscription = new CliConsumer.Subscription("G", "T", Filter.all(), StartAt.EARLIEST);
-        return new CliConsumer(new AdminConnection(adminConnection.options()), subscription, notices::add);
+        return new CliConsumer(new CliConnection(connection.options()), subscription, notices::add);
     }
 
     /** Everything until nothing more comes for a while. */
@@ -161,7 +158,7 @@ class GroupMemberTest {
     }
 
     private void send(int count) {
-        var sender = new MessageSender(adminConnection, "T");
+        var sender = new MessageSender(connection, "T");
         for (int i = 0; i < count; i++) {
             sender.send(new CliMessage("T", Map.of(), ("m" + i).getBytes(StandardCharsets.UTF_8)));
         }

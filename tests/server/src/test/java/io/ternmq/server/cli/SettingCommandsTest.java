@@ -98,12 +98,11 @@ class SettingCommandsTest {
         tern.succeed("topic create noted");
         tern.succeed("topic delete noted");
         tern.succeed("audit --json");
-        JsonObject line = tern.jsonLines().stream()
-                .filter(one -> one.text("subject", "").equals("noted"))
-                .findFirst()
-                .orElseThrow();
-        assertThat(line.text("action", "")).isEqualTo("topic delete");
-        assertThat(line.text("who", "")).contains(System.getProperty("user.name"), "@");
+        assertThat(tern.jsonLines())
+                .filteredOn(line -> line.text("subject", "").equals("noted"))
+                .allMatch(line -> line.text("who", "").startsWith(System.getProperty("user.name") + "@"))
+                .extracting(line -> line.text("action", ""))
+                .containsExactly("topic set", "topic delete");
         tern.succeed("topic list");
         assertThat(tern.out()).doesNotContain("TERN_AUDIT");
     }

@@ -45,6 +45,7 @@ class UsageTest {
                 "schedule put",
                 "schedule pause",
                 "cluster status",
+                "alert list",
                 "audit",
                 "health",
                 "bench"

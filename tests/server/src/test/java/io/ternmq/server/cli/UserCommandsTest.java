@@ -76,6 +76,10 @@ class UserCommandsTest {
         tern.fail("sub orders --group reports --count 1 --wait 1" + asShop);
         assertThat(tern.err()).contains("the user 'shop' may not consume as a member of the group 'reports'");
         tern.fail("user list" + asShop);
+        tern.succeed("topic describe orders" + asShop);
+        tern.fail("topic delete orders" + asShop);
+        tern.fail("alert list" + asShop);
+        tern.succeed("alert list" + asAdmin);
 
         tern.succeed("token create admin --label alerts --json" + asAdmin);
         String token = tern.json().text("secret", "");

@@ -11,6 +11,7 @@ import io.ternmq.broker.schedule.Timing;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** Translates admin operations for the {@link ScheduleService}. Admin threads only. */
 final class ShardSchedules implements ScheduleAdmin {
@@ -90,9 +91,17 @@ final class ShardSchedules implements ScheduleAdmin {
     }
 
     private static Status status(ScheduleView view) {
-        ScheduleDefinition definition = view.schedule();
+        return new Status(
+                schedule(view.schedule(), view.schedule().paused()),
+                view.next(),
+                view.sent(),
+                view.last(),
+                view.waiting());
+    }
+
+    static Schedule schedule(ScheduleDefinition definition, @Nullable Boolean paused) {
         Timing.Interval interval = definition.timing() instanceof Timing.Interval given ? given : null;
-        Schedule schedule = new Schedule(
+        return new Schedule(
                 definition.name(),
                 definition.timing() instanceof Timing.Cron cron
                         ? new CronTiming(
@@ -101,10 +110,9 @@ final class ShardSchedules implements ScheduleAdmin {
                 interval == null ? 0 : interval.everyMs(),
                 interval == null ? 0 : interval.startMs(),
                 definition.missed(),
-                definition.paused(),
+                paused,
                 definition.topic(),
                 definition.properties(),
                 definition.body());
-        return new Status(schedule, view.next(), view.sent(), view.last(), view.waiting());
     }
 }

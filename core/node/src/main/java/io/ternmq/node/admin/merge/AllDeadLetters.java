@@ -67,6 +67,16 @@ record AllDeadLetters(ShardCalls calls, LongSupplier clockMs) implements DeadLet
     }
 
     @Override
+    public Page<DeadLetter> read(String group, long offset, boolean onlyLeft, int countMax, int bodyBytesMax) {
+        throw calls.shardRequired();
+    }
+
+    @Override
+    public List<JobAdmin.StepOutcome> redriveAt(String group, Batch batch) {
+        throw calls.shardRequired();
+    }
+
+    @Override
     public Summary purge(String group) {
         return calls.broadcast(admin -> admin.deadLetters().purge(group), Summary::merge);
     }

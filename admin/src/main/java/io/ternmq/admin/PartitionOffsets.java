@@ -1,0 +1,25 @@
+package io.ternmq.admin;
+
+/**
+ * A group's position in a partition.
+ *
+ * @param committed the committed offset; negative if there is none
+ * @param inFlight messages delivered but not acknowledged
+ * @param begin the offset of the oldest retained message
+ * @param end the offset that the next message will get
+ */
+public record PartitionOffsets(String topic, int partition, long committed, long inFlight, long begin, long end) {
+    /** Returns whether the group has a committed offset. */
+    public boolean hasCommitted() {
+        return committed >= 0;
+    }
+
+    /** Returns the offset of the next message to consume, skipping messages deleted by retention. */
+    public long next() {
+        return Math.max(begin, committed);
+    }
+
+    public long lag() {
+        return Math.max(0, end - next());
+    }
+}

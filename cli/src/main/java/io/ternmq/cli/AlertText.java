@@ -1,0 +1,53 @@
+package io.ternmq.cli;
+
+import io.ternmq.cli.terminal.UsageException;
+import io.ternmq.cli.text.Quantity;
+import java.lang.reflect.RecordComponent;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Reads and writes the values of alerts as the REST API does. */
+final class AlertText {
+    private static final Quantity TIME = Quantity.time(0, Duration.ofDays(3_650).toMillis());
+
+    private AlertText() {}
+
+    /** Returns the components of a record that are not null. */
+    static Map<String, Object> fields(Record record) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        for (RecordComponent component : record.getClass().getRecordComponents()) {
+            Object value = value(record, component);
+            if (value instanceof Long ms && component.getName().endsWith("Ms")) {
+                fields.put(
+                        component.getName().equals("forMs") ? "lasting" : "repeat", ms == 0 ? "0s" : TIME.format(ms));
+            } else if (value != null) {
+                fields.put(component.getName(), value instanceof Enum<?> constant ? Amounts.name(constant) : value);
+            }
+        }
+        return fields;
+    }
+
+    private static @Nullable Object value(Record record, RecordComponent component) {
+        try {
+            return component.getAccessor().invoke(record);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("cannot read " + component, e);
+        }
+    }
+
+    /**
+     * Parses a duration such as 5m or PT1H30M; a number without a unit is in milliseconds.
+     *
+     * @throws UsageException if it is invalid
+     */
+    static Duration duration(String option, String text) {
+        try {
+            return TIME.parse(text).map(Duration::ofMillis).orElseGet(() -> Duration.parse(text));
+        } catch (DateTimeException invalid) {
+            throw new UsageException(option + ": '" + text + "' (expected: a duration such as 5m or PT1H30M)");
+        }
+    }
+}

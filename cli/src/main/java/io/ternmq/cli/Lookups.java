@@ -1,0 +1,117 @@
+package io.ternmq.cli;
+
+import io.ternmq.InvalidRequestException;
+import io.ternmq.admin.AdminAreas;
+import io.ternmq.admin.AdminException;
+import io.ternmq.admin.Capability;
+import io.ternmq.admin.GroupAdmin;
+import io.ternmq.admin.GroupView;
+import io.ternmq.admin.Page;
+import io.ternmq.admin.ServerAdmin;
+import io.ternmq.admin.TimerAdmin;
+import io.ternmq.admin.TopicAdmin;
+import io.ternmq.admin.TopicView;
+import io.ternmq.cli.client.QueueAccess;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Looks things up through the admin interface, and words what is missing as the commands do. */
+final class Lookups {
+    private Lookups() {}
+
+    /** Returns empty if the subject of the call does not exist. */
+    static <T> Optional<T> find(Supplier<T> call) {
+        try {
+            return Optional.of(call.get());
+        } catch (AdminException rejected) {
+            if (rejected.kind() == AdminException.Kind.NOT_FOUND) {
+                return Optional.empty();
+            }
+            throw rejected;
+        }
+    }
+
+    /** Runs a change, and returns false if its subject does not exist. */
+    static boolean attempt(Runnable change) {
+        return find(() -> {
+                    change.run();
+                    return true;
+                })
+                .isPresent();
+    }
+
+    static List<TopicView> topics(AdminAreas admin, boolean withInternal) {
+        return Page.all(
+                page -> admin.topics().list(new TopicAdmin.Selection("", withInternal), TopicAdmin.Sort.NAME, page));
+    }
+
+    static List<GroupView> groups(AdminAreas admin) {
+        return Page.all(page -> admin.groups().list("", GroupAdmin.Sort.NAME, page));
+    }
+
+    /** @throws InvalidRequestException with a spelling suggestion, if there is no such topic */
+    static TopicView topic(AdminAreas admin, String name) {
+        return find(() -> admin.topics().get(name))
+                .orElseThrow(() -> QueueAccess.missing(
+                        "topic",
+                        name,
+                        ifPermitted(
+                                () -> topics(admin, false).stream()
+                                        .map(TopicView::name)
+                                        .toList(),
+                                List.of())));
+    }
+
+    /** @throws InvalidRequestException with a spelling suggestion, if there is no such group */
+    static GroupView group(AdminAreas admin, String name) {
+        return find(() -> admin.groups().get(name))
+                .orElseThrow(() -> QueueAccess.missing(
+                        "group",
+                        name,
+                        ifPermitted(
+                                () -> groups(admin).stream()
+                                        .map(GroupView::name)
+                                        .toList(),
+                                List.of())));
+    }
+
+    /** Makes a call whose result is only an extra, which users with grants but no role may not see. */
+    static <T> T ifPermitted(Supplier<T> call, T otherwise) {
+        try {
+            return call.get();
+        } catch (AdminException rejected) {
+            if (rejected.kind() == AdminException.Kind.FORBIDDEN) {
+                return otherwise;
+            }
+            throw rejected;
+        }
+    }
+
+    /**
+     * Returns a delayed message that can be moved and cancelled.
+     *
+     * @throws InvalidRequestException if there is none
+     */
+    static TimerAdmin.TimedMessage timer(AdminAreas admin, String topic, String id) {
+        TimerAdmin.TimedMessage found = admin.timers().next(topic, id, 1).messages().stream()
+                .findFirst()
+                .orElseThrow(() -> new InvalidRequestException("no message with id '" + id + "' of topic " + topic
+                        + " is pending (expected: one that 'tern timer list' shows)"));
+        if (found.handle().isEmpty()) {
+            throw new InvalidRequestException("the message " + id
+                    + " has a delay level (expected: one with a delivery time; only those can be changed)");
+        }
+        return found;
+    }
+
+    /** @param broker null if there is only one shard */
+    static String broker(ServerAdmin admin, @Nullable String broker) {
+        return broker == null ? admin.shards().get(0) : broker;
+    }
+
+    static boolean hasSettings(ServerAdmin admin) {
+        return admin.capabilities().contains(Capability.SETTINGS);
+    }
+}

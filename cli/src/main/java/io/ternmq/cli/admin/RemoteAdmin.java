@@ -1,0 +1,93 @@
+package io.ternmq.cli.admin;
+
+import io.ternmq.admin.AdminAreas;
+import io.ternmq.admin.AdminCall;
+import io.ternmq.admin.AdminException;
+import io.ternmq.admin.Capability;
+import io.ternmq.admin.ForwardingAdmin;
+import io.ternmq.admin.ServerAdmin;
+import io.ternmq.protocol.codec.RecordCodec;
+import io.ternmq.protocol.remoting.AdminCallRequest;
+import io.ternmq.protocol.remoting.AdminCallResponse;
+import java.lang.reflect.Method;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** Sends each operation to a node, which runs it on one shard or on all. Not thread-safe. */
+public final class RemoteAdmin extends ForwardingAdmin implements ServerAdmin {
+    private static final String ALL_SHARDS = "";
+
+    private final AdminChannel channel;
+    private final String who;
+    private final Set<String> missingShards = new TreeSet<>();
+    private @Nullable AdminCallResponse lastResponse;
+
+    public RemoteAdmin(AdminChannel channel) {
+        this.channel = channel;
+        this.who =
+                System.getenv().getOrDefault("SUDO_USER", System.getProperty("user.name", "?")) + "@" + ThisHost.name();
+    }
+
+    @Override
+    protected @Nullable Object invoke(AdminCall call) {
+        return invokeOn(ALL_SHARDS, call);
+    }
+
+    @Override
+    public AdminAreas shard(String broker) {
+        return new ForwardingAdmin() {
+            @Override
+            protected @Nullable Object invoke(AdminCall call) {
+                return invokeOn(broker, call);
+            }
+        };
+    }
+
+    private @Nullable Object invokeOn(String broker, AdminCall call) {
+        List<byte[]> arguments =
+                call.arguments().stream().map(RecordCodec::encode).toList();
+        var request = new AdminCallRequest(call.operation().name(), broker, who, arguments);
+        AdminCallResponse response = send(request, call.operation().audited() != null);
+        Method method = call.operation().method();
+        return method.getReturnType() == void.class
+                ? null
+                : RecordCodec.decode(response.result(), method.getGenericReturnType());
+    }
+
+    private AdminCallResponse send(AdminCallRequest request, boolean isChange) {
+        var response = RecordCodec.decode(channel.call(RecordCodec.encode(request), isChange), AdminCallResponse.class);
+        lastResponse = response;
+        missingShards.addAll(response.missingShards());
+        AdminCallResponse.Rejection rejection = response.rejection();
+        if (rejection != null) {
+            throw new AdminException(
+                    AdminException.Kind.valueOf(rejection.kind()), rejection.code(), rejection.detail());
+        }
+        return response;
+    }
+
+    /** Every response describes the server, so a request of its own is needed only before the first. */
+    private AdminCallResponse description() {
+        return lastResponse != null ? lastResponse : send(new AdminCallRequest("", ALL_SHARDS, who, List.of()), false);
+    }
+
+    @Override
+    public Set<Capability> capabilities() {
+        Set<Capability> capabilities = EnumSet.allOf(Capability.class);
+        capabilities.removeIf(capability -> !description().capabilities().contains(capability.name()));
+        return capabilities;
+    }
+
+    @Override
+    public List<String> shards() {
+        return description().shards();
+    }
+
+    @Override
+    public List<String> missingShards() {
+        return List.copyOf(missingShards);
+    }
+}

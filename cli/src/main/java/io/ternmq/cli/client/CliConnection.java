@@ -1,0 +1,191 @@
+package io.ternmq.cli.client;
+
+import io.netty.buffer.ByteBufUtil;
+import io.ternmq.Credentials;
+import io.ternmq.Filter;
+import io.ternmq.Partition;
+import io.ternmq.Tls;
+import io.ternmq.UnsupportedException;
+import io.ternmq.client.admin.Brokers;
+import io.ternmq.client.admin.ServerAdmin;
+import io.ternmq.client.message.ExactTagFilter;
+import io.ternmq.client.offset.OffsetClient;
+import io.ternmq.client.offset.PullClient;
+import io.ternmq.client.route.NameServers;
+import io.ternmq.client.route.RouteCache;
+import io.ternmq.client.route.ServerList;
+import io.ternmq.client.wire.Call;
+import io.ternmq.client.wire.ConnectionLimits;
+import io.ternmq.client.wire.ConnectionSettings;
+import io.ternmq.client.wire.Connections;
+import io.ternmq.client.wire.ServerConnection;
+import io.ternmq.client.wire.WireErrors;
+import io.ternmq.engine.ReadRequest;
+import io.ternmq.protocol.remoting.HostPort;
+import io.ternmq.protocol.remoting.RequestCode;
+import io.ternmq.protocol.remoting.ResponseCode;
+import io.ternmq.runtime.message.Awaiting;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.agrona.concurrent.EpochClock;
+import org.agrona.concurrent.NanoClock;
+
+/**
+ * A command's connections to the name servers and brokers, through the client library. Failures are thrown as a
+ * {@link io.ternmq.TernMQException} with a one-line message. Thread-safe, but must not be called on the library's own
+ * threads.
+ */
+public final class CliConnection implements AutoCloseable {
+
+    /** The number of messages per read when browsing. */
+    public static final int TOOLS_COUNT_MAX = 32;
+
+    private static final int IO_THREADS = 1;
+    /** Never reached: commands limit their in-flight requests themselves. */
+    private static final int REQUESTS_MAX = 1 << 17;
+    /** Never reached: each request has its own timeout. */
+    private static final Duration LONGEST = Duration.ofDays(1);
+
+    private final Options options;
+    private final Connections connections;
+    private final NameServers nameServers;
+    private final Brokers brokers;
+    private final RouteCache routeCache;
+    private final OffsetClient offsetClient;
+    private final PullClient pullClient;
+    private final ServerAdmin admin;
+
+    /**
+     * Connection options.
+     *
+     * @param nameServers closed with the connection
+     * @param timeout the connect and request timeout
+     * @param credentials empty if the server has no users
+     * @param tls empty for plaintext
+     */
+    public record Options(
+            ServerList nameServers,
+            Duration timeout,
+            EpochClock clock,
+            NanoClock nanoClock,
+            Optional<Credentials> credentials,
+            Optional<Tls> tls) {
+
+        long timeoutMs() {
+            return timeout.toMillis();
+        }
+    }
+
+    /** Connects lazily, on the first request. */
+    public CliConnection(Options options) {
+        this.options = options;
+        this.connections = new Connections(settings(options), options.nanoClock());
+        this.nameServers = new NameServers(connections, options.nameServers());
+        this.brokers = new Brokers(nameServers, connections, options.timeoutMs());
+        this.routeCache = new RouteCache(nameServers, connections, options.nanoClock(), options.timeoutMs());
+        this.offsetClient = new OffsetClient(routeCache, options.timeoutMs());
+        this.pullClient = new PullClient(routeCache, options.clock(), options.nanoClock(), options.timeoutMs());
+        this.admin = new ServerAdmin(nameServers, connections, routeCache, offsetClient, options.timeoutMs());
+    }
+
+    private static ConnectionSettings settings(Options options) {
+        ConnectionLimits defaults = ConnectionLimits.DEFAULT;
+        ConnectionLimits limits = new ConnectionLimits(
+                REQUESTS_MAX,
+                Long.MAX_VALUE,
+                defaults.frames(),
+                (int) options.timeoutMs(),
+                defaults.backOffMsMin(),
+                defaults.backOffMsMax());
+        return new ConnectionSettings(IO_THREADS, limits, options.credentials(), options.tls());
+    }
+
+    public Options options() {
+        return options;
+    }
+
+    public OffsetClient offsets() {
+        return offsetClient;
+    }
+
+    /** Returns the route cache. */
+    public RouteCache routes() {
+        return routeCache;
+    }
+
+    ServerAdmin admin() {
+        return admin;
+    }
+
+    Connections connections() {
+        return connections;
+    }
+
+    Call call(int code, String what) {
+        return new Call(code, what, options.timeoutMs());
+    }
+
+    /** Sends an encoded admin call to any node, and waits for the response. */
+    public byte[] callAdmin(byte[] request, boolean isChange, Duration timeout) {
+        String what = "administer the server";
+        Supplier<Call> newCall = () -> {
+            Call call = new Call(RequestCode.TERN_ADMIN_CALL, what, timeout.toMillis()).body(request);
+            return isChange ? call.notIdempotent() : call;
+        };
+        return await(nameServers.request(newCall, response -> switch (response.code()) {
+            case ResponseCode.SUCCESS -> ByteBufUtil.getBytes(response.body());
+            case ResponseCode.REQUEST_CODE_NOT_SUPPORTED ->
+                throw new UnsupportedException("cannot " + what
+                        + ": it is not TernMQ, or an older version (expected: use the command line that came with it)");
+            default -> throw WireErrors.rejected(what, response);
+        }));
+    }
+
+    /** Returns a topic's readable queues, bypassing the cache; empty if it does not exist. */
+    List<Partition> readableQueues(String topic) {
+        routeCache.invalidate(topic);
+        return await(routeCache.route(topic)).readable();
+    }
+
+    /** Returns the broker whose name sorts first, which in a cluster is the metadata shard. */
+    public HostPort metadataBroker() {
+        return new TreeMap<>(await(brokers.find())).firstEntry().getValue();
+    }
+
+    /** Returns the connections to the brokers that host a topic. */
+    List<ServerConnection> brokersOf(String topic) {
+        return await(routeCache.route(topic)).brokers().values().stream()
+                .distinct()
+                .map(connections::to)
+                .toList();
+    }
+
+    /** Reads up to {@code countMax} messages without waiting and without affecting any group. */
+    public PullClient.Found<MessageDetails> read(Partition queue, long offset, int countMax) {
+        return await(
+                read(new ReadRequest(ReadRequest.TOOLS_GROUP, queue, offset, Filter.all(), countMax, Duration.ZERO)));
+    }
+
+    CompletableFuture<PullClient.Found<MessageDetails>> read(ReadRequest request) {
+        ExactTagFilter tags = ExactTagFilter.of(request.filter());
+        return pullClient.read(
+                request,
+                body -> MessageDetails.read(request.partition().topic(), body).stream()
+                        .filter(message -> tags.matches(message.tagged()))
+                        .toList());
+    }
+
+    public <T> T await(CompletableFuture<T> future) {
+        return Awaiting.get(future, LONGEST);
+    }
+
+    @Override
+    public void close() {
+        connections.close();
+        options.nameServers().close();
+    }
+}

@@ -1,0 +1,118 @@
+package io.ternmq.node.admin;
+
+import io.ternmq.admin.AdminCall;
+import io.ternmq.admin.AdminException;
+import io.ternmq.admin.Capability;
+import io.ternmq.admin.ServerAdmin;
+import io.ternmq.protocol.codec.RecordCodec;
+import io.ternmq.protocol.remoting.AdminCallRequest;
+import io.ternmq.protocol.remoting.AdminCallResponse;
+import java.lang.reflect.AnnotatedType;
+import java.lang.reflect.RecordComponent;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** An admin call that a client, such as the command line, has sent in encoded form. Nothing in it is trusted. */
+public final class ClientAdminCall {
+    /** The limit on the values in a request, and in each argument; it bounds the heap that decoding takes. */
+    static final int VALUES_MAX = 10_000;
+
+    private static final Pattern WHO = Pattern.compile("\\P{Cntrl}{1,128}");
+
+    private final AdminCallRequest request;
+
+    private ClientAdminCall(AdminCallRequest request) {
+        this.request = request;
+    }
+
+    /**
+     * Decodes an {@link AdminCallRequest}, but not yet its arguments.
+     *
+     * @throws IllegalArgumentException if it is malformed
+     */
+    public static ClientAdminCall parse(byte[] bytes) {
+        Object decoded = RecordCodec.decode(bytes, AdminCallRequest.class, VALUES_MAX);
+        if (!(decoded instanceof AdminCallRequest request)) {
+            throw new IllegalArgumentException("request: null (expected: an admin call)");
+        }
+        requireContent("request", request);
+        return new ClientAdminCall(request);
+    }
+
+    /** Returns the operation's name; empty if the client only asks what the server is. */
+    public String operation() {
+        return request.operation();
+    }
+
+    /** Returns who the client says it is; empty if that is unfit for the audit log. */
+    public String who() {
+        return WHO.matcher(request.who()).matches() ? request.who() : "";
+    }
+
+    /** Executes the call and returns the encoded {@link AdminCallResponse}, which may hold a rejection. Blocks. */
+    public byte[] execute(ServerAdmin admin) {
+        byte[] result = {};
+        AdminCallResponse.Rejection rejection = null;
+        try {
+            if (!request.operation().isEmpty()) {
+                result = RecordCodec.encode(
+                        decode().applyTo(request.broker().isEmpty() ? admin : admin.shard(request.broker())));
+            }
+        } catch (RuntimeException failure) {
+            AdminException rejected = AdminThreads.translate(failure);
+            rejection = new AdminCallResponse.Rejection(rejected.kind().name(), rejected.code(), rejected.detail());
+        }
+        List<String> capabilities =
+                admin.capabilities().stream().map(Capability::name).toList();
+        return RecordCodec.encode(
+                new AdminCallResponse(result, rejection, admin.shards(), admin.missingShards(), capabilities));
+    }
+
+    private AdminCall decode() {
+        AdminCall call = new AdminRequest(request.operation(), request.arguments())
+                .decode((bytes, type) -> RecordCodec.decode(bytes, type, VALUES_MAX));
+        AnnotatedType[] types = call.operation().method().getAnnotatedParameterTypes();
+        for (int i = 0; i < types.length; i++) {
+            requireValue(
+                    "argument " + (i + 1) + " of " + request.operation(),
+                    call.arguments().get(i),
+                    types[i].isAnnotationPresent(Nullable.class));
+        }
+        return call;
+    }
+
+    /** The encoding allows null anywhere, and one that the interface does not allow must not reach a shard's thread. */
+    private static void requireValue(String name, @Nullable Object value, boolean isNullable) {
+        if (value != null) {
+            requireContent(name, value);
+        } else if (!isNullable) {
+            throw new IllegalArgumentException(name + ": null (expected: a value)");
+        }
+    }
+
+    private static void requireContent(String name, Object value) {
+        if (value instanceof Collection<?> elements) {
+            elements.forEach(element -> requireValue(name, element, false));
+        } else if (value instanceof Map<?, ?> map) {
+            requireContent(name, map.values());
+        } else if (value instanceof Record) {
+            for (RecordComponent component : value.getClass().getRecordComponents()) {
+                requireValue(
+                        name + ", " + component.getName(),
+                        read(value, component),
+                        component.getAnnotatedType().isAnnotationPresent(Nullable.class));
+            }
+        }
+    }
+
+    private static @Nullable Object read(Object record, RecordComponent component) {
+        try {
+            return component.getAccessor().invoke(record);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException(component + " is not accessible", e);
+        }
+    }
+}

@@ -1,0 +1,159 @@
+package io.ternmq.node.admin.local;
+
+import io.ternmq.admin.GroupAdmin;
+import io.ternmq.admin.IndexPage;
+import io.ternmq.admin.MessageKeyQuery;
+import io.ternmq.admin.PartitionOffsets;
+import io.ternmq.admin.TopicAdmin;
+import io.ternmq.broker.admin.AdminExecutor;
+import io.ternmq.broker.admin.AdminService;
+import io.ternmq.broker.admin.Groups;
+import io.ternmq.broker.traffic.Meter;
+import io.ternmq.broker.traffic.Traffic;
+import io.ternmq.broker.traffic.Traffic.Direction;
+import io.ternmq.log.RecordSink;
+import io.ternmq.node.LocalShard;
+import io.ternmq.shard.catalog.Topic;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The reads that only RocketMQ's tools ask of one broker: stored records, index entries, raw offsets and counters. They
+ * need the reader role, and change nothing. Admin threads only.
+ */
+public final class ShardDiagnostics {
+    private final LocalShard shard;
+    private final AdminService service;
+
+    public ShardDiagnostics(LocalShard shard, AdminService service) {
+        service.principal().requireRead();
+        this.shard = shard;
+        this.service = service;
+    }
+
+    /** Throws {@link IllegalArgumentException} if a group cannot have this backoff. Callable from any thread. */
+    public static void check(GroupAdmin.Backoff backoff) {
+        var unused = Groups.policy(backoff);
+    }
+
+    /** Returns the group's position in each readable partition of the topics. Unknown topics are skipped. */
+    public List<PartitionOffsets> offsets(String group, Collection<String> topics) {
+        return service.consumption().of(group, topics);
+    }
+
+    /** Returns the topics in which the group has committed offsets. */
+    public Set<String> committedTopics(String group) {
+        return service.consumption().topics(group);
+    }
+
+    /** Like {@link #committedTopics}, without those that the group's members no longer subscribe to. */
+    public List<String> consumedTopics(String group) {
+        return service.consumption().consumed(group);
+    }
+
+    /** Returns the groups that have committed offsets in the topic or subscribe to it, sorted by name. */
+    public Set<String> groupsOf(String topic) {
+        return service.consumption().groups(topic);
+    }
+
+    public List<GroupAdmin.Settings> groups() {
+        return service.groups().allSettings();
+    }
+
+    /** Throws if the topic does not exist. */
+    public TopicAdmin.Settings topic(String name) {
+        return service.topics().settings(name);
+    }
+
+    /** Returns the store time of the message at the offset in epoch milliseconds; negative if there is none. */
+    public long storedMs(PartitionOffsets partition, long offset) {
+        return service.consumption().storedMs(partition, offset);
+    }
+
+    /** Returns the age of the group's next message; 0 if there is none. */
+    public long waitingMs(PartitionOffsets partition) {
+        return service.consumption().waitingMs(partition);
+    }
+
+    public double deliveredPerSecond(String group, Collection<String> topics) {
+        return service.groups().deliveredPerSecond(group, topics);
+    }
+
+    /** Finds records by key, tag or id, newest first, and returns the log position up to which the search went. */
+    public long find(MessageKeyQuery query, RecordSink sink) {
+        service.messages().find(query, sink);
+        return shard.broker().stats().committedPosition();
+    }
+
+    /** Reads the record originally stored at a log position; false if it no longer exists. */
+    public boolean read(long position, RecordSink sink) {
+        return service.messages().read(position, sink);
+    }
+
+    /**
+     * Reads records from a group's committed offsets on, and returns how many remain after them.
+     *
+     * @param partition null for all
+     */
+    public long peek(
+            String group, String topic, @Nullable Integer partition, int countMax, int bytesMax, RecordSink sink) {
+        return service.messages().peek(group, topic, partition, countMax, bytesMax, sink);
+    }
+
+    /** Returns index entries from an offset on; null if there is no such partition. */
+    public @Nullable IndexPage index(String topic, int partition, long from, int countMax) {
+        Topic existing = shard.broker().catalog().topic(topic);
+        return existing == null || !existing.hasQueue(partition)
+                ? null
+                : service.messages().index(topic, partition, from, countMax);
+    }
+
+    /** Returns the broker's runtime statistics under RocketMQ's names. */
+    public Map<String, String> runtimeStats(long startedMs) {
+        return BrokerRuntimeStats.of(
+                shard.broker(),
+                startedMs,
+                service.serverStats().oldestMs(),
+                shard.service(AdminExecutor.class).waitingCount());
+    }
+
+    /** The messages or bytes of a period, and the requests that carried them. */
+    public record Period(long sum, long requests, double perSecond) {}
+
+    /**
+     * Returns a statistic of the last day, hour and minute; empty if RocketMQ has none of this name.
+     *
+     * @param key a topic, or topic@group
+     */
+    public List<Period> traffic(String name, String key) {
+        Traffic traffic = shard.broker().traffic();
+        Meter.Windows stats = switch (name) {
+            case "TOPIC_PUT_NUMS", "TOPIC_PUT_SIZE" -> traffic.stats(Direction.SENT, key, "");
+            case "GROUP_GET_NUMS", "GROUP_GET_SIZE" -> ofGroup(traffic, Direction.GIVEN, key);
+            case "SNDBCK_PUT_NUMS" -> ofGroup(traffic, Direction.HANDED_BACK, key);
+            case "BROKER_PUT_NUMS" -> traffic.allSent();
+            case "BROKER_GET_NUMS" -> traffic.allDelivered();
+            default -> null;
+        };
+        return stats == null
+                ? List.of()
+                : Stream.of(stats.day(), stats.hour(), stats.minute())
+                        .map(period -> {
+                            long sum = name.endsWith("_SIZE") ? period.bytes() : period.messages();
+                            return new Period(
+                                    sum,
+                                    period.calls(),
+                                    period.messages() == 0 ? 0 : period.messagesPerSecond() * sum / period.messages());
+                        })
+                        .toList();
+    }
+
+    private static Meter.Windows ofGroup(Traffic traffic, Direction direction, String key) {
+        int end = key.indexOf('@');
+        return end < 0 ? Meter.Windows.NONE : traffic.stats(direction, key.substring(0, end), key.substring(end + 1));
+    }
+}

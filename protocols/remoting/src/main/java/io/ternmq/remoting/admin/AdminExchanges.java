@@ -1,0 +1,122 @@
+package io.ternmq.remoting.admin;
+
+import io.ternmq.admin.AdminAreas;
+import io.ternmq.admin.AdminException;
+import io.ternmq.admin.ServerAdmin;
+import io.ternmq.broker.account.Principal;
+import io.ternmq.broker.request.Completion;
+import io.ternmq.node.LocalShard;
+import io.ternmq.node.admin.AdminCaller;
+import io.ternmq.node.admin.NodeAdmin;
+import io.ternmq.node.admin.local.ShardDiagnostics;
+import io.ternmq.remoting.body.JsonBody;
+import io.ternmq.remoting.connection.Exchange;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
+import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Runs a request on an admin thread, and continues on the exchange's event loop. A rejection becomes the response. */
+public final class AdminExchanges {
+    /** The audit log's name for a caller of a server without users. */
+    private static final String ANONYMOUS = "remoting";
+
+    private final NodeAdmin admin;
+    private final LocalShard shard;
+
+    public AdminExchanges(NodeAdmin admin, LocalShard shard) {
+        this.admin = admin;
+        this.shard = shard;
+    }
+
+    /** Runs a request on the whole server. */
+    <T> void onServer(Exchange exchange, Function<ServerAdmin, T> request, Consumer<T> next) {
+        onServer(exchange, "", request, next);
+    }
+
+    /** @param who names the caller if the server has no users; may be empty */
+    <T> void onServer(Exchange exchange, String who, Function<ServerAdmin, T> request, Consumer<T> next) {
+        Principal principal = exchange.connection().principal();
+        String name = !principal.name().isEmpty() ? principal.name() : who.isEmpty() ? ANONYMOUS : who;
+        then(
+                exchange,
+                admin.submit(new AdminCaller(principal, exchange.connection().address(), name), request),
+                next);
+    }
+
+    /** Runs a request on this shard alone, since RocketMQ's tools address each broker themselves. */
+    <T> void onShard(Exchange exchange, Function<AdminAreas, T> request, Consumer<T> next) {
+        onServer(exchange, server -> request.apply(server.shard(shard.identity().brokerName())), next);
+    }
+
+    <T> void diagnose(Exchange exchange, Function<ShardDiagnostics, T> request, Consumer<T> next) {
+        then(exchange, admin.diagnose(shard, exchange.connection().principal(), request), next);
+    }
+
+    /** Responds with this shard's result as JSON. */
+    void query(Exchange exchange, Function<AdminAreas, JsonBody> request) {
+        onShard(exchange, areas -> request.apply(areas).toBytes(), exchange::succeed);
+    }
+
+    void queryServer(Exchange exchange, Function<ServerAdmin, JsonBody> request) {
+        onServer(exchange, server -> request.apply(server).toBytes(), exchange::succeed);
+    }
+
+    void queryDiagnostics(Exchange exchange, Function<ShardDiagnostics, JsonBody> request) {
+        diagnose(exchange, diagnostics -> request.apply(diagnostics).toBytes(), exchange::succeed);
+    }
+
+    /** Changes this shard, and responds once the change is durable. */
+    void update(Exchange exchange, Consumer<AdminAreas> request) {
+        updateServer(
+                exchange, server -> request.accept(server.shard(shard.identity().brokerName())));
+    }
+
+    void updateServer(Exchange exchange, Consumer<ServerAdmin> request) {
+        onServer(
+                exchange,
+                server -> {
+                    request.accept(server);
+                    return true;
+                },
+                done -> exchange.succeed());
+    }
+
+    /** Returns null if the subject of the call does not exist. */
+    static <T> @Nullable T find(Supplier<T> call) {
+        try {
+            return call.get();
+        } catch (AdminException rejected) {
+            if (rejected.kind() == AdminException.Kind.NOT_FOUND) {
+                return null;
+            }
+            throw rejected;
+        }
+    }
+
+    private static <T> void then(Exchange exchange, CompletableFuture<T> future, Consumer<T> next) {
+        var unused = future.whenComplete((result, failure) -> {
+            Completion step = failure == null
+                    ? () -> next.accept(result)
+                    : () -> exchange.reject(rejection((AdminException) failure));
+            exchange.replies().run(step.otherwise(exchange::fail));
+        });
+    }
+
+    private static RejectedException rejection(AdminException rejected) {
+        String name = rejected.code().toUpperCase(Locale.ROOT).replace('-', '_');
+        ErrorCode otherwise = rejected.code().equals(AdminException.INTERNAL_ERROR)
+                ? ErrorCode.FAILED
+                : rejected.kind() == AdminException.Kind.INVALID ? ErrorCode.ILLEGAL : ErrorCode.BUSY;
+        ErrorCode code = Stream.of(ErrorCode.values())
+                .filter(known -> known.name().equals(name))
+                .findFirst()
+                .orElse(otherwise);
+        return new RejectedException(code, rejected.detail());
+    }
+}

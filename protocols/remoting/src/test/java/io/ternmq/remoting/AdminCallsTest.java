@@ -1,0 +1,242 @@
+package io.ternmq.remoting;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.buffer.ByteBufUtil;
+import io.ternmq.admin.AdminException;
+import io.ternmq.admin.AdminOperation;
+import io.ternmq.admin.AlertMetric;
+import io.ternmq.admin.AuditAdmin;
+import io.ternmq.admin.DeadLetterAdmin;
+import io.ternmq.admin.GroupAdmin;
+import io.ternmq.admin.OffsetAdmin;
+import io.ternmq.admin.Page;
+import io.ternmq.admin.TopicAdmin;
+import io.ternmq.admin.TopicView;
+import io.ternmq.protocol.codec.RecordCodec;
+import io.ternmq.protocol.remoting.AdminCallRequest;
+import io.ternmq.protocol.remoting.AdminCallResponse;
+import io.ternmq.protocol.remoting.RemotingFrame;
+import io.ternmq.protocol.remoting.RequestCode;
+import io.ternmq.protocol.remoting.ResponseCode;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The request that carries admin calls, and the audit entries of RocketMQ's admin requests. */
+class AdminCallsTest {
+    private static final long SEED = 32;
+
+    @TempDir
+    Path folder;
+
+    private BrokerFixture broker;
+    private TestClient client;
+
+    @BeforeEach
+    void open() {
+        broker = new BrokerFixture(folder);
+        client = broker.connect();
+        assertThat(call("topics.put", "orders", new TopicAdmin.Change(2, null, null, null, null, null))
+                        .rejection())
+                .isNull();
+        assertThat(call("groups.put", "billing", new GroupAdmin.Change(null, null, null, 3, null, null))
+                        .rejection())
+                .isNull();
+    }
+
+    @AfterEach
+    void close() {
+        broker.close();
+    }
+
+    @Test
+    void aCallIsTypedAndAuditedUnderTheNameThatTheClientGives() {
+        AdminCallResponse response = call("topics.get", "orders");
+
+        assertThat(RecordCodec.decode(response.result(), TopicView.class).partitions())
+                .isEqualTo(2);
+        assertThat(response.shards()).containsExactly("broker-a");
+        assertThat(lastAuditEntry())
+                .contains("\"who\":\"ada@laptop\"", "\"action\":\"group set\"", "\"retriesMax\":\"3\"");
+        assertThat(call("topics.get", "nowhere").rejection().code()).isEqualTo("unknown-topic");
+    }
+
+    static Stream<Arguments> changes() {
+        return Stream.of(
+                Arguments.of(
+                        "topic set",
+                        "new",
+                        RequestCode.UPDATE_AND_CREATE_TOPIC,
+                        Map.of("topic", "new", "readQueueNums", 1, "writeQueueNums", 1, "perm", 6),
+                        ""),
+                Arguments.of(
+                        "topic delete", "orders", RequestCode.DELETE_TOPIC_IN_BROKER, Map.of("topic", "orders"), ""),
+                Arguments.of(
+                        "group set",
+                        "new",
+                        RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP,
+                        Map.of(),
+                        "{\"groupName\":\"new\"}"),
+                Arguments.of(
+                        "group delete",
+                        "billing",
+                        RequestCode.DELETE_SUBSCRIPTIONGROUP,
+                        Map.of("groupName", "billing"),
+                        ""),
+                Arguments.of(
+                        "group reset",
+                        "billing",
+                        RequestCode.INVOKE_BROKER_TO_RESET_OFFSET,
+                        Map.of("group", "billing", "topic", "orders", "timestamp", 0),
+                        ""),
+                Arguments.of(
+                        "group copy",
+                        "billing",
+                        RequestCode.CLONE_GROUP_OFFSET,
+                        Map.of("srcGroup", "other", "destGroup", "billing"),
+                        ""),
+                Arguments.of(
+                        "group mode",
+                        "billing",
+                        RequestCode.SET_MESSAGE_REQUEST_MODE,
+                        Map.of(),
+                        "{\"topic\":\"orders\",\"consumerGroup\":\"billing\",\"mode\":\"POP\"}"),
+                Arguments.of(
+                        "key-value set",
+                        "k",
+                        RequestCode.PUT_KV_CONFIG,
+                        Map.of("namespace", "n", "key", "k", "value", "v"),
+                        ""),
+                Arguments.of(
+                        "key-value delete",
+                        "k",
+                        RequestCode.DELETE_KV_CONFIG,
+                        Map.of("namespace", "n", "key", "k"),
+                        ""),
+                Arguments.of(
+                        "server writes",
+                        "",
+                        RequestCode.WIPE_WRITE_PERM_OF_BROKER,
+                        Map.of("brokerName", "broker-a"),
+                        ""),
+                Arguments.of(
+                        "schedule set",
+                        "tick",
+                        RequestCode.TERN_SCHEDULES,
+                        Map.of("action", "put", "name", "tick"),
+                        "topic\1orders\2everyMs\0013600000\2"));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("changes")
+    void everyChangeByRequestCodeIsAudited(
+            String action, String subject, int code, Map<String, ?> fields, String body) {
+        RemotingFrame response = client.ask(code, fields, body);
+
+        assertThat(response.code()).as(response.remark()).isEqualTo(ResponseCode.SUCCESS);
+        assertThat(lastAuditEntry())
+                .contains(
+                        "\"who\":\"remoting\",\"action\":\"" + action + "\",\"subject\":\"" + subject + "\"",
+                        "\"outcome\":\"done\"");
+    }
+
+    @Test
+    void aGroupMayBeNamedTwiceAmongThoseToLeaveOut() {
+        assertThat(client.ask(RequestCode.QUERY_CORRECTION_OFFSET, Map.of("topic", "orders", "filterGroups", "a,a"))
+                        .code())
+                .isEqualTo(ResponseCode.SUCCESS);
+    }
+
+    static Stream<Arguments> invalidCalls() {
+        return Stream.of(
+                Arguments.of("topics.shred", new Object[] {}, "operation: topics.shred"),
+                Arguments.of("topics.get", new Object[] {}, "0 arguments (expected: 1)"),
+                Arguments.of("topics.get", new Object[] {7}, "(expected: String)"),
+                Arguments.of("topics.remove", new Object[] {null}, "argument 1 of topics.remove: null"),
+                Arguments.of(
+                        "topics.replace",
+                        new Object[] {new TopicAdmin.Settings(null, 1, 1, 6, false, Map.of())},
+                        "name: null"),
+                Arguments.of(
+                        "topics.put",
+                        new Object[] {
+                            "t", new TopicAdmin.Change(1, null, null, null, null, Collections.singletonMap("a", null))
+                        },
+                        "attributes: null"),
+                Arguments.of("keyValues.put", new Object[] {"n", "k", null}, "argument 3 of keyValues.put: null"),
+                Arguments.of(
+                        "monitor.reading",
+                        new Object[] {Collections.nCopies(20_000, AlertMetric.DISK)},
+                        "too many values"));
+    }
+
+    @ParameterizedTest(name = "{0}: {2}")
+    @MethodSource("invalidCalls")
+    void anInvalidCallIsRejectedWithWhatIsWrong(String operation, Object[] arguments, String reason) {
+        AdminCallResponse.Rejection rejection = call(operation, arguments).rejection();
+
+        assertThat(rejection.kind()).isEqualTo("INVALID");
+        assertThat(rejection.detail()).contains(reason);
+    }
+
+    @Test
+    void damagedCallsGetAResponseAndLeaveTheShardRunning() {
+        List<byte[]> valid = List.of(
+                request("topics.replace", new TopicAdmin.Settings("t", 1, 1, 6, false, Map.of("a", "b"))),
+                request("offsets.forceReset", "billing", new OffsetAdmin.Target("orders", 1, null, null, 0L), true),
+                request(
+                        "groups.put",
+                        "g",
+                        new GroupAdmin.Change(true, null, null, 1, GroupAdmin.Backoff.of(List.of(5L)), Map.of())),
+                request("deadLetters.redriveAt", "billing", new DeadLetterAdmin.Batch(List.of(0L, 1L))));
+        var random = new Random(SEED);
+        for (int i = 0; i < 2_000; i++) {
+            byte[] bytes = valid.get(i % valid.size()).clone();
+            bytes[random.nextInt(bytes.length)] = (byte) (random.nextBoolean() ? random.nextInt(10) : random.nextInt());
+
+            RemotingFrame response = client.ask(RequestCode.TERN_ADMIN_CALL, Map.of(), bytes);
+
+            assertThat(response.code()).as("call %d", i).isIn(ResponseCode.SUCCESS, ResponseCode.INVALID_PARAMETER);
+            if (response.code() == ResponseCode.SUCCESS && decode(response).rejection() != null) {
+                assertThat(decode(response).rejection().code())
+                        .as("call %d", i)
+                        .isNotEqualTo(AdminException.INTERNAL_ERROR);
+            }
+        }
+        assertThat(broker.shard().stats().stoppedReason()).isNull();
+    }
+
+    private String lastAuditEntry() {
+        AdminCallResponse response = call("audit.list", null, Page.Request.first(1));
+        var page = (Page<?>) RecordCodec.decode(
+                response.result(), AdminOperation.named("audit.list").method().getGenericReturnType());
+        return ((AuditAdmin.Entry) page.items().get(0)).json();
+    }
+
+    private AdminCallResponse call(String operation, Object... arguments) {
+        return decode(client.ask(RequestCode.TERN_ADMIN_CALL, Map.of(), request(operation, arguments)));
+    }
+
+    private static AdminCallResponse decode(RemotingFrame response) {
+        return RecordCodec.decode(ByteBufUtil.getBytes(response.body()), AdminCallResponse.class);
+    }
+
+    private static byte[] request(String operation, Object... arguments) {
+        return RecordCodec.encode(new AdminCallRequest(
+                operation,
+                "",
+                "ada@laptop",
+                Stream.of(arguments).map(RecordCodec::encode).toList()));
+    }
+}

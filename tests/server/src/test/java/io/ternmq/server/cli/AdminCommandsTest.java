@@ -1,0 +1,171 @@
+package io.ternmq.server.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.ternmq.Message;
+import io.ternmq.Retry;
+import io.ternmq.TernMQ;
+import io.ternmq.cli.terminal.ExitStatus;
+import io.ternmq.client.json.JsonObject;
+import io.ternmq.server.NodePorts;
+import io.ternmq.server.ServerFixture;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The commands that use the admin interface, across the ways a server can be set up. */
+class AdminCommandsTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    @TempDir
+    private Path folder;
+
+    private ServerFixture server;
+    private ServerCommands tern;
+
+    private void start(String... settings) {
+        server = ServerFixture.start(folder.resolve("data"), settings);
+        tern = new ServerCommands(server.address());
+    }
+
+    @AfterEach
+    void stop() {
+        server.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void alertsAreManagedThroughEitherPort(boolean byHttp) {
+        start("http.enabled=" + byHttp);
+        String way = byHttp
+                ? " --http http://127.0.0.1:" + server.server().httpPorts().get(0)
+                : " --connect " + server.address();
+
+        assertThat(alert("rule behind --watch lag-seconds --above 60 --of billing* --lasting PT2M --json" + way))
+                .isEqualTo(
+                        "{\"name\":\"behind\",\"watch\":\"lag-seconds\",\"above\":60,\"of\":[\"billing*\"],\"except\":[],"
+                                + "\"lasting\":\"2m\",\"repeat\":\"4h\",\"channels\":[],\"enabled\":true}\n");
+        assertThat(alert("rules" + way))
+                .containsPattern("behind +lag-seconds +60 +2m +4h +true")
+                .containsPattern("damage +0 +0s");
+        assertThat(alert("channel ops --kind webhook --url http://127.0.0.1:1/hook --off --json" + way))
+                .contains("\"kind\":\"webhook\"", "\"hasSecret\":false", "\"enabled\":false")
+                .doesNotContain("null");
+        assertThat(alert("channels" + way)).contains("TOLD AT", "ops");
+        String silence = JsonObject.read(alert("silence --lasting 2h --reason move --json" + way))
+                .text("id", "");
+        assertThat(alert("silences --json" + way)).contains(silence, "\"rule\":\"*\"", "\"reason\":\"move\"");
+        assertThat(alert("delete silence " + silence + way)).isEqualTo("silence " + silence + " is deleted\n");
+        assertThat(alert("list --json" + way)).startsWith("[");
+
+        assertThat(tern.alone(("alert delete channel nowhere" + way).split(" ")))
+                .isEqualTo(ExitStatus.FAILED);
+        assertThat(tern.err()).contains("nowhere");
+        tern.succeed("audit");
+        assertThat(tern.out()).containsSubsequence("alert rule set behind", "alert channel set ops");
+    }
+
+    private String alert(String words) {
+        tern.succeedAlone(("alert " + words).split(" "));
+        return tern.out();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void topicsGroupsTimersAndDeadLettersCoverAllShards(int shards) throws Exception {
+        start(
+                "server.shards=" + shards,
+                "broker.port=" + NodePorts.find(1).get(0),
+                "grpc.enabled=false",
+                "mqtt.enabled=false",
+                "http.enabled=false");
+        int count = 240;
+        tern.succeed("topic create orders --queues 2");
+        tern.succeed("topic list --json");
+        assertThat(tern.out())
+                .isEqualTo("[{\"topic\":\"orders\",\"queues\":" + 2 * shards + ",\"permission\":\"read-write\"}]\n");
+        tern.succeed("pub orders --size 10 --count " + count);
+        tern.succeed("topic describe orders --json");
+        assertThat(tern.json().objects("queues").stream()
+                        .map(queue -> queue.text("broker", ""))
+                        .distinct())
+                .hasSize(shards);
+
+        failAll("billing", count);
+        tern.succeed("dlq show billing --max 1000 --json");
+        assertThat(tern.jsonLines())
+                .hasSize(count)
+                .allMatch(line -> line.text("failure", "").contains("no such account"));
+        List<String> ids =
+                tern.jsonLines().stream().map(line -> line.text("id", "")).toList();
+        tern.succeed("dlq edit billing --id " + ids.get(count - 1) + " --body mended --key 42");
+        tern.succeed("dlq redrive billing --id " + ids.get(1));
+        tern.succeed("dlq redrive billing --all --rate 100000");
+        assertThat(tern.out()).isEqualTo("redrove 238 dead letters of group billing (orders 238), 0 left\n");
+        tern.succeed("list orders --max 1000 --json");
+        assertThat(tern.bodies()).hasSize(2 * count).containsOnlyOnce("mended");
+        assertThat(tern.out()).doesNotContain("FAILURE", "RETRY_TOPIC", "ORIGIN");
+        tern.succeed("dlq purge billing --yes");
+        assertThat(tern.out()).isEqualTo("purged 240 dead letters of group billing\n");
+
+        tern.succeed("group reset billing --topic orders --to earliest --json");
+        assertThat(tern.json().objects("queues")).hasSize(2 * shards);
+        tern.succeed("group describe billing");
+        assertThat(tern.out()).contains(" members, lag " + 2 * count + "\n");
+
+        tern.succeed("pub orders --size 10 --count 6 --delay 1h --json");
+        List<String> delayed =
+                tern.jsonLines().stream().map(line -> line.text("id", "")).toList();
+        delayed.forEach(id -> tern.succeed("timer move orders " + id + " --delay 2h"));
+        tern.succeed("timer cancel orders " + String.join(" ", delayed));
+        tern.succeed("timer list --json");
+        assertThat(tern.out()).isEqualTo("[]\n");
+
+        tern.succeed("audit --max 100");
+        assertThat(tern.out())
+                .containsSubsequence(
+                        "topic set orders",
+                        "dlq edit billing",
+                        "dlq redrive billing",
+                        "dlq purge billing",
+                        "group reset billing",
+                        "timer move",
+                        "timer cancel");
+    }
+
+    @Test
+    void aCompressedDeadLetterIsRedrivenWhole() {
+        start();
+        String body = "large ".repeat(10_000);
+        try (TernMQ mq = TernMQ.open("tern://" + server.address())) {
+            mq.send(Message.to("orders").body(body));
+        }
+        failAll("billing", 1);
+
+        tern.succeed("dlq redrive billing --offset 0");
+
+        tern.succeed("list orders --json");
+        assertThat(tern.bodies()).containsExactly(body, body);
+    }
+
+    private void failAll(String group, int count) {
+        try (TernMQ mq = TernMQ.open("tern://" + server.address())) {
+            mq.consumer(group)
+                    .on("orders", order -> {
+                        throw new IllegalStateException("no such account");
+                    })
+                    .retry(Retry.every(Duration.ofMillis(10)).attempts(1))
+                    .start();
+            await().atMost(PATIENCE).untilAsserted(() -> {
+                tern.succeed("dlq list --json");
+                assertThat(tern.out()).contains("\"deadLetters\":" + count + ",");
+            });
+        }
+    }
+}
