@@ -5,7 +5,6 @@ import io.ternmq.broker.core.Cluster;
 import io.ternmq.broker.core.PeerShard;
 import io.ternmq.broker.core.PeerShardReader;
 import io.ternmq.broker.core.Replicas;
-import io.ternmq.http.shards.ClusterShards;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  * @param copies the local replicas of the other shards
  * @param first the metadata shard; null if this is the metadata shard
  * @param operations cluster administration
- * @param shards the HTTP addresses of all shards
  * @param freePorts releases the ports from the proxy; called just before the server binds them
  */
 record ClusterView(
@@ -27,9 +25,9 @@ record ClusterView(
         List<PeerShardReader> copies,
         @Nullable MetadataShardView first,
         Cluster operations,
-        ClusterShards shards,
+
         Runnable freePorts) {
     /** The view of a standalone server. */
     static final ClusterView NONE =
-            new ClusterView(() -> Replicas.NONE, List::of, List.of(), null, Cluster.NONE, ClusterShards.NONE, () -> {});
+            new ClusterView(() -> Replicas.NONE, List::of, List.of(), null, Cluster.NONE, () -> {});
 }

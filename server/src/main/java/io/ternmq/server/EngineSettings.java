@@ -7,7 +7,6 @@ import io.ternmq.grpc.GrpcSettings;
 import io.ternmq.http.HttpSettings;
 import io.ternmq.http.api.ServerResource;
 import io.ternmq.http.auth.TrustedProxies;
-import io.ternmq.http.shards.ClusterShards;
 import io.ternmq.log.LogSettings;
 import io.ternmq.mqtt.MqttSettings;
 import io.ternmq.mqtt.session.SessionLimits;
@@ -132,8 +131,7 @@ final class EngineSettings {
      * @param brokerPort the advertised broker port
      * @param startedMs when the server started serving, in epoch milliseconds
      */
-    static HttpSettings http(
-            ServerConfig serverConfig, ServerTls tls, int brokerPort, long startedMs, ClusterShards shards) {
+    static HttpSettings http(ServerConfig serverConfig, ServerTls tls, int brokerPort, long startedMs) {
         InetAddress listen = ListenAddress.of(serverConfig.get(ServerSetting.HOST));
         String advertise = serverConfig.get(ServerSetting.ADVERTISE);
         String advertised = advertise.isEmpty() ? ListenAddress.advertised(listen) : advertise;
@@ -154,8 +152,6 @@ final class EngineSettings {
                 tls,
                 Path.of(serverConfig.get(ServerSetting.DATA_DIR)),
                 SettingsByShard.nodeDirectory(serverConfig),
-                serverConfig.get(ServerSetting.RESERVE_SIZE),
-                creation(serverConfig),
                 new ServerResource.Identity(
                         "TernMQ",
                         Version.current(),
@@ -169,8 +165,7 @@ final class EngineSettings {
                                 serverConfig.rawValue(setting).text(),
                                 serverConfig.rawValue(setting).source(),
                                 setting.doc()))
-                        .toList(),
-                shards);
+                        .toList());
     }
 
     /** @param brokerPort the advertised broker port */

@@ -12,15 +12,18 @@ import io.ternmq.node.admin.AdminCaller;
 import io.ternmq.node.admin.NodeAdmin;
 import io.ternmq.node.admin.local.AdminSettings;
 import io.ternmq.node.admin.local.ShardAlerts;
+import io.ternmq.node.messaging.Messaging;
 import java.nio.file.Path;
 
 /** The services above the shards. Built once per node, before it leads any shard. */
 final class NodeServices implements AutoCloseable {
     private final Node node;
+    private final Messaging messaging;
     private final NodeAdmin admin;
 
     NodeServices(Node node, ServerConfig config) {
         this.node = node;
+        this.messaging = new Messaging(node);
         this.admin = new NodeAdmin(node, adminSettings(config));
         node.provide(Alerts.class, shard -> new Alerts(shard.identity().brokerName(), shard.broker()));
         node.provide(ShardAlerts.class, shard -> new AlertOperations(shard.service(Alerts.class)));
@@ -35,6 +38,10 @@ final class NodeServices implements AutoCloseable {
                 config.get(ServerSetting.HTTP_ENABLED),
                 ShardSpec.PORTS_APART,
                 new ProcessMetrics(directory));
+    }
+
+    Messaging messaging() {
+        return messaging;
     }
 
     NodeAdmin admin() {

@@ -14,8 +14,6 @@ import io.ternmq.cluster.config.ShardSpec;
 import io.ternmq.cluster.proxy.LeaderProxy.ServingNode;
 import io.ternmq.cluster.replica.LeadershipLostException;
 import io.ternmq.cluster.replica.ShardHost;
-import io.ternmq.http.shards.ClusterShards;
-import io.ternmq.http.shards.ShardAddress;
 import io.ternmq.log.storage.DiskDirectory;
 import io.ternmq.protocol.net.FrameStream;
 import io.ternmq.shard.Shard;
@@ -194,14 +192,11 @@ final class NodeShard implements ShardHost, MetadataShardView, AutoCloseable {
         return node;
     }
 
-    /** Returns this node's HTTP address for each shard. Called on the metadata shard. */
-    private List<ShardAddress> addresses() {
+    private int shardCount() {
         ClusterNode current = node;
-        return SettingsByShard.addresses(
-                serverConfig,
-                current == null
-                        ? config.cluster().shard().count()
-                        : current.layout().shards());
+        return current == null
+                ? config.cluster().shard().count()
+                : current.layout().shards();
     }
 
     /**
@@ -276,10 +271,9 @@ final class NodeShard implements ShardHost, MetadataShardView, AutoCloseable {
                 new ClusterView(
                         this::replicas,
                         this::others,
-                        NodeShardReplica.ofOthers(number(), addresses().size(), all),
+                        NodeShardReplica.ofOthers(number(), shardCount(), all),
                         first,
                         operations,
-                        new ClusterShards(number(), all.get(0)::addresses),
                         ports::release));
         ports.servedHere();
         LOG.info("This node leads {}and serves clients", name());

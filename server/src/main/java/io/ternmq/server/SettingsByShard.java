@@ -2,10 +2,8 @@ package io.ternmq.server;
 
 import static io.ternmq.cluster.config.ShardSpec.PORTS_APART;
 
-import io.ternmq.http.shards.ShardAddress;
 import io.ternmq.log.storage.OwnerOnly;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -111,19 +109,6 @@ final class SettingsByShard {
                         false) // the metadata shard creates topics, and the other shards replicate them
                 .with(ServerSetting.CLUSTER_NODES, shiftPort(serverConfig.get(ServerSetting.CLUSTER_NODES), portOffset))
                 .with(ServerSetting.CLUSTER_JOIN, shiftPort(serverConfig.get(ServerSetting.CLUSTER_JOIN), portOffset));
-    }
-
-    /** Returns this node's HTTP address for each shard, given the settings of shard 0. */
-    static List<ShardAddress> addresses(ServerConfig serverConfig, int count) {
-        InetAddress listen = ListenAddress.of(serverConfig.get(ServerSetting.HOST));
-        String host = (listen.isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : listen).getHostAddress();
-        int port = serverConfig.get(ServerSetting.HTTP_PORTS).ports().get(0);
-        return IntStream.range(0, count)
-                .mapToObj(number -> new ShardAddress(
-                        brokerName(serverConfig.get(ServerSetting.BROKER_NAME), number),
-                        host,
-                        shiftPort(port, number * PORTS_APART)))
-                .toList();
     }
 
     static String brokerName(String baseName, int number) {

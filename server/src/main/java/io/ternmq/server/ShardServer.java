@@ -10,7 +10,6 @@ import io.ternmq.grpc.GrpcServer;
 import io.ternmq.grpc.GrpcSettings;
 import io.ternmq.http.HttpServer;
 import io.ternmq.http.api.InitialDefinitions;
-import io.ternmq.http.shards.ClusterShards;
 import io.ternmq.mqtt.MqttServer;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.admin.AdminCaller;
@@ -99,7 +98,7 @@ final class ShardServer implements AutoCloseable {
         NodeAdmin admin = runtime.services().admin();
         AdminExecutor adminExecutor = local.service(AdminExecutor.class);
         FutureTask<@Nullable HttpServer> openingHttp =
-                openHttp(serverConfig, tls, broker, admin, remoting.brokerPort(), cluster.shards());
+                openHttp(serverConfig, tls, runtime.services(), remoting.brokerPort());
         closers.push(() -> closeHttp(openingHttp));
         initializeMetadata(serverConfig, adminExecutor, admin, cluster);
         grpc = serverConfig.get(ServerSetting.GRPC_ENABLED) ? openGrpc(plan.grpc(), local, runtime.loops()) : null;
@@ -128,12 +127,7 @@ final class ShardServer implements AutoCloseable {
             adminExecutor.schedulePeriodic(MetadataReplicator.EVERY_MS, new MetadataReplicator(first)::work);
             return;
         }
-        if (cluster.shards().all().get().size() > 1) {
-            boolean unused = adminExecutor.callBlocking(adminService -> {
-                adminService.createShardSecret();
-                return true;
-            });
-        }
+
         FirstAdministrator.createIfAbsent(
                 serverConfig.get(ServerSetting.ACCESS),
                 adminExecutor,
@@ -171,18 +165,17 @@ final class ShardServer implements AutoCloseable {
      * Starts HTTP in parallel on a separate thread, because it loads as many classes as all other listeners together.
      */
     private static FutureTask<@Nullable HttpServer> openHttp(
-            ServerConfig serverConfig,
-            ServerTls tls,
-            Broker broker,
-            NodeAdmin admin,
-            int brokerPort,
-            ClusterShards shards) {
+            ServerConfig serverConfig, ServerTls tls, NodeServices services, int brokerPort) {
         FutureTask<@Nullable HttpServer> opening = new FutureTask<>(() -> serverConfig.get(ServerSetting.HTTP_ENABLED)
                 ? HttpServer.start(
                         EngineSettings.http(
-                                serverConfig, tls, brokerPort, broker.clock().time(), shards),
-                        broker,
-                        admin)
+                                serverConfig,
+                                tls,
+                                brokerPort,
+                                services.node().clock().time()),
+                        services.node(),
+                        services.messaging(),
+                        services.admin())
                 : null);
         new Thread(opening, "tern-http-start").start();
         return opening;

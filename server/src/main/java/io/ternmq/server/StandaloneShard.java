@@ -8,7 +8,6 @@ import io.ternmq.broker.core.Replicas;
 import io.ternmq.broker.request.CommittedReplies;
 import io.ternmq.cluster.config.ShardSpec;
 import io.ternmq.cluster.replica.ShardReads;
-import io.ternmq.http.shards.ClusterShards;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.log.storage.DiskDirectory;
 import io.ternmq.protocol.message.MessageRecord;
@@ -59,11 +58,6 @@ final class StandaloneShard implements MetadataShardView, PeerShardReader {
                 List.copyOf(others),
                 number() == 0 ? null : all.get(0),
                 Cluster.NONE,
-                others.isEmpty()
-                        ? ClusterShards.NONE
-                        : new ClusterShards(
-                                number(),
-                                () -> SettingsByShard.addresses(all.get(0).plan.config(), all.size())),
                 () -> {});
         return ShardServer.start(runtime, plan, shard, replies, view);
     }

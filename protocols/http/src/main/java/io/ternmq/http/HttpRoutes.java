@@ -1,6 +1,5 @@
 package io.ternmq.http;
 
-import io.ternmq.broker.request.Client;
 import io.ternmq.http.auth.CrossSiteFilter;
 import io.ternmq.http.auth.HttpAuthenticator;
 import io.ternmq.http.auth.TrustedProxies;
@@ -16,7 +15,7 @@ import io.ternmq.http.call.ProblemException;
 import io.ternmq.http.call.RequestOrigin;
 import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.page.PageRoute;
-import io.ternmq.http.shards.ShardToken;
+import io.ternmq.node.Caller;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
 import io.vertx.core.Vertx;
@@ -42,10 +41,12 @@ final class HttpRoutes {
     static final int BODY_BYTES_MAX = 8 * 1024 * 1024;
 
     /**
-     * Maximum body size of a request from another shard. Forwarded messages carry ids, so they are larger than in the
-     * client's request.
+     * Marks the requests that nodes from before the inter-node RPC send to single shards. They take the status for "no
+     * leader", and so neither count a response for all shards as one shard's nor store a message twice.
      */
-    private static final int SHARD_BODY_BYTES_MAX = 2 * BODY_BYTES_MAX;
+    static final String LEGACY_SHARD_HEADER = "Tern-Shard-Pass";
+
+    static final int WRONG_SHARD = 421;
 
     private static final String PAGE_POLICY =
             "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; font-src 'self';"
@@ -76,7 +77,7 @@ final class HttpRoutes {
     private final HttpCallers httpCallers;
     private final PageRoute pages;
     private final HttpMemory clientMemory;
-    private final HttpMemory shardMemory;
+
     private final Semaphore waitingForMemory = new Semaphore(BodyReader.WAITING_MAX);
 
     /**
@@ -84,26 +85,17 @@ final class HttpRoutes {
      *
      * @param guard rejects cross-site requests
      * @param authenticator authenticates clients
-     * @param shardToken authenticates other shards
      * @param proxies finds the client behind a reverse proxy
      */
-    record Access(
-            CrossSiteFilter guard, HttpAuthenticator authenticator, ShardToken shardToken, TrustedProxies proxies) {}
+    record Access(CrossSiteFilter guard, HttpAuthenticator authenticator, TrustedProxies proxies) {}
 
     /** @param pages served without authentication */
-    HttpRoutes(
-            Access access,
-            AdminRequests admin,
-            HttpCallers httpCallers,
-            PageRoute pages,
-            HttpMemory clientMemory,
-            HttpMemory shardMemory) {
+    HttpRoutes(Access access, AdminRequests admin, HttpCallers httpCallers, PageRoute pages, HttpMemory clientMemory) {
         this.access = access;
         this.admin = admin;
         this.httpCallers = httpCallers;
         this.pages = pages;
         this.clientMemory = clientMemory;
-        this.shardMemory = shardMemory;
     }
 
     Router router(Vertx vertx, List<Operation> operations) {
@@ -148,7 +140,13 @@ final class HttpRoutes {
             context.fail(400);
             return;
         }
-        Problem rejected = access.guard.check(request, access.proxies.originOf(request, false));
+        Problem rejected = request.headers().contains(LEGACY_SHARD_HEADER)
+                ? Problem.of(
+                        WRONG_SHARD,
+                        "wrong-shard",
+                        "The request reached the wrong shard",
+                        "this node runs a newer version")
+                : access.guard.check(request, access.proxies.originOf(request));
         if (rejected == null) {
             context.next();
         } else {
@@ -188,19 +186,17 @@ final class HttpRoutes {
     private void read(RoutingContext context, Operation operation) {
         HttpServerRequest request = context.request();
         try {
-            CallerIdentity shardCaller = access.shardToken.verify(request);
-            RequestOrigin origin = access.proxies.originOf(request, shardCaller != null);
-            CallerIdentity caller =
-                    shardCaller == null ? access.authenticator.authenticate(request, origin.address()) : shardCaller;
+            RequestOrigin origin = access.proxies.originOf(request);
+            CallerIdentity caller = access.authenticator.authenticate(request, origin.address());
             int bytesMax = ANONYMOUS_BODY_BYTES_MAX;
             if (operation.requiredRole() != RequiredRole.NOTHING) {
                 caller.principal().get().requireAuthenticated();
-                bytesMax = shardCaller == null ? BODY_BYTES_MAX : SHARD_BODY_BYTES_MAX;
+                bytesMax = BODY_BYTES_MAX;
             }
-            HttpMemory.Reservation memory = (shardCaller == null ? clientMemory : shardMemory).newReservation();
+            HttpMemory.Reservation memory = clientMemory.newReservation();
             context.addEndHandler(ended -> memory.close());
             Consumer<byte[]> run = body -> {
-                Client client = httpCallers.of(context, caller, origin.address());
+                Caller client = httpCallers.of(context, caller, origin.address());
                 new HttpCall(context, operation, admin, client, caller, new HttpCall.Incoming(origin, body, memory))
                         .run();
             };

@@ -2,13 +2,8 @@ package io.ternmq.http;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
-import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.CannotListenException;
-import io.ternmq.broker.core.ConsumerRules;
 import io.ternmq.broker.core.RateLimitedLog;
-import io.ternmq.broker.receive.ConsumeService;
-import io.ternmq.broker.send.ProduceOptions;
-import io.ternmq.broker.send.ProduceService;
 import io.ternmq.http.api.AlertResource;
 import io.ternmq.http.api.AuditResource;
 import io.ternmq.http.api.ClusterResource;
@@ -43,20 +38,15 @@ import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.ResponseSchema;
 import io.ternmq.http.messaging.FastPathContext;
 import io.ternmq.http.messaging.FastPathHandler;
-import io.ternmq.http.messaging.HttpSendExecutor;
 import io.ternmq.http.messaging.ReceiveResource;
 import io.ternmq.http.messaging.SendResource;
-import io.ternmq.http.messaging.SendRouter;
-import io.ternmq.http.messaging.ShardSendResource;
 import io.ternmq.http.metrics.Metrics;
 import io.ternmq.http.openapi.OpenApi;
 import io.ternmq.http.page.PageRoute;
-import io.ternmq.http.shards.ClusterApi;
-import io.ternmq.http.shards.ClusterShards;
-import io.ternmq.http.shards.ShardToken;
+import io.ternmq.node.Node;
 import io.ternmq.node.admin.AdminCaller;
 import io.ternmq.node.admin.NodeAdmin;
-import io.ternmq.protocol.message.HostAddress;
+import io.ternmq.node.messaging.Messaging;
 import io.ternmq.shard.memory.MemoryAccount;
 import io.ternmq.shard.memory.MemoryUse;
 import io.ternmq.tls.TlsDetector;
@@ -109,7 +99,8 @@ public final class HttpServer implements AutoCloseable {
     private static final int URL_CHARS_MAX = 16 * 1024;
 
     private final Vertx vertx;
-    private final Broker broker;
+    private final Node node;
+    private final Messaging messaging;
     private final NodeAdmin admin;
     private final TlsDetector tls;
 
@@ -120,33 +111,29 @@ public final class HttpServer implements AutoCloseable {
     /** The operations for the OpenAPI document; in a multi-shard cluster they have additional parameters. */
     private volatile List<Operation> documentedOperations = List.of();
 
-    private final ShardToken pass;
-    private @Nullable ClusterApi clusterApi;
-
-    private HttpServer(VertxOptions options, HttpSettings settings, Broker broker, NodeAdmin admin) {
-        RateLimitedLog warnings = new RateLimitedLog(LOG, broker::timeMs);
+    private HttpServer(VertxOptions options, HttpSettings settings, Node node, Messaging messaging, NodeAdmin admin) {
+        RateLimitedLog warnings = new RateLimitedLog(LOG, node::timeMs);
         this.tls = new TlsDetector(
                 settings.tls(),
                 List.of("h2", "http/1.1"),
-                broker::timeMs,
-                broker.readers()::offload,
+                node::timeMs,
+                node.readers()::offload,
                 line -> warnings.warn("plain text", line));
         this.vertx = Vertx.builder()
                 .with(options)
                 .withTransport(new FirstHandlerTransport(this::tryAccept, this::firstHandler))
                 .build();
-        this.broker = broker;
+        this.node = node;
+        this.messaging = messaging;
         this.admin = admin;
-        this.pass = new ShardToken(settings.identity().broker(), broker.authentication(), broker::timeMs);
     }
 
     /**
      * Starts the server.
      *
-     *
      * @throws CannotListenException if a port is in use and fallback is disabled, or the address is not local
      */
-    public static HttpServer start(HttpSettings settings, Broker broker, NodeAdmin admin) {
+    public static HttpServer start(HttpSettings settings, Node node, Messaging messaging, NodeAdmin admin) {
         VertxOptions options = new VertxOptions()
                 .setEventLoopPoolSize(Math.min(LOOPS_MAX, Runtime.getRuntime().availableProcessors()))
                 .setWorkerPoolSize(1)
@@ -154,7 +141,7 @@ public final class HttpServer implements AutoCloseable {
                 .setMaxEventLoopExecuteTimeUnit(TimeUnit.MILLISECONDS)
                 .setMaxEventLoopExecuteTime(BLOCKED_CHECK_MS) // the first request loads many classes
                 .setBlockedThreadCheckInterval(BLOCKED_CHECK_MS); // the default of 1 s would keep waking an idle server
-        HttpServer server = new HttpServer(options, settings, broker, admin);
+        HttpServer server = new HttpServer(options, settings, node, messaging, admin);
         try {
             server.listen(settings);
             return server;
@@ -176,64 +163,35 @@ public final class HttpServer implements AutoCloseable {
     private Router router(HttpSettings settings, @Nullable ServerToken serverToken) {
         SessionCookies sessionCookies = new SessionCookies(
                 serverToken == null ? ServerToken.random() : serverToken.secret(),
-                broker::timeMs,
-                broker.authentication()::credentialFingerprint);
+                node::timeMs,
+                node.authentication()::credentialFingerprint);
         CrossSiteFilter crossSiteFilter = new CrossSiteFilter(settings.hostNames());
-        HttpAuthenticator httpAuthenticator =
-                new HttpAuthenticator(serverToken, sessionCookies, broker.authentication());
-        ProduceService produceService = new ProduceService(broker, sendOptions(settings));
-        SendRouter router =
-                isMultiShard(settings.shards()) ? clusterApi(settings).sends() : SendRouter.LOCAL_ONLY;
-        List<Operation> localOperations = operations(settings, produceService, router);
-        localOperations.addAll(
-                new LoginResource(sessionCookies, httpAuthenticator, serverToken, broker.authentication())
-                        .operations());
-        List<Operation> operations =
-                isMultiShard(settings.shards()) ? clusterApi(settings).wrap(localOperations) : localOperations;
+        HttpAuthenticator httpAuthenticator = new HttpAuthenticator(serverToken, sessionCookies, node.authentication());
+        List<Operation> operations = operations(settings);
+        operations.addAll(
+                new LoginResource(sessionCookies, httpAuthenticator, serverToken, node.authentication()).operations());
+
         documentedOperations = operations;
-        HttpCallers httpCallers = new HttpCallers(broker);
-        HttpMemory memory = HttpMemory.forClients(broker.memory());
-        fastPathContext = new FastPathContext(
-                produceService, crossSiteFilter, httpAuthenticator, httpCallers, broker.clock(), router, memory);
+        HttpCallers httpCallers = new HttpCallers(node.memory());
+        HttpMemory memory = new HttpMemory(node.memory());
+        fastPathContext =
+                new FastPathContext(messaging, crossSiteFilter, httpAuthenticator, httpCallers, node.clock(), memory);
         return new HttpRoutes(
-                        new HttpRoutes.Access(crossSiteFilter, httpAuthenticator, pass, settings.proxies()),
-                        new AdminRequests(admin, broker::timeMs),
+                        new HttpRoutes.Access(crossSiteFilter, httpAuthenticator, settings.proxies()),
+                        new AdminRequests(admin, node::timeMs),
                         httpCallers,
                         PageRoute.ofClassPath(),
-                        memory,
-                        HttpMemory.forShards(broker.memory()))
+                        memory)
                 .router(vertx, operations);
     }
 
-    private static boolean isMultiShard(ClusterShards shards) {
-        return shards.all().get().size() > 1;
-    }
-
-    /** Created lazily, so a single-shard cluster never loads it. */
-    private synchronized ClusterApi clusterApi(HttpSettings settings) {
-        ClusterApi existing = clusterApi;
-        if (existing == null) {
-            existing = new ClusterApi(settings.shards(), vertx, settings.tls(), pass, broker);
-            clusterApi = existing;
-        }
-        return existing;
-    }
-
     /** Routes are matched in this order, so the most frequently called ones come first. */
-    private List<Operation> operations(HttpSettings settings, ProduceService produceService, SendRouter router) {
+    private List<Operation> operations(HttpSettings settings) {
         List<String> shards = admin.as(AdminCaller.OWNER).shards();
         List<Operation> all = new ArrayList<>();
-        HttpSendExecutor store = new HttpSendExecutor(
-                produceService, broker.clock(), settings.identity().broker(), router.broker());
-        SendResource sends = new SendResource(store, router);
-        all.addAll(sends.operations());
-        if (router != SendRouter.LOCAL_ONLY) {
-            all.addAll(new ShardSendResource(store).operations());
-        }
-        ConsumerRules rules = new ConsumerRules(broker, settings.creation());
-        ConsumeService consumeService = new ConsumeService(broker, rules);
-        all.addAll(
-                new ReceiveResource(consumeService, rules, broker.membership().pollers()).operations());
+        SendResource sends = new SendResource(messaging, node.clock());
+        sends.operations().forEach(operation -> all.add(operation.perShard()));
+        new ReceiveResource(messaging).operations().forEach(operation -> all.add(operation.perShard()));
         all.addAll(new HealthResource(admin::isReady).operations());
         all.addAll(new HostResource(settings.dataDirectory()).operations());
         all.addAll(new ServerResource(
@@ -271,17 +229,6 @@ public final class HttpServer implements AutoCloseable {
                         httpCall -> httpCall.json(
                                 OpenApi.document(settings.identity().version(), documentedOperations))));
         return all;
-    }
-
-    private static ProduceOptions sendOptions(HttpSettings settings) {
-        String address = settings.identity().address();
-        int colon = address.lastIndexOf(':');
-        InetSocketAddress host =
-                new InetSocketAddress(address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));
-        return new ProduceOptions(
-                HostAddress.of(host),
-                settings.identity().cluster(),
-                settings.creation().topics());
     }
 
     private int listen(HttpSettings settings, int port, Handler<HttpServerRequest> router) {
@@ -326,7 +273,7 @@ public final class HttpServer implements AutoCloseable {
     }
 
     private boolean tryAccept(Channel connection) {
-        MemoryAccount memory = broker.memory();
+        MemoryAccount memory = node.memory();
         if (!memory.tryCharge(MemoryUse.CONNECTIONS, CONNECTION_BYTES)) {
             String unused = memory.reportRejection(MemoryUse.CONNECTIONS);
             return false;

@@ -1,9 +1,7 @@
 package io.ternmq.http;
 
-import io.ternmq.broker.core.CreationRules;
 import io.ternmq.http.api.ServerResource;
 import io.ternmq.http.auth.TrustedProxies;
-import io.ternmq.http.shards.ClusterShards;
 import io.ternmq.tls.ServerTls;
 import java.nio.file.Path;
 import java.util.List;
@@ -20,11 +18,8 @@ import java.util.Set;
  * @param tls the server's TLS identity, and whether remote clients must use TLS
  * @param dataDirectory the data directory
  * @param tokenDirectory the directory of the token file
- * @param reserveBytes sends are rejected when the data disk has less free space than this
- * @param creation the auto-creation rules for topics and groups
  * @param identity the server information that the API reports
  * @param settings the effective server settings
- * @param shards the shards of the cluster
  */
 public record HttpSettings(
         String host,
@@ -35,11 +30,9 @@ public record HttpSettings(
         ServerTls tls,
         Path dataDirectory,
         Path tokenDirectory,
-        long reserveBytes,
-        CreationRules creation,
+
         ServerResource.Identity identity,
-        List<ServerResource.SettingView> settings,
-        ClusterShards shards) {
+        List<ServerResource.SettingView> settings) {
     /** The default port. */
     public static final int PORT = 8080;
 

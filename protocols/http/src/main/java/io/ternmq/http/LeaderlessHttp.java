@@ -20,7 +20,6 @@ import io.ternmq.admin.MonitorAdmin.Health;
 import io.ternmq.admin.MonitorAdmin.Status;
 import io.ternmq.http.call.Json;
 import io.ternmq.http.call.Problem;
-import io.ternmq.http.shards.ShardToken;
 import io.ternmq.tls.ServerTls;
 import io.ternmq.tls.TlsDetector;
 import java.net.InetSocketAddress;
@@ -89,7 +88,7 @@ public final class LeaderlessHttp {
             boolean expectsContinue = false;
             if (part instanceof HttpRequest request) {
                 path = request.uri().split("\\?", 2)[0];
-                isFromShard = request.headers().contains(ShardToken.HEADER);
+                isFromShard = request.headers().contains(HttpRoutes.LEGACY_SHARD_HEADER);
                 expectsContinue = request.headers().contains(HttpHeaderNames.EXPECT);
             }
             if (part instanceof LastHttpContent
@@ -105,7 +104,7 @@ public final class LeaderlessHttp {
             } else if (!isFromShard && HEALTH.contains(path)) {
                 write(context, 503, "application/json", new Health(Status.DOWN, List.of(MonitorAdmin.NO_LEADER)));
             } else {
-                int status = isFromShard ? ShardToken.WRONG_SHARD : 503;
+                int status = isFromShard ? HttpRoutes.WRONG_SHARD : 503;
                 write(
                         context,
                         status,

@@ -392,7 +392,6 @@ class ClusterHttpTest {
         }
         assertThat(others)
                 .containsExactlyInAnyOrder(
-                        "post /api/v1/shard-sends", // is what shards ask each other
                         "get /api/v1/broker/info",
                         "delete /api/v1/cluster/nodes/{node}", // in all shards
                         "post /api/v1/cluster/nodes/{node}/lead",

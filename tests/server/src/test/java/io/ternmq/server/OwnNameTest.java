@@ -3,7 +3,6 @@ package io.ternmq.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ternmq.http.shards.ClusterShards;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.tls.ServerTls;
 import java.io.IOException;
@@ -70,9 +69,7 @@ class OwnNameTest {
     void aNodeAnswersHttpByTheNamesOfAllNodesSinceTheyHandRequestsOn() {
         var tls = new ServerTls(Optional.empty(), false);
         ServerConfig serverConfig = settings("cluster.nodes=mq-0:10911,MQ-1:10911");
-        assertThat(EngineSettings.http(serverConfig, tls, 10911, 0, ClusterShards.NONE)
-                        .hostNames())
-                .contains("mq-0", "mq-1");
+        assertThat(EngineSettings.http(serverConfig, tls, 10911, 0).hostNames()).contains("mq-0", "mq-1");
     }
 
     private void await(Runnable afterASecond, ServerConfig serverConfig) throws IOException {

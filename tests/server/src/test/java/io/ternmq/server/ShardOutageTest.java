@@ -52,7 +52,7 @@ class ShardOutageTest {
                             .contains("broker-a", "broker-a-shard-2")
                             .doesNotContain("broker-a-shard-1"));
             assertThat(send("POST", MESSAGES + "?broker=broker-a-shard-1", "x").body())
-                    .contains("unknown-outcome", "broker-a-shard-1");
+                    .contains("shard-silent", "broker-a-shard-1 has no leader");
 
             server.shard(0).startedNode().close();
             await("another shard at the port of the first one")

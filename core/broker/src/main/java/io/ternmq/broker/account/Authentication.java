@@ -5,7 +5,6 @@ import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.SettingKey;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
-import io.ternmq.shard.record.SettingPut;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.Map;
@@ -32,9 +31,8 @@ public final class Authentication {
     static final SettingKey KEY_FINGERPRINT = new SettingKey(SettingKey.ACCOUNT_STATE, "key-fingerprint");
 
     /** The secret with which the shards of a cluster authenticate each other. */
-    private static final SettingKey SHARD_SECRET = new SettingKey(SettingKey.ACCOUNT_STATE, "shard-secret");
-
     private static final String TOKEN_NAME = "(token)";
+
     private static final String SIGNATURE = "HmacSHA1"; // the algorithm that RocketMQ clients use
     private static final Logger LOG = LoggerFactory.getLogger(Authentication.class);
 
@@ -103,16 +101,6 @@ public final class Authentication {
         if (user != null && user.secret.length == 0 && user.account.sealedSecret() != null && keyProblem() == null) {
             cache.remove(name, user);
         }
-    }
-
-    /** Returns the secret that signs requests between shards; null until it has been created. */
-    public @Nullable String shardSecret() {
-        return catalog.get().setting(SHARD_SECRET);
-    }
-
-    /** Returns the record that stores a new {@link #shardSecret} in the metadata shard. */
-    public SettingPut newShardSecret() {
-        return new SettingPut(SHARD_SECRET, Secrets.random());
     }
 
     public AccountRecords records() {

@@ -1,10 +1,8 @@
 package io.ternmq.broker.admin;
 
-import io.ternmq.broker.account.Authentication;
 import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.core.ConsumerRules;
 import io.ternmq.broker.request.Client;
-import io.ternmq.shard.command.StateCommand;
 import java.util.Map;
 import java.util.concurrent.locks.Lock;
 
@@ -62,24 +60,6 @@ public final class AdminService {
                     + " at " + first.address() + ", which holds the users of all shards)");
         });
         return new Accounts(shard);
-    }
-
-    /**
-     * Creates the secret with which shards authenticate each other, unless it exists. Called when the metadata shard
-     * starts.
-     */
-    public void createShardSecret() {
-        shard.principal().requireAdmin();
-        Authentication authentication = shard.broker().authentication();
-        boolean unused = shard.<Boolean>execute(outcome -> new StateCommand<>(
-                true,
-                decision -> {
-                    if (authentication.shardSecret() == null) {
-                        decision.append(authentication.newShardSecret());
-                    }
-                    return true;
-                },
-                outcome));
     }
 
     /** Appends an audit log entry, which is durable on return. */

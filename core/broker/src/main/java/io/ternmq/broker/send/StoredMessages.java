@@ -3,6 +3,7 @@ package io.ternmq.broker.send;
 import io.ternmq.shard.command.EncodedMessage;
 import io.ternmq.shard.timer.RecallHandle;
 import io.ternmq.shard.timer.TimerKey;
+import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** The locations of the messages of one send. Valid only during the callback. */
@@ -11,6 +12,20 @@ public interface StoredMessages {
 
     /** Returns the i-th message, with its offset and position set. */
     EncodedMessage message(int i);
+
+    default long offset(int i) {
+        return message(i).queueOffset();
+    }
+
+    /** Returns the log position of the i-th message. */
+    default long position(int i) {
+        return message(i).position();
+    }
+
+    /** Returns the buffer that holds the i-th message's record. */
+    default DirectBuffer buffer(int i) {
+        return message(i).buffer();
+    }
 
     /**
      * Returns the target queue of the i-th message; delayed and half messages are stored elsewhere until delivery. It

@@ -1,7 +1,10 @@
 package io.ternmq.node.messaging;
 
+import io.ternmq.admin.MessageView;
+import io.ternmq.broker.admin.MessageViews;
 import io.ternmq.protocol.message.MessageRecord;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A leased message.
@@ -12,6 +15,11 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public record Delivery(Lease lease, long untilMs, int attempt, byte[] record) {
+    /** @param broker the broker name to show; null for none */
+    public MessageView message(@Nullable String broker) {
+        return MessageViews.of(view(), Integer.MAX_VALUE, broker);
+    }
+
     public MessageRecord view() {
         return new MessageRecord().wrap(new UnsafeBuffer(record), 0, record.length);
     }

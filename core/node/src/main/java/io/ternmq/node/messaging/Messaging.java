@@ -50,6 +50,11 @@ public final class Messaging {
         return router.shard(shard).brokerName();
     }
 
+    /** @throws RejectedException if no shard has that broker name */
+    public int shardNumber(String brokerName) {
+        return chooser.named(brokerName).number();
+    }
+
     /**
      * Stores the messages in one shard: the named one, that of their ordering key, that of their id, or else the next
      * in turn that accepts them.

@@ -10,7 +10,6 @@ import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
 import java.util.Iterator;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,7 +49,7 @@ final class RoutedSend implements Callback<Sent> {
         String broker = send.broker();
         String orderingKey = send.property(PropertyNames.SHARDING_KEY);
         if (broker != null) {
-            storeIn(named(broker));
+            storeIn(chooser.named(broker));
         } else if (router.count() == 1
                 || send.partition() != Send.ANY_PARTITION
                 || !Names.isShardedTopic(send.topic())) {
@@ -68,15 +67,6 @@ final class RoutedSend implements Callback<Sent> {
     void startAt(ShardHandle first) {
         mayFailOver = true;
         storeIn(first);
-    }
-
-    private ShardHandle named(String broker) {
-        ShardHandle named = router.byBrokerName(broker);
-        if (named == null) {
-            String known = router.shards().stream().map(ShardHandle::brokerName).collect(Collectors.joining(", "));
-            throw new RejectedException(ErrorCode.ILLEGAL, "broker: " + broker + " (expected: one of " + known + ")");
-        }
-        return named;
     }
 
     /** The topic is created first, because even a key's first message must reach the key's shard. */

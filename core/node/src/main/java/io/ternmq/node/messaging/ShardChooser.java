@@ -8,10 +8,13 @@ import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.catalog.Partitioner;
 import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +26,15 @@ final class ShardChooser {
 
     ShardChooser(ShardRouter router) {
         this.router = router;
+    }
+
+    ShardHandle named(String broker) {
+        ShardHandle named = router.byBrokerName(broker);
+        if (named == null) {
+            String known = router.shards().stream().map(ShardHandle::brokerName).collect(Collectors.joining(", "));
+            throw new RejectedException(ErrorCode.ILLEGAL, "broker: " + broker + " (expected: one of " + known + ")");
+        }
+        return named;
     }
 
     /** Returns null if this node does not know the topic. */

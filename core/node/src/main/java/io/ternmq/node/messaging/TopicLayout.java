@@ -32,6 +32,11 @@ record TopicLayout(int writeQueues, boolean isUnified, boolean isCompacted) {
         }
 
         @Override
+        public boolean changesCatalog() {
+            return mayCreate;
+        }
+
+        @Override
         public boolean isIdempotent() {
             return true;
         }

@@ -102,7 +102,8 @@ public final class CompatibilityRoutes {
                 Operation.post("/pub", "Sends a message, as GoMQ does.")
                         .accepts(PubBody.class)
                         .requires(RequiredRole.LOGIN)
-                        .responds(ResponseSchema.of(SendResource.Receipt.class), this::publish));
+                        .responds(ResponseSchema.of(SendResource.Receipt.class), this::publish)
+                        .perShard());
     }
 
     private static void topics(HttpCall httpCall) {

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TrustedProxies {
     /** The header that lists the client's address, followed by those of the proxies. */
-    public static final String FORWARDED_FOR = "X-Forwarded-For";
+    private static final String FORWARDED_FOR = "X-Forwarded-For";
 
     private static final Pattern SUBNET = Pattern.compile("([^/]+)(?:/(\\d{1,3}))?");
 
@@ -63,10 +63,9 @@ public final class TrustedProxies {
         }
     }
 
-    /** @param isFromShard whether another shard of the cluster signed the request, which makes the peer trusted too */
-    public RequestOrigin originOf(HttpServerRequest request, boolean isFromShard) {
+    public RequestOrigin originOf(HttpServerRequest request) {
         HostAddress peer = HttpCallers.address(request.remoteAddress());
-        if (!isFromShard && !trusts(peer)) {
+        if (!trusts(peer)) {
             return new RequestOrigin(peer, request.isSSL(), null, "");
         }
         String scheme = first(request, "X-Forwarded-Proto");

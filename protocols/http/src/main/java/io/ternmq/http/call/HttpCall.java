@@ -1,12 +1,11 @@
 package io.ternmq.http.call;
 
-import io.netty.buffer.Unpooled;
 import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.broker.request.Callback;
-import io.ternmq.broker.request.Client;
+import io.ternmq.node.Caller;
 import io.ternmq.node.admin.AdminCaller;
 import io.ternmq.shard.command.RejectedException;
 import io.vertx.core.Context;
@@ -15,7 +14,6 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
-import io.vertx.core.internal.buffer.BufferInternal;
 import io.vertx.ext.web.RoutingContext;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
@@ -53,7 +51,7 @@ public final class HttpCall {
     private final Context loop;
     private final Operation operation;
     private final AdminRequests admin;
-    private final Client client;
+    private final Caller client;
     private final CallerIdentity caller;
     private final Incoming incoming;
     private final Query query;
@@ -74,7 +72,7 @@ public final class HttpCall {
             RoutingContext context,
             Operation operation,
             AdminRequests admin,
-            Client client,
+            Caller client,
             CallerIdentity caller,
             Incoming incoming) {
         this.context = context;
@@ -194,7 +192,7 @@ public final class HttpCall {
         return new Page.Request(get(CURSOR, ""), get(LIMIT, LIMIT_DEFAULT));
     }
 
-    public Client client() {
+    public Caller client() {
         return client;
     }
 
@@ -224,11 +222,6 @@ public final class HttpCall {
     /** Returns the raw response, for streaming. */
     public HttpServerResponse response() {
         return context.response();
-    }
-
-    /** Returns the request body, which must not be modified. */
-    public Buffer body() {
-        return BufferInternal.buffer(Unpooled.wrappedBuffer(incoming.body()));
     }
 
     /** Returns the request body without copying; it must not be modified. */
@@ -406,11 +399,6 @@ public final class HttpCall {
     /** Responds with 200 and a body of the given media type. */
     public void bytes(String type, Buffer bytes) {
         end(200, type, bytes);
-    }
-
-    /** Relays the response of another shard. */
-    public void respond(int status, String type, Buffer responseBody) {
-        write(status, type.isEmpty() ? null : type, responseBody);
     }
 
     /** Responds with 204 No Content. */

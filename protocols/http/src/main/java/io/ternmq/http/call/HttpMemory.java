@@ -24,7 +24,6 @@ public final class HttpMemory {
 
     private final MemoryAccount account;
     private final long requestBytesMax;
-    private final long largeOverdraftBytes;
 
     /** Left free when a large request is admitted, for the values that admitted requests will parse. */
     private final long parsingMarginBytes;
@@ -32,23 +31,12 @@ public final class HttpMemory {
     private long smallBytes;
     private long largeBytes;
 
-    private HttpMemory(MemoryAccount account, boolean isForShards) {
+    public HttpMemory(MemoryAccount account) {
         long budgetBytes = account.budget().sizeBytes();
         this.account = account;
         this.requestBytesMax = Math.max(LARGEST_MESSAGE_BYTES, budgetBytes / 100 * 45);
-        this.largeOverdraftBytes = isForShards ? requestBytesMax : LARGEST_MESSAGE_BYTES;
+
         this.parsingMarginBytes = budgetBytes / 10;
-    }
-
-    public static HttpMemory forClients(MemoryAccount account) {
-        return new HttpMemory(account, false);
-    }
-
-    /**
-     * Returns the memory for forwarded requests, which must make progress while the client's request holds the budget.
-     */
-    public static HttpMemory forShards(MemoryAccount account) {
-        return new HttpMemory(account, true);
     }
 
     /** Returns an empty reservation, which the caller must close. */
@@ -62,7 +50,7 @@ public final class HttpMemory {
         boolean isSmall = toBytes <= SMALL_BYTES_MAX;
         boolean mayOverdraw = isSmall
                 ? otherSmall + toBytes <= SMALL_OVERDRAFT_BYTES
-                : otherLarge == 0 && toBytes <= largeOverdraftBytes;
+                : otherLarge == 0 && toBytes <= LARGEST_MESSAGE_BYTES;
         long marginBytes = fromBytes == 0 && !isSmall && otherLarge > 0 ? parsingMarginBytes : 0;
         if (toBytes > fromBytes
                 && !mayOverdraw

@@ -2,12 +2,14 @@ package io.ternmq.http.messaging;
 
 import io.netty.channel.Channel;
 import io.ternmq.broker.account.Principal;
-import io.ternmq.broker.request.Client;
-import io.ternmq.broker.send.ProduceService;
 import io.ternmq.http.auth.CrossSiteFilter;
 import io.ternmq.http.auth.HttpAuthenticator;
 import io.ternmq.http.call.HttpCallers;
 import io.ternmq.http.call.HttpMemory;
+import io.ternmq.node.Caller;
+import io.ternmq.node.messaging.DirectSender;
+import io.ternmq.node.messaging.Messaging;
+import io.ternmq.node.messaging.Profile;
 import io.ternmq.shard.command.RejectedException;
 import java.util.function.Supplier;
 import org.agrona.concurrent.EpochClock;
@@ -18,33 +20,31 @@ import org.jspecify.annotations.Nullable;
  * much without Vert.x. Thread-safe.
  */
 public final class FastPathContext {
-    private final ProduceService produceService;
+    private final Messaging messaging;
     private final CrossSiteFilter crossSiteFilter;
     private final HttpAuthenticator httpAuthenticator;
     private final HttpCallers httpCallers;
     private final EpochClock clock;
-    private final SendRouter router;
+    private final ShardNames shards;
     private final HttpMemory memory;
 
     /**
      * @param clock supplies the creation time of messages
-     * @param router chooses the shard
      * @param memory charged for bodies that arrive in parts
      */
     public FastPathContext(
-            ProduceService produceService,
+            Messaging messaging,
             CrossSiteFilter crossSiteFilter,
             HttpAuthenticator httpAuthenticator,
             HttpCallers httpCallers,
             EpochClock clock,
-            SendRouter router,
             HttpMemory memory) {
-        this.produceService = produceService;
+        this.messaging = messaging;
         this.crossSiteFilter = crossSiteFilter;
         this.httpAuthenticator = httpAuthenticator;
         this.httpCallers = httpCallers;
         this.clock = clock;
-        this.router = router;
+        this.shards = new ShardNames(messaging);
         this.memory = memory;
     }
 
@@ -52,13 +52,13 @@ public final class FastPathContext {
         return memory;
     }
 
-    ProduceService sending() {
-        return produceService;
+    DirectSender sender(Caller client) {
+        return messaging.directSender(client, Profile.HTTP);
     }
 
     /** Returns the sender; null if the request must take the regular path, which reports any rejection. */
     @Nullable
-    Principal authenticate(Client client, FastPathHeaders headers) {
+    Principal authenticate(Caller client, FastPathHeaders headers) {
         if (!crossSiteFilter.allowsHost(headers.host())) {
             return null;
         }
@@ -70,11 +70,11 @@ public final class FastPathContext {
         }
     }
 
-    SendRouter router() {
-        return router;
+    ShardNames shards() {
+        return shards;
     }
 
-    Client client(Channel connection, Supplier<Principal> principal) {
+    Caller client(Channel connection, Supplier<Principal> principal) {
         return httpCallers.of(connection, principal);
     }
 

@@ -15,8 +15,9 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.util.ReferenceCountUtil;
 import io.ternmq.broker.account.Principal;
-import io.ternmq.broker.request.Client;
 import io.ternmq.http.call.HttpMemory;
+import io.ternmq.node.Caller;
+import io.ternmq.node.messaging.DirectSender;
 import java.util.ArrayDeque;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +39,8 @@ public final class FastPathHandler extends ChannelDuplexHandler {
     private final ArrayDeque<Object> held = new ArrayDeque<>();
 
     private @Nullable IdleStateHandler idle;
-    private @Nullable Client client;
+    private @Nullable Caller client;
+    private @Nullable DirectSender direct;
     /** The principal of the most recent request. */
     private Principal sender = Principal.UNAUTHENTICATED;
 
@@ -110,18 +112,17 @@ public final class FastPathHandler extends ChannelDuplexHandler {
             return null;
         }
         lastTarget = target;
-        if (client == null) {
+        if (client == null || direct == null) {
             client = fastPath.client(ctx.channel(), () -> sender);
+            direct = fastPath.sender(client);
         }
         Principal principal = fastPath.authenticate(client, headers);
-        if (principal == null
-                || !reserve(fastPath, headers.contentBytes())
-                || !fastPath.router().tryClaimLocalTurn(target.topic())) {
+        if (principal == null || !reserve(fastPath, headers.contentBytes())) {
             releaseMemory();
             return null;
         }
         sender = principal;
-        return new FastPathSend(this, ctx, fastPath, client, target, headers.contentBytes());
+        return new FastPathSend(this, ctx, fastPath, direct, target, headers.contentBytes());
     }
 
     private boolean reserve(FastPathContext fastPath, int contentBytes) {

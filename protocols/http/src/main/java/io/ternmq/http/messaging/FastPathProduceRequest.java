@@ -4,9 +4,13 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.ternmq.broker.send.ProduceRequest;
+import io.ternmq.node.messaging.Outgoing;
+import io.ternmq.node.messaging.Profile;
 import io.ternmq.protocol.message.MessageFields;
+import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.remoting.FrameBody;
 import io.ternmq.shard.catalog.Names;
+import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** A message whose body is still in the read buffer. Valid for one send. */
@@ -56,7 +60,7 @@ final class FastPathProduceRequest implements ProduceRequest {
 
     @Override
     public int templateQueues() {
-        return HttpProduceRequest.QUEUES_OF_NEW_TOPIC;
+        return Profile.NEW_TOPIC_PARTITIONS;
     }
 
     @Override
@@ -69,5 +73,12 @@ final class FastPathProduceRequest implements ProduceRequest {
         fields.bornTimestamp(nowMs)
                 .body(body, 0, body.capacity())
                 .properties(target.properties(), 0, target.properties().capacity());
+    }
+
+    /** Returns a copy of the message that outlives the read buffer. */
+    Outgoing copy() {
+        DirectBuffer properties = target.properties();
+        return new Outgoing(
+                ByteBufUtil.getBytes(content), MessageProperties.parse(properties, 0, properties.capacity()), 0, nowMs);
     }
 }

@@ -1,18 +1,21 @@
 package io.ternmq.http.messaging;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.LastHttpContent;
-import io.ternmq.broker.request.Client;
+import io.ternmq.broker.request.Callback;
 import io.ternmq.broker.send.ProduceCallback;
 import io.ternmq.broker.send.StoredMessages;
 import io.ternmq.http.call.Json;
 import io.ternmq.http.call.Problem;
+import io.ternmq.node.messaging.DirectSender;
+import io.ternmq.node.messaging.Sent;
+import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.remoting.FrameBody;
-import io.ternmq.shard.command.EncodedMessage;
 import io.ternmq.shard.command.RejectedException;
 import java.nio.charset.StandardCharsets;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -29,7 +32,7 @@ final class FastPathSend implements ProduceCallback {
     private final FastPathHandler handler;
     private final ChannelHandlerContext ctx;
     private final FastPathContext sends;
-    private final Client client;
+    private final DirectSender sender;
     private final FastPathTarget target;
     private final int contentBytes;
     /** Null until the first part arrives. */
@@ -41,13 +44,13 @@ final class FastPathSend implements ProduceCallback {
             FastPathHandler handler,
             ChannelHandlerContext ctx,
             FastPathContext sends,
-            Client client,
+            DirectSender sender,
             FastPathTarget target,
             int contentBytes) {
         this.handler = handler;
         this.ctx = ctx;
         this.sends = sends;
-        this.client = client;
+        this.sender = sender;
         this.target = target;
         this.contentBytes = contentBytes;
     }
@@ -68,7 +71,10 @@ final class FastPathSend implements ProduceCallback {
     void send() {
         ByteBuf whole = content == null ? Unpooled.EMPTY_BUFFER : content;
         try {
-            sends.sending().send(client, new FastPathProduceRequest(target, whole, sends.timeMs()), this);
+            FastPathProduceRequest request = new FastPathProduceRequest(target, whole, sends.timeMs());
+            if (!sender.trySend(request, this)) {
+                sender.forward(target.topic(), request.copy(), new Forwarded());
+            }
         } finally {
             release();
         }
@@ -94,16 +100,23 @@ final class FastPathSend implements ProduceCallback {
 
     @Override
     public void onSuccess(StoredMessages stored) {
-        EncodedMessage message = stored.message(0);
-        StringBuilder json = new StringBuilder(RESPONSE_BYTES_EXPECTED).append("{\"id\":\"");
-        message.buffer().getStringWithoutLengthAscii(stored.uniqueKeyIndex(), stored.uniqueKeyLength(), json);
+        StringBuilder json = beginReceipt();
+        stored.buffer(0).getStringWithoutLengthAscii(stored.uniqueKeyIndex(), stored.uniqueKeyLength(), json);
+        endReceipt(json, stored.queueId(0), stored.offset(0), sender.brokerName());
+    }
+
+    private static StringBuilder beginReceipt() {
+        return new StringBuilder(RESPONSE_BYTES_EXPECTED).append("{\"id\":\"");
+    }
+
+    private void endReceipt(StringBuilder json, int partition, long offset, String brokerName) {
         json.append("\",\"topic\":\"")
                 .append(target.topic())
                 .append("\",\"partition\":")
-                .append(stored.queueId(0))
+                .append(partition)
                 .append(",\"offset\":")
-                .append(message.queueOffset());
-        String broker = sends.router().broker();
+                .append(offset);
+        String broker = sends.shards().shown(brokerName);
         if (broker != null) {
             json.append(",\"broker\":\"").append(broker).append('"');
         }
@@ -117,12 +130,43 @@ final class FastPathSend implements ProduceCallback {
 
     @Override
     public void onRejected(RejectedException rejection) {
-        problem(Problem.of(rejection));
+        if (record == null) {
+            problem(sends.shards().problem(rejection));
+        } else {
+            sender.afterRejection(view(record), rejection, new Forwarded());
+        }
     }
 
     @Override
     public void onUnknown(String detail) {
-        problem(HttpSendExecutor.unknownOutcome(500, detail));
+        if (record == null) {
+            problem(sends.shards().unknownSend(detail));
+        } else {
+            sender.afterUnknown(view(record), detail, new Forwarded());
+        }
+    }
+
+    private static MessageRecord view(ByteBuf encoded) {
+        return new MessageRecord().wrap(new UnsafeBuffer(ByteBufUtil.getBytes(encoded)), 0, encoded.readableBytes());
+    }
+
+    /** Responds to a send that a local shard did not complete. */
+    private final class Forwarded implements Callback<Sent> {
+        @Override
+        public void onSuccess(Sent sent) {
+            Sent.Receipt receipt = sent.receipts().get(0);
+            endReceipt(beginReceipt().append(receipt.id()), receipt.partition(), receipt.offset(), sent.broker());
+        }
+
+        @Override
+        public void onRejected(RejectedException rejection) {
+            problem(sends.shards().problem(rejection));
+        }
+
+        @Override
+        public void onUnknown(String detail) {
+            problem(sends.shards().unknownSend(detail));
+        }
     }
 
     private void problem(Problem problem) {

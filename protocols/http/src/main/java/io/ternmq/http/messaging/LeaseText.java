@@ -2,37 +2,52 @@ package io.ternmq.http.messaging;
 
 import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
-import io.ternmq.shard.lease.LeaseHandle;
-import io.ternmq.shard.lease.QueueRef;
+import io.ternmq.node.messaging.Lease;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
-/** Encodes a lease for clients: the fields {@code v1 group topic partition offset time} in URL-safe Base64. */
+/**
+ * Encodes a lease for clients: the fields {@code v1 group topic partition offset time} in URL-safe Base64, after the
+ * shard number and a dot unless that is 0.
+ */
 final class LeaseText {
     private static final String VERSION = "v1";
     private static final int FIELDS = 6;
 
     private LeaseText() {}
 
-    static String of(QueueRef queue, long offset, long popTimeMs) {
+    static String of(Lease lease) {
         String fields = String.join(
                 " ",
                 VERSION,
-                queue.group(),
-                queue.topic(),
-                Integer.toString(queue.queueId()),
-                Long.toString(offset),
-                Long.toString(popTimeMs));
-        return Base64.getUrlEncoder().withoutPadding().encodeToString(fields.getBytes(StandardCharsets.UTF_8));
+                lease.group(),
+                lease.topic(),
+                Integer.toString(lease.partition()),
+                Long.toString(lease.offset()),
+                Long.toString(lease.popTimeMs()));
+        String text = Base64.getUrlEncoder().withoutPadding().encodeToString(fields.getBytes(StandardCharsets.UTF_8));
+        return lease.shard() == 0 ? text : lease.shard() + "." + text;
     }
 
-    /** Decodes a lease; rejects malformed text. */
-    static LeaseHandle read(String text) {
+    /**
+     * Decodes a lease; rejects malformed text.
+     *
+     * @param defaultShard for a text without a shard number
+     */
+    static Lease read(String text, int defaultShard) {
         try {
-            String[] fields = new String(Base64.getUrlDecoder().decode(text), StandardCharsets.UTF_8).split(" ", -1);
+            int dot = text.indexOf('.');
+            int shard = dot < 0 ? defaultShard : Integer.parseInt(text, 0, dot, 10);
+            byte[] bytes = Base64.getUrlDecoder().decode(text.substring(dot + 1));
+            String[] fields = new String(bytes, StandardCharsets.UTF_8).split(" ", -1);
             if (fields.length == FIELDS && fields[0].equals(VERSION)) {
-                QueueRef queue = new QueueRef(fields[1], fields[2], Integer.parseInt(fields[3]));
-                return new LeaseHandle(queue, new long[] {Long.parseLong(fields[4])}, Long.parseLong(fields[5]));
+                return new Lease(
+                        shard,
+                        fields[1],
+                        fields[2],
+                        Integer.parseInt(fields[3]),
+                        Long.parseLong(fields[4]),
+                        Long.parseLong(fields[5]));
             }
         } catch (IllegalArgumentException e) {
             throw invalidLease(text);

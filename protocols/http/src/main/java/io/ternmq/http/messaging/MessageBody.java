@@ -5,6 +5,7 @@ import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
 import io.ternmq.http.call.RawJson;
 import io.ternmq.http.call.TimeText;
+import io.ternmq.node.messaging.Outgoing;
 import io.ternmq.protocol.message.PropertyNames;
 import java.time.Duration;
 import java.time.Instant;
@@ -36,8 +37,8 @@ record MessageBody(
     static final MessageBody EMPTY = new MessageBody(null, null, null, null, null, null, null, null, null, null);
 
     /** Converts this to a message; rejects conflicting properties. */
-    HttpMessage message() {
-        return new HttpMessage(BodyText.bytes(body, encoding), propertiesMap());
+    Outgoing message(long nowMs) {
+        return new Outgoing(BodyText.bytes(body, encoding), propertiesMap(), 0, nowMs);
     }
 
     private Map<String, String> propertiesMap() {

@@ -1,38 +1,44 @@
 package io.ternmq.http.messaging;
 
-import io.ternmq.broker.core.ConsumerRules;
-import io.ternmq.broker.member.Pollers;
 import io.ternmq.broker.member.TopicSubscription;
-import io.ternmq.broker.receive.ConsumeService;
-import io.ternmq.broker.receive.LeaseRequest;
 import io.ternmq.broker.receive.Settlement;
+import io.ternmq.broker.request.Callback;
 import io.ternmq.http.call.BodyText;
 import io.ternmq.http.call.HttpCall;
+import io.ternmq.http.call.MessageJson;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
 import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
 import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.call.ResponseSchema;
+import io.ternmq.node.messaging.Delivery;
+import io.ternmq.node.messaging.Lease;
+import io.ternmq.node.messaging.Messaging;
+import io.ternmq.node.messaging.PollingMember;
+import io.ternmq.node.messaging.Profile;
+import io.ternmq.node.messaging.Receive;
+import io.ternmq.node.messaging.Received;
 import io.ternmq.shard.lease.ChangedLease;
-import io.ternmq.shard.lease.LaneMember;
-import io.ternmq.shard.lease.LeaseHandle;
 import io.ternmq.shard.lease.LeaseStatus;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** REST resource for receiving: messages are leased, then individually acknowledged, nacked or extended. */
 public final class ReceiveResource {
     private static final String LEASE = HttpCall.BASE + "/leases/{lease}";
-    private static final String PROTOCOL = "http";
-    private static final int COUNT_MAX = 32;
-    private static final int BYTES_MAX = 4 * 1024 * 1024;
-    private static final Duration WAIT_MAX = Duration.ofSeconds(60);
-    private static final Duration LEASE_MAX = Duration.ofHours(12);
-    private static final Duration LEASE_DEFAULT = Duration.ofSeconds(60);
+    private static final int COUNT_MAX = Profile.HTTP.leaseCountMax();
+    private static final Duration WAIT_MAX = Duration.ofMillis(Profile.HTTP.waitMsMax());
+    private static final Duration LEASE_MAX = Duration.ofMillis(Receive.LEASE_MS_MAX);
+    private static final Duration LEASE_DEFAULT = Duration.ofMillis(Receive.LEASE_MS_DEFAULT);
+
     private static final Parameter<String> TOPIC =
             Parameter.text("topic", "The topic to receive from.").required();
     private static final Parameter<Integer> COUNT =
@@ -57,16 +63,22 @@ public final class ReceiveResource {
     private static final Parameter<Duration> DELAY =
             Parameter.duration("delay", LEASE_MAX, "The delay before redelivery; none by default.");
 
-    private final ConsumeService consumeService;
-    private final ConsumerRules rules;
-    private final Pollers pollers;
+    private final Messaging messaging;
+    private final ShardNames shards;
 
-    /** @param pollers lists HTTP consumers as members of their groups */
-    public ReceiveResource(ConsumeService consumeService, ConsumerRules rules, Pollers pollers) {
-        this.rules = rules;
-        this.pollers = pollers;
-        this.consumeService = consumeService;
+    public ReceiveResource(Messaging messaging) {
+        this.messaging = messaging;
+        this.shards = new ShardNames(messaging);
     }
+
+    /**
+     * A leased message.
+     *
+     * @param lease used to acknowledge, nack or extend it
+     * @param until when it becomes visible again, unless the lease is extended
+     * @param attempt the delivery count, including this delivery
+     */
+    public record TakenMessage(String lease, Instant until, int attempt, MessageJson message) {}
 
     /**
      * An extended lease.
@@ -84,7 +96,7 @@ public final class ReceiveResource {
                                         + "lease, and are redelivered unless acknowledged in time.")
                         .with(TOPIC, COUNT, WAIT, LEASE_DURATION, TAGS, SQL, ENCODING)
                         .requires(RequiredRole.LOGIN)
-                        .responds(ResponseSchema.list(ReceiveResponseBuilder.TakenMessage.class), this::receive),
+                        .responds(ResponseSchema.list(TakenMessage.class), this::receive),
                 Operation.post(LEASE + "/acknowledge", "Acknowledges a message.")
                         .requires(RequiredRole.LOGIN)
                         .responds(
@@ -115,42 +127,50 @@ public final class ReceiveResource {
             throw new ProblemException(
                     Problem.of(400, "invalid", "Invalid request", Objects.requireNonNull(topicSubscription.problem())));
         }
-        long leaseMs = Math.max(1, httpCall.get(LEASE_DURATION, LEASE_DEFAULT).toMillis());
-        String group = httpCall.path("group");
-        int count = httpCall.get(COUNT, 1);
-        long waitMs = httpCall.get(WAIT, Duration.ZERO).toMillis();
-        ReceiveResponseBuilder result = new ReceiveResponseBuilder(httpCall, group, leaseMs, httpCall.get(ENCODING));
-        httpCall.requireParametersRead();
-        var unused = consumeService.check(
-                httpCall.client(),
-                group,
-                topic,
-                LeaseRequest.ANY_QUEUE); // validate before a group is created or joined
-        LeaseRequest leaseRequest = new LeaseRequest(
-                group,
-                topic,
-                LeaseRequest.ANY_QUEUE,
-                topicSubscription,
-                true,
-                rules.group(group).ordered(),
-                true,
-                false,
-                count,
-                BYTES_MAX,
-                leaseMs,
-                waitMs,
-                LaneMember.BASE,
-                null,
-                null);
-        pollers.seen(poller(httpCall, group), waitMs);
-        consumeService.receive(httpCall.client(), leaseRequest, result);
+        OptionalInt only = shards.selected(httpCall);
+        Receive receive = Receive.of(Profile.HTTP, httpCall.path("group"), topicSubscription)
+                .count(httpCall.get(COUNT, 1))
+                .waitMs(httpCall.get(WAIT, Duration.ZERO).toMillis())
+                .leaseMs(httpCall.get(LEASE_DURATION, LEASE_DEFAULT).toMillis())
+                .member(member(httpCall))
+                .shards(shard -> only.orElse(shard) == shard);
+        BodyText.Encoding encoding = httpCall.get(ENCODING);
+        Callback<Received> callback =
+                shards.then(httpCall, received -> respond(httpCall, received, encoding), ReceiveResource::unknown);
+        httpCall.onEnd(messaging.receive(httpCall.client(), receive, callback));
+    }
+
+    private void respond(HttpCall httpCall, Received received, BodyText.@Nullable Encoding encoding) {
+        Map<String, Object> body = new LinkedHashMap<>();
+        body.put(
+                "items",
+                received.deliveries().stream()
+                        .map(delivery -> taken(delivery, encoding))
+                        .toList());
+        if (!received.missing().isEmpty()) {
+            body.put("missing", received.missing());
+        }
+        httpCall.json(body);
+    }
+
+    private TakenMessage taken(Delivery delivery, BodyText.@Nullable Encoding encoding) {
+        String broker = shards.shown(messaging.brokerName(delivery.lease().shard()));
+        return new TakenMessage(
+                LeaseText.of(delivery.lease()),
+                Instant.ofEpochMilli(delivery.untilMs()),
+                delivery.attempt(),
+                MessageJson.of(delivery.message(broker), encoding));
+    }
+
+    private static Problem unknown(String detail) {
+        return Problem.of(503, "unknown-outcome", "The request may or may not have taken effect", detail);
     }
 
     /** Identifies a consumer by user and host, because its requests arrive over changing connections. */
-    private static Pollers.Poller poller(HttpCall httpCall, String group) {
+    private static PollingMember member(HttpCall httpCall) {
         String ip = httpCall.origin().ip();
-        return new Pollers.Poller(
-                group, (httpCall.callerName().isEmpty() ? PROTOCOL : httpCall.callerName()) + "@" + ip, ip, PROTOCOL);
+        return new PollingMember(
+                Profile.HTTP, (httpCall.callerName().isEmpty() ? "http" : httpCall.callerName()) + "@" + ip, ip);
     }
 
     private void nack(HttpCall httpCall) {
@@ -159,24 +179,29 @@ public final class ReceiveResource {
     }
 
     private void extend(HttpCall httpCall) {
-        LeaseHandle lease = LeaseText.read(httpCall.path("lease"));
         long leaseMs = Math.max(1, httpCall.get(LEASE_DURATION, LEASE_DEFAULT).toMillis());
         settle(
                 httpCall,
                 new Settlement.Extended(leaseMs),
-                changed -> httpCall.json(new ExtendedLease(
-                        LeaseText.of(lease.queue(), lease.offsets()[0], changed.popTimeMs()),
-                        Instant.ofEpochMilli(changed.popTimeMs() + leaseMs))));
+                extended -> httpCall.json(new ExtendedLease(
+                        LeaseText.of(extended), Instant.ofEpochMilli(extended.popTimeMs() + leaseMs))));
     }
 
-    private void settle(HttpCall httpCall, Settlement settlement, Consumer<ChangedLease> next) {
-        LeaseHandle lease = LeaseText.read(httpCall.path("lease"));
-        consumeService.settlements().settle(httpCall.client(), lease, settlement, httpCall.then(changed -> {
+    /** @param next gets the lease as the settlement left it */
+    private void settle(HttpCall httpCall, Settlement settlement, Consumer<Lease> next) {
+        Lease lease =
+                LeaseText.read(httpCall.path("lease"), shards.selected(httpCall).orElse(0));
+        Consumer<ChangedLease> respond = changed -> {
             if (checkSettled(httpCall, changed.status())) {
-                pollers.seen(poller(httpCall, lease.queue().group()), 0);
-                next.accept(changed);
+                next.accept(lease.withPopTime(changed.popTimeMs()));
             }
-        }));
+        };
+        messaging.settle(
+                httpCall.client(),
+                lease,
+                settlement,
+                member(httpCall),
+                shards.then(httpCall, respond, ReceiveResource::unknown));
     }
 
     private static boolean checkSettled(HttpCall httpCall, LeaseStatus result) {

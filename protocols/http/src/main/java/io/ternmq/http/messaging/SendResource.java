@@ -1,6 +1,5 @@
 package io.ternmq.http.messaging;
 
-import io.ternmq.broker.send.ProduceRequest;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
@@ -8,10 +7,17 @@ import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
 import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.call.ResponseSchema;
+import io.ternmq.node.messaging.Messaging;
+import io.ternmq.node.messaging.Outgoing;
+import io.ternmq.node.messaging.Profile;
+import io.ternmq.node.messaging.Send;
+import io.ternmq.node.messaging.Sent;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
+import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
 
 /** REST resource for sending: either the raw request body, or JSON that describes one or more messages. */
@@ -35,12 +41,15 @@ public final class SendResource {
     private static final Parameter<Integer> PARTITION =
             Parameter.number("partition", 0, PARTITIONS_MAX, "The partition; any by default.");
 
-    private final HttpSendExecutor store;
-    private final SendRouter router;
+    private final Messaging messaging;
+    private final ShardNames shards;
+    private final EpochClock clock;
 
-    public SendResource(HttpSendExecutor store, SendRouter router) {
-        this.store = store;
-        this.router = router;
+    /** @param clock supplies the creation time of messages */
+    public SendResource(Messaging messaging, EpochClock clock) {
+        this.messaging = messaging;
+        this.shards = new ShardNames(messaging);
+        this.clock = clock;
     }
 
     /** A batch of at least one message, stored atomically in one partition. */
@@ -59,7 +68,13 @@ public final class SendResource {
             int partition,
             @Nullable Long offset,
             @Nullable String handle,
-            @Nullable String broker) {}
+            @Nullable String broker) {
+        static Receipt of(String topic, Sent.Receipt stored, @Nullable String broker) {
+            String handle = stored.recallHandle();
+            return new Receipt(
+                    stored.id(), topic, stored.partition(), handle == null ? stored.offset() : null, handle, broker);
+        }
+    }
 
     public List<Operation> operations() {
         return List.of(
@@ -92,7 +107,7 @@ public final class SendResource {
         boolean isEnvelope =
                 isEnvelope(Objects.requireNonNullElse(httpCall.request().getHeader("Content-Type"), ""));
         MessageBody envelope = isEnvelope ? httpCall.body(MessageBody.class) : MessageBody.EMPTY;
-        HttpMessage message = new MessageBody(
+        Outgoing message = new MessageBody(
                         envelope.body(),
                         envelope.encoding(),
                         either(httpCall, ID, envelope.id()),
@@ -103,9 +118,9 @@ public final class SendResource {
                         either(httpCall, AT, envelope.deliverAt()),
                         either(httpCall, ORDERING_KEY, envelope.orderingKey()),
                         envelope.lane())
-                .message();
+                .message(clock.time());
         if (!isEnvelope) {
-            message = new HttpMessage(httpCall.bodyBytes(), message.properties());
+            message = new Outgoing(httpCall.bodyBytes(), message.properties(), 0, message.bornMs());
         }
         send(httpCall, httpCall.path("topic"), List.of(message), false);
     }
@@ -137,26 +152,31 @@ public final class SendResource {
                     "differs within the batch",
                     "that of the first message: a batch goes to one partition"));
         }
-        List<HttpMessage> bodies = messages.stream().map(MessageBody::message).toList();
+        long nowMs = clock.time();
+        List<Outgoing> bodies =
+                messages.stream().map(message -> message.message(nowMs)).toList();
         send(httpCall, httpCall.path("topic"), bodies, true);
     }
 
     /** Sends a body on behalf of the caller and responds. */
     public void send(HttpCall httpCall, String topic, byte[] body) {
-        HttpMessage message = new HttpMessage(body, Map.of());
-        send(httpCall, topic, List.of(message), false);
+        send(httpCall, topic, List.of(new Outgoing(body, Map.of(), 0, clock.time())), false);
     }
 
-    private void send(HttpCall httpCall, String topic, List<HttpMessage> messages, boolean isList) {
-        HttpSendRequest sendRequest = new HttpSendRequest(
+    private void send(HttpCall httpCall, String topic, List<Outgoing> messages, boolean isList) {
+        String broker = httpCall.get(HttpCall.BROKER, "");
+        Send send = new Send(
+                Profile.HTTP,
                 topic,
-                httpCall.get(PARTITION, ProduceRequest.ANY_QUEUE),
-                httpCall.client().address(),
-                isList,
+                broker.isEmpty() ? null : broker,
+                httpCall.get(PARTITION, Send.ANY_PARTITION),
                 messages);
-        router.route(httpCall, sendRequest, localRequest -> {
-            httpCall.requireParametersRead();
-            store.store(httpCall.client(), localRequest, outcome -> outcome.response(httpCall));
-        });
+        Consumer<Sent> respond = sent -> {
+            List<Receipt> receipts = sent.receipts().stream()
+                    .map(stored -> Receipt.of(topic, stored, shards.shown(sent.broker())))
+                    .toList();
+            httpCall.json(201, isList ? Map.of("items", receipts) : receipts.get(0));
+        };
+        messaging.send(httpCall.client(), send, shards.then(httpCall, respond, shards::unknownSend));
     }
 }

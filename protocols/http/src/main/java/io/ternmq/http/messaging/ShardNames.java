@@ -1,0 +1,69 @@
+package io.ternmq.http.messaging;
+
+import io.ternmq.broker.request.Callback;
+import io.ternmq.http.call.HttpCall;
+import io.ternmq.http.call.Problem;
+import io.ternmq.node.messaging.Messaging;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
+import java.util.OptionalInt;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** How messaging requests and responses name shards: with a single shard, not at all. */
+final class ShardNames {
+
+    private final Messaging messaging;
+
+    ShardNames(Messaging messaging) {
+        this.messaging = messaging;
+    }
+
+    private boolean areSeveral() {
+        return messaging.shardCount() > 1;
+    }
+
+    /** Returns the number of the shard that the request names, if it names one. */
+    OptionalInt selected(HttpCall httpCall) {
+        String broker = httpCall.get(HttpCall.BROKER, "");
+        return broker.isEmpty() ? OptionalInt.empty() : OptionalInt.of(messaging.shardNumber(broker));
+    }
+
+    @Nullable
+    String shown(String broker) {
+        return areSeveral() ? broker : null;
+    }
+
+    Problem problem(RejectedException rejection) {
+        return areSeveral() && rejection.errorCode() == ErrorCode.STOPPED
+                ? Problem.of(503, "shard-silent", "Part of the cluster is unreachable", rejection.detail())
+                : Problem.of(rejection);
+    }
+
+    Problem unknownSend(String detail) {
+        return Problem.of(
+                areSeveral() ? 503 : 500, "unknown-outcome", "The message may or may not have been stored", detail);
+    }
+
+    /** Like {@link HttpCall#then(Consumer)}, with the problem for an unknown outcome. */
+    <T> Callback<T> then(HttpCall httpCall, Consumer<T> next, Function<String, Problem> unknown) {
+        Callback<T> succeeded = httpCall.then(next);
+        return new Callback<>() {
+            @Override
+            public void onSuccess(T result) {
+                succeeded.onSuccess(result);
+            }
+
+            @Override
+            public void onRejected(RejectedException rejection) {
+                httpCall.problem(problem(rejection));
+            }
+
+            @Override
+            public void onUnknown(String detail) {
+                httpCall.problem(unknown.apply(detail));
+            }
+        };
+    }
+}
