@@ -168,8 +168,7 @@ final class EngineSettings {
                         .toList());
     }
 
-    /** @param brokerPort the advertised broker port */
-    static MqttSettings mqtt(ServerConfig serverConfig, ServerTls tls, int brokerPort) {
+    static MqttSettings mqtt(ServerConfig serverConfig, ServerTls tls) {
         PortList configured = serverConfig.get(ServerSetting.MQTT_PORTS);
         boolean isDefault = configured.allowsFallback() && configured.ports().equals(List.of(MQTT_PORT));
         boolean hasCertificate =
@@ -179,7 +178,6 @@ final class EngineSettings {
                 ListenAddress.of(serverConfig.get(ServerSetting.HOST)).getHostAddress(),
                 isDefault && hasCertificate ? List.of(MQTT_PORT, MQTT_TLS_PORT) : configured.ports(),
                 configured.allowsFallback(),
-                sendOptions(serverConfig, brokerPort),
                 tls,
                 io.ternmq.mqtt.connection.MqttConnectionLimits.DEFAULT.with(
                         serverConfig.get(ServerSetting.CONNECTIONS_MAX),

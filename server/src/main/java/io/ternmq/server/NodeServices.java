@@ -13,6 +13,7 @@ import io.ternmq.node.admin.NodeAdmin;
 import io.ternmq.node.admin.local.AdminSettings;
 import io.ternmq.node.admin.local.ShardAlerts;
 import io.ternmq.node.messaging.Messaging;
+import io.ternmq.node.pubsub.PubSub;
 import java.nio.file.Path;
 
 /** The services above the shards. Built once per node, before it leads any shard. */
@@ -24,6 +25,7 @@ final class NodeServices implements AutoCloseable {
     NodeServices(Node node, ServerConfig config) {
         this.node = node;
         this.messaging = new Messaging(node);
+        PubSub.register(node);
         this.admin = new NodeAdmin(node, adminSettings(config));
         node.provide(Alerts.class, shard -> new Alerts(shard.identity().brokerName(), shard.broker()));
         node.provide(ShardAlerts.class, shard -> new AlertOperations(shard.service(Alerts.class)));

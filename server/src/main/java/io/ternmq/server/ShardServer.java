@@ -106,7 +106,10 @@ final class ShardServer implements AutoCloseable {
             closers.push(grpc::close);
         }
         mqtt = serverConfig.get(ServerSetting.MQTT_ENABLED)
-                ? MqttServer.start(EngineSettings.mqtt(serverConfig, tls, remoting.brokerPort()), local)
+                ? MqttServer.start(
+                        EngineSettings.mqtt(serverConfig, tls),
+                        local,
+                        runtime.services().messaging())
                 : null;
         if (mqtt != null) {
             closers.push(mqtt::close);

@@ -96,6 +96,11 @@ public final class Node implements AutoCloseable {
         return readers;
     }
 
+    /** Runs work that is too slow for an event loop on another thread, or on this one if too much is queued. */
+    public void offload(Runnable work) {
+        readers.offload(work);
+    }
+
     /** Returns the wall clock. */
     public EpochClock clock() {
         return clock;

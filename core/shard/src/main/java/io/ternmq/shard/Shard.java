@@ -4,10 +4,12 @@ import io.ternmq.log.CommandLimits;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.DiskSpace;
 import io.ternmq.log.LogReader;
+import io.ternmq.log.ReadScratch;
 import io.ternmq.log.RecoveryReport;
 import io.ternmq.log.index.KeyIndex;
 import io.ternmq.log.index.QueueIndex;
 import io.ternmq.log.storage.LogDirectory;
+import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.shard.ShardSettings.Flush;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.claim.QueueClaims;
@@ -15,6 +17,7 @@ import io.ternmq.shard.command.Command;
 import io.ternmq.shard.dedup.RetriedSends;
 import io.ternmq.shard.lease.Leases;
 import io.ternmq.shard.memory.MemoryAccount;
+import io.ternmq.shard.tail.LogTail;
 import io.ternmq.shard.tail.QueueWatch;
 import io.ternmq.shard.transaction.Transactions;
 import java.io.IOException;
@@ -22,6 +25,7 @@ import java.io.UncheckedIOException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
@@ -243,6 +247,11 @@ public final class Shard implements AutoCloseable {
     /** Returns the reader of committed messages, usable from any broker thread. */
     public LogReader reader() {
         return log.reader();
+    }
+
+    /** Reads the next chunk of committed messages, as {@link LogTail#read} does. May block on the disk. */
+    public long readTail(LogTail tail, long from, Consumer<MessageRecord> consumer, ReadScratch scratch) {
+        return tail.read(log, catalog, Math.min(from, log.committedPosition()), consumer, scratch);
     }
 
     /** Returns the queue index, with each queue's offset range. Thread-safe. */

@@ -17,16 +17,15 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Future;
-import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.CannotListenException;
 import io.ternmq.broker.core.RateLimitedLog;
-import io.ternmq.mqtt.connection.MqttAuthenticator;
 import io.ternmq.mqtt.connection.MqttConnections;
 import io.ternmq.mqtt.connection.PacketReader;
-import io.ternmq.mqtt.context.MqttContext;
 import io.ternmq.mqtt.session.MqttSessions;
 import io.ternmq.node.LocalShard;
-import io.ternmq.shard.catalog.SettingKey;
+import io.ternmq.node.Node;
+import io.ternmq.node.messaging.Messaging;
+import io.ternmq.node.pubsub.PubSub;
 import io.ternmq.tls.TlsDetector;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -53,7 +52,8 @@ public final class MqttServer implements AutoCloseable {
     private static final long CLOSE_MS_MAX = 2_000;
 
     private final MqttSettings settings;
-    private final Broker broker;
+    private final LocalShard shard;
+    private final Messaging messaging;
     private final MultiThreadIoEventLoopGroup group;
     private final EventLoop loop;
     private final TlsDetector tls;
@@ -61,15 +61,17 @@ public final class MqttServer implements AutoCloseable {
     /** Null until first needed. Confined to the event loop. */
     private @Nullable MqttConnections mqttConnections;
 
-    private MqttServer(MqttSettings settings, Broker broker) {
+    private MqttServer(MqttSettings settings, LocalShard shard, Messaging messaging) {
         this.settings = settings;
-        this.broker = broker;
+        this.shard = shard;
+        this.messaging = messaging;
+        Node node = shard.node();
         IoHandlerFactory handlers = Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
         this.group = new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("tern-mqtt"), handlers);
         this.loop = (EventLoop) group.iterator().next();
-        RateLimitedLog warnings = new RateLimitedLog(LOG, broker::timeMs);
-        this.tls = new TlsDetector(
-                settings.tls(), broker::timeMs, broker.readers()::offload, line -> warnings.warn("plain text", line));
+        RateLimitedLog warnings = new RateLimitedLog(LOG, node::timeMs);
+        this.tls =
+                new TlsDetector(settings.tls(), node::timeMs, node::offload, line -> warnings.warn("plain text", line));
     }
 
     /**
@@ -77,10 +79,10 @@ public final class MqttServer implements AutoCloseable {
      *
      * @throws CannotListenException if a port is in use and has no fallback, or the address is not local
      */
-    public static MqttServer start(MqttSettings settings, LocalShard shard) {
-        MqttServer server = new MqttServer(settings, shard.broker());
+    public static MqttServer start(MqttSettings settings, LocalShard shard, Messaging messaging) {
+        MqttServer server = new MqttServer(settings, shard, messaging);
         try {
-            if (server.hasSessions()) {
+            if (PubSub.hasState(shard)) {
                 server.loop.submit(server::connections).syncUninterruptibly();
             }
             server.listen();
@@ -91,22 +93,15 @@ public final class MqttServer implements AutoCloseable {
         }
     }
 
-    private boolean hasSessions() {
-        return broker.catalog().settings().keySet().stream()
-                .anyMatch(key -> key.namespace().equals(SettingKey.MQTT));
-    }
-
     private MqttConnections connections() {
         MqttConnections current = mqttConnections;
         if (current == null) {
-            MqttContext mqttContext = MqttContext.of(broker, settings.sendOptions(), loop);
+
             boolean isExposed =
                     !new InetSocketAddress(settings.host(), 0).getAddress().isLoopbackAddress();
+            PubSub pubSub = new PubSub(shard, loop, isExposed);
             MqttConnections created = new MqttConnections(
-                    mqttContext,
-                    settings.connections(),
-                    new MqttAuthenticator(broker.authentication(), broker.authorizer(), isExposed),
-                    new MqttSessions(mqttContext, settings.sessions()));
+                    pubSub, settings.connections(), new MqttSessions(pubSub, messaging, settings.sessions()));
             Future<?> unused = loop.scheduleWithFixedDelay(created::sweep, SWEEP_MS, SWEEP_MS, TimeUnit.MILLISECONDS);
             mqttConnections = created;
             current = created;

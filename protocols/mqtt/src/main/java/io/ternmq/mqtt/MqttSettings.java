@@ -1,6 +1,5 @@
 package io.ternmq.mqtt;
 
-import io.ternmq.broker.send.ProduceOptions;
 import io.ternmq.mqtt.connection.MqttConnectionLimits;
 import io.ternmq.mqtt.session.SessionLimits;
 import io.ternmq.tls.ServerTls;
@@ -12,7 +11,6 @@ import java.util.List;
  * @param host the bind address
  * @param ports the ports; 0 picks a free one
  * @param fallsBackToFreePort whether to fall back to a free port if one is in use, as for ports that were not configured explicitly
- * @param sendOptions the options for published messages
  * @param tls the server's TLS configuration
  * @param connections the connection limits
  * @param sessions the session limits
@@ -21,7 +19,6 @@ public record MqttSettings(
         String host,
         List<Integer> ports,
         boolean fallsBackToFreePort,
-        ProduceOptions sendOptions,
         ServerTls tls,
         MqttConnectionLimits connections,
         SessionLimits sessions) {

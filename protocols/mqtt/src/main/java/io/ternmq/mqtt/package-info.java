@@ -3,12 +3,12 @@
  * <pre>
  *   connection   packet I/O, authentication, limits
  *   session      subscriptions, message routing, per-session queues
- *   follow       tails the log, reading each message once regardless of its protocol
  *   memory       shared payloads and the memory limits of slow subscribers
  *   message      conversion between MQTT messages and log records
- *   topic        topic names and filters
- *   access       the broker context
+ *   topic        filter matching
  * </pre>
+ *
+ * <p>Storage and the shards are behind {@link io.ternmq.node.pubsub.PubSub}.
  */
 @NullMarked
 package io.ternmq.mqtt;

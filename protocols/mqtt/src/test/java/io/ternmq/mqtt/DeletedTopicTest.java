@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.ternmq.mqtt.message.ApplicationMessage;
+import io.ternmq.node.pubsub.MqttRecords;
 import io.ternmq.shard.catalog.SettingKey;
 import io.ternmq.shard.command.StateCommands;
 import java.nio.file.Path;
@@ -38,7 +38,7 @@ class DeletedTopicTest {
             }
 
             await().atMost(PATIENCE).until(() -> server.broker().catalog().setting(key("tenant/key")) == null);
-            assertThat(server.stored(ApplicationMessage.RETAINED_TOPIC))
+            assertThat(server.stored(MqttRecords.RETAINED_TOPIC))
                     .as("two messages and a tombstone")
                     .isEqualTo(3);
             server.restart();

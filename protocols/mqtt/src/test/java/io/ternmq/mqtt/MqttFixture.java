@@ -5,19 +5,21 @@ import static org.awaitility.Awaitility.await;
 
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.CreationRules;
-import io.ternmq.broker.core.PeerShardReader;
 import io.ternmq.broker.member.Membership;
 import io.ternmq.broker.request.CommittedReplies;
-import io.ternmq.broker.send.ProduceOptions;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.TurnedClock;
 import io.ternmq.log.storage.DiskDirectory;
 import io.ternmq.mqtt.connection.MqttConnectionLimits;
 import io.ternmq.mqtt.session.SessionLimits;
+import io.ternmq.node.LocalShard;
 import io.ternmq.node.Node;
+import io.ternmq.node.ShardHandle;
 import io.ternmq.node.ShardIdentity;
-import io.ternmq.protocol.message.HostAddress;
+import io.ternmq.node.ShardRouter;
+import io.ternmq.node.messaging.Messaging;
+import io.ternmq.node.pubsub.PubSub;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.ShardListener;
 import io.ternmq.shard.ShardLog;
@@ -30,19 +32,17 @@ import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.memory.MemoryBudget;
-import io.ternmq.shard.record.CommittedOffset;
 import io.ternmq.tls.ServerTls;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.eclipse.paho.mqttv5.common.MqttException;
@@ -63,11 +63,13 @@ final class MqttFixture implements AutoCloseable {
     private final Path folder;
     private final MqttConnectionLimits connections;
     private final SessionLimits limits;
-    private final List<PeerShardReader> copies;
+    private final List<FixturePeer> copies;
     private final MemoryBudget memory;
     private Shard shard;
-    private Broker broker;
-    private MqttServer server;
+    private volatile Broker broker;
+    private @Nullable LocalShard asPeer;
+    private final List<Node> nodes = new CopyOnWriteArrayList<>();
+    private @Nullable MqttServer server;
 
     MqttFixture(Path folder) {
         this(folder, MqttConnectionLimits.DEFAULT, SessionLimits.DEFAULT);
@@ -78,7 +80,7 @@ final class MqttFixture implements AutoCloseable {
     }
 
     /** @param copies of other shards of its cluster */
-    MqttFixture(Path folder, MqttConnectionLimits connections, SessionLimits limits, List<PeerShardReader> copies) {
+    MqttFixture(Path folder, MqttConnectionLimits connections, SessionLimits limits, List<FixturePeer> copies) {
         this(folder, connections, limits, copies, MemoryBudget.ofHeap());
     }
 
@@ -86,7 +88,7 @@ final class MqttFixture implements AutoCloseable {
             Path folder,
             MqttConnectionLimits connections,
             SessionLimits limits,
-            List<PeerShardReader> copies,
+            List<FixturePeer> copies,
             MemoryBudget memory) {
         this.memory = memory;
         this.copies = copies;
@@ -138,32 +140,45 @@ final class MqttFixture implements AutoCloseable {
 
     private Broker broker(Shard opened) {
         var made = new Broker(opened, new Membership(clock), replies, clock);
-        made.setLocalReplicas(copies);
+        made.setLocalReplicas(List.copyOf(copies));
         return made;
     }
 
     private MqttServer serve(int port) {
-        var terms = new ProduceOptions(
-                HostAddress.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 10_911)), "", true);
+        List<ShardHandle> handles = new ArrayList<>(List.of(ShardHandle.unreplicated(0, "broker-a")));
+        copies.forEach(copy -> handles.add(copy.newHandle()));
+        Node node = node(handles);
         return MqttServer.start(
                 new MqttSettings(
-                        "127.0.0.1",
-                        List.of(port),
-                        false,
-                        terms,
-                        new ServerTls(Optional.empty(), false),
-                        connections,
-                        limits),
-                Node.standalone(
-                                broker,
-                                ShardIdentity.of("", "broker-a", "127.0.0.1", 10_911, new CreationRules(true, true)))
-                        .router()
-                        .metadata()
-                        .local());
+                        "127.0.0.1", List.of(port), false, new ServerTls(Optional.empty(), false), connections, limits),
+                lead(node, 0),
+                new Messaging(node));
+    }
+
+    private Node node(List<ShardHandle> handles) {
+        var node =
+                new Node(new ShardRouter(handles), broker.authentication(), broker.memory(), broker.readers(), clock);
+        PubSub.register(node);
+        nodes.add(node);
+        return node;
+    }
+
+    private LocalShard lead(Node node, int number) {
+        String name = node.router().shard(number).brokerName();
+        return node.lead(
+                number, broker, ShardIdentity.of("", name, "127.0.0.1", 10_911, new CreationRules(true, true)));
+    }
+
+    /** Leaves only the shard running, also after a restart. */
+    void stopServing() {
+        if (server != null) {
+            server.close();
+            server = null;
+        }
     }
 
     int port() {
-        return server.ports().get(0);
+        return Objects.requireNonNull(server).ports().get(0);
     }
 
     String uri() {
@@ -174,9 +189,22 @@ final class MqttFixture implements AutoCloseable {
         return broker;
     }
 
-    /** @return this shard as one of the others in the cluster of another server */
-    PeerShardReader asShard(int number, BooleanSupplier elsewhere) {
-        return new FixtureCopy(number, elsewhere, () -> shardLog);
+    /** Returns this shard as one that another node of another server's cluster leads. */
+    synchronized LocalShard asShard(int number) {
+        if (asPeer == null) {
+            Node node = node(IntStream.rangeClosed(0, number)
+                    .mapToObj(each -> ShardHandle.unreplicated(each, "broker-a-shard-" + each))
+                    .toList());
+            var unused = new Messaging(node);
+            asPeer = lead(node, number);
+        }
+        return asPeer;
+    }
+
+    /** Returns null while the log is closed. */
+    @Nullable
+    ShardLog shardLog() {
+        return shardLog;
     }
 
     /** From now on what is stored is not answered, as by a slow disk, until {@link #answer} or {@link #answerAll}. */
@@ -253,20 +281,6 @@ final class MqttFixture implements AutoCloseable {
                         .sum();
     }
 
-    /** Has a group go on behind all that waits for it in the topic's first queue, as an operator does. */
-    void skip(String group, String topic) {
-        long end = shard.queues().maxOffset(broker.catalog().topic(topic).queueNo(0));
-        assertThat(shard.submit(
-                        StateCommands.resetOffsets(List.of(new CommittedOffset(group, topic, 0, end)), new Outcome<>() {
-                            @Override
-                            public void onCommitted(List<CommittedOffset> result) {}
-
-                            @Override
-                            public void onRejected(ErrorCode errorCode, String detail) {}
-                        })))
-                .isTrue();
-    }
-
     /** @return what is kept of a client's session; empty when there is nothing */
     String session(String clientId) {
         String row = broker.catalog().setting(new SettingKey(SettingKey.MQTT, "session/" + clientId));
@@ -279,17 +293,20 @@ final class MqttFixture implements AutoCloseable {
         return row == null ? 0 : Long.parseLong(row.substring(0, row.indexOf(' ')));
     }
 
-    void restart() {
-        int port = server.ports().get(0);
+    synchronized void restart() {
+        int port = server == null ? 0 : port();
         close();
+        asPeer = null;
         shard = open();
         broker = broker(shard);
-        server = serve(port);
+        server = port == 0 ? null : serve(port);
     }
 
     @Override
     public void close() {
-        server.close();
+        stopServing();
+        nodes.forEach(Node::close);
+        nodes.clear();
         broker.close();
         shardLog = null;
         shard.close();

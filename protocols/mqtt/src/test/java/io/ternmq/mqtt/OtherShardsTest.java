@@ -5,10 +5,15 @@ import static org.awaitility.Awaitility.await;
 
 import io.ternmq.mqtt.connection.MqttConnectionLimits;
 import io.ternmq.mqtt.session.SessionLimits;
+import io.ternmq.shard.catalog.GroupConfig;
+import io.ternmq.shard.catalog.Partitioner;
+import io.ternmq.shard.catalog.SettingKey;
+import io.ternmq.shard.command.StateCommands;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -19,22 +24,26 @@ import org.junit.jupiter.api.io.TempDir;
 class OtherShardsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final long DAY_S = 86_400;
+    private static final String GROUP = "workers|jobs|%23";
+    private static final String NAME_IN_FIRST_SHARD = IntStream.iterate(0, i -> i + 1)
+            .mapToObj(i -> "jobs/here/" + i)
+            .filter(name -> Partitioner.hashedShard(name, 2) == 0)
+            .findFirst()
+            .orElseThrow();
 
     @TempDir
     private Path folder;
 
-    private volatile boolean isElsewhere;
+    private FixturePeer peer;
     private MqttFixture other;
     private MqttFixture server;
 
     @BeforeEach
     void start() {
         other = new MqttFixture(folder.resolve("other"));
+        peer = new FixturePeer(1, other);
         server = new MqttFixture(
-                folder.resolve("first"),
-                MqttConnectionLimits.DEFAULT,
-                SessionLimits.DEFAULT,
-                List.of(other.asShard(1, () -> isElsewhere)));
+                folder.resolve("first"), MqttConnectionLimits.DEFAULT, SessionLimits.DEFAULT, List.of(peer));
     }
 
     @AfterEach
@@ -82,7 +91,7 @@ class OtherShardsTest {
         try (var here = TestClient.connect(server.uri(), "here")) {
             here.publish("idle/here", "here", 1);
         }
-        isElsewhere = true;
+        peer.isRemote = true;
         server.restart();
         try (var back = TestClient.connect(server.uri(), "away", TestClient.options(DAY_S))) {
             until(back, 5);
@@ -116,25 +125,54 @@ class OtherShardsTest {
         }
     }
 
+    /** Earlier releases copied messages to the retry topic, and stored how far they had read the other shard's log. */
     @Test
-    void thoseWhoShareGoOnOnceWhatWaitedForThemIsSkipped() throws Exception {
-        String group = "workers|jobs|%23";
-        String copies = "%RETRY%" + group;
-        try (var hangs = TestClient.connect(server.uri(), "hangs");
-                var works = TestClient.connect(server.uri(), "works")) {
-            hangs.client.setManualAcks(true);
-            hangs.publish("jobs/0", "makes the topic, which the first shard always has", 1);
-            hangs.client.subscribe("$share/workers/jobs/#", 1);
-            try (var there = TestClient.connect(other.uri(), "there")) {
-                for (int i = 0; i < 1_500; i++) {
-                    there.publish("jobs/" + i, Integer.toString(i), 1);
-                }
-            }
-            await().atMost(PATIENCE).until(() -> server.stored(copies) >= 1_000);
-            server.skip(group, copies);
+    void aGroupOfAnEarlierReleaseResumesAtItsStoredPosition() throws Exception {
+        var position = new SettingKey(SettingKey.MQTT, "shared/1/" + GROUP);
+        publish("copied earlier");
+        String copiedTo = Long.toString(peer.position());
+        publish("not copied yet");
+        server.<GroupConfig>commit(outcome -> StateCommands.putGroup(GroupConfig.of(GROUP), outcome));
+        server.<String>commit(outcome -> StateCommands.putSetting(position, copiedTo, outcome));
+        server.restart();
+        try (var member = TestClient.connect(server.uri(), "member")) {
+            member.client.subscribe("$share/workers/jobs/#", 1);
+            until(member, 1);
+            publish("new");
+            until(member, 2);
+            assertThat(member.received).containsExactly("jobs/not copied yet=not copied yet", "jobs/new=new");
+        }
+        assertThat(server.broker().catalog().setting(position)).isNull();
+        assertThat(server.stored("%RETRY%" + GROUP)).as("no copies").isLessThanOrEqualTo(0);
+    }
 
+    @Test
+    void aNewGroupStartsAtItsSubscriptionThoughAShardIsUnreachable() throws Exception {
+        publish("too early");
+        peer.isUnreachable = true;
+        try (var member = TestClient.connect(server.uri(), "member")) {
+            member.client.subscribe("$share/workers/jobs/#", 1);
+            publish("there");
+            member.publish(NAME_IN_FIRST_SHARD, "here", 1);
+            until(member, 1);
+            peer.isUnreachable = false;
+            until(member, 2);
+            assertThat(member.received).containsExactly(NAME_IN_FIRST_SHARD + "=here", "jobs/there=there");
+        }
+    }
+
+    @Test
+    void whatAMemberHasNotAcknowledgedInAnotherShardGoesToTheNext() throws Exception {
+        try (var hangs = TestClient.connect(server.uri(), "hangs")) {
+            hangs.client.setManualAcks(true);
+            hangs.client.subscribe("$share/workers/jobs/#", 1);
+            publish("1", "2");
+            until(hangs, 2);
+        }
+        try (var works = TestClient.connect(server.uri(), "works")) {
             works.client.subscribe("$share/workers/jobs/#", 1);
-            await().atMost(PATIENCE).until(() -> works.received.contains("jobs/1499=1499"));
+            until(works, 2);
+            assertThat(works.received).containsExactlyInAnyOrder("jobs/1=1", "jobs/2=2");
         }
     }
 

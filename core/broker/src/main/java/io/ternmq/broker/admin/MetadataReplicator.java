@@ -66,6 +66,11 @@ public final class MetadataReplicator {
         seenTargetVersion = targetVersion; // changes made in this round are compared once more in the next
     }
 
+    /** Returns whether a shard has applied the topic deletions up to that position of the metadata shard's log. */
+    public static boolean hasDeletedTopicsTo(Catalog target, long position) {
+        return replicatedPosition(target, TOPICS_DELETED) >= position;
+    }
+
     private static long replicatedPosition(Catalog target, SettingKey key) {
         String marker = target.setting(key);
         return marker == null ? -1 : Long.parseLong(marker);

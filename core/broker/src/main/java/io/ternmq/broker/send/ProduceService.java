@@ -120,22 +120,6 @@ public final class ProduceService {
         }
     }
 
-    /** Returns an empty atomic batch. */
-    public AtomicBatch newBatch() {
-        return new AtomicBatch(options.storeHost());
-    }
-
-    /** Stores an atomic batch. For the server's internal state only, not for client requests. */
-    public void store(Client client, AtomicBatch atomicBatch, Callback<AtomicBatch> callback) {
-        client.principal().requireOperator();
-        String problem = shard.limits().commandProblem(atomicBatch.bytes());
-        if (problem != null) {
-            callback.onRejected(new RejectedException(ErrorCode.TOO_LARGE, problem));
-        } else if (!client.submit(new StoreAtomicBatch(atomicBatch, new LoopCallback<>(client, callback)))) {
-            callback.onRejected(RejectedException.busy());
-        }
-    }
-
     private @Nullable Topic topic(String name) {
         Topic topic = shard.catalog().topic(name);
         if (Names.isWrittenByBroker(name)

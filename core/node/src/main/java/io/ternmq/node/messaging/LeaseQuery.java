@@ -3,6 +3,7 @@ package io.ternmq.node.messaging;
 import io.ternmq.broker.member.TopicSubscription;
 import io.ternmq.broker.request.Client;
 import io.ternmq.node.LocalShard;
+import io.ternmq.node.pubsub.MqttRecords;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,9 @@ record LeaseQuery(
     }
 
     private TopicSubscription subscription() {
+        if (profile == Profile.MQTT) {
+            return MqttRecords.subscription(topic, filter);
+        }
         TopicSubscription subscription = TopicSubscription.parse(topic, filterType, filter, 0);
         String problem = subscription.problem();
         if (problem != null) {

@@ -21,6 +21,11 @@ public final class Deletions {
         positions.put(name, position);
     }
 
+    /** Returns the position of the name's latest deletion, or -1 if none is remembered. */
+    public synchronized long positionOf(String name) {
+        return positions.getOrDefault(name, -1L);
+    }
+
     /** Returns the names deleted after the given log position, with the positions of their deletions. */
     public synchronized Map<String, Long> after(long position) {
         Map<String, Long> newer = new LinkedHashMap<>();

@@ -134,23 +134,6 @@ public final class SendBackCopier {
     }
 
     /**
-     * Copies an undelivered message from another shard to the group's retry topic, without delay and without counting
-     * a retry. It is dead-lettered if the retry properties do not fit into the record.
-     *
-     * @param nowMs the shard time
-     */
-    public Copy forward(MessageRecord record, GroupConfig group, long nowMs) {
-        try {
-            return retry(record, group, 0, 0, 0, nowMs);
-        } catch (MalformedMessageException e) {
-            TopicConfig destination = TopicTemplate.deadLetterTopic(group.name());
-            String failure = "its properties are too long for the group's retry topic";
-            return new Copy(
-                    destination, destination.name(), 0, deadLetter(record, group, 0, failure, nowMs), AppendRule.NONE);
-        }
-    }
-
-    /**
      * Copies a message for the group's dead-letter topic, adding its origin if the properties fit.
      *
      * @param reconsumeTimes the retry count

@@ -1,6 +1,7 @@
 package io.ternmq.shard.state;
 
 import io.ternmq.shard.catalog.Catalog;
+import io.ternmq.shard.catalog.Partitioner;
 import io.ternmq.shard.catalog.SettingKey;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.record.ControlRecord;
@@ -205,6 +206,10 @@ public final class ShardState {
     /** Publishes the changes since the last call to the catalog. Call after they are committed. */
     public void publish(Catalog catalog) {
         if (!changedTopics.isEmpty()) {
+            SettingKey mapping = Partitioner.FIRST_UNIFIED_QUEUE;
+            if (changedSettings.remove(mapping)) { // before the topic that it describes
+                catalog.publishSetting(mapping, settings.get(mapping));
+            }
             deletedTopics.forEach(catalog::topicDeleted);
             deletedTopics.clear();
             changedTopics.forEach(name -> catalog.publishTopic(name, topics.get(name)));

@@ -10,7 +10,8 @@ import io.netty.handler.codec.mqtt.MqttVersion;
 import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.request.Callback;
 import io.ternmq.mqtt.session.MqttSessions;
-import io.ternmq.mqtt.topic.TopicName;
+import io.ternmq.node.pubsub.MqttRecords;
+import io.ternmq.protocol.mqtt.TopicName;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.memory.Charge;
@@ -47,7 +48,7 @@ final class ConnectHandler {
         client.setProtocolOptions(
                 isV5, packetBytesMax, number(header.properties(), MqttProperties.REQUEST_PROBLEM_INFORMATION, 1) != 0);
         client.charge();
-        MemoryAccount memory = mqttConnections.access().broker().memory();
+        MemoryAccount memory = mqttConnections.pubSub().memory();
         if (!memory.hasCapacity(MemoryUse.CONNECTIONS, 1)) {
             reject(RejectedException.overBudget(memory, MemoryUse.CONNECTIONS));
             return;
@@ -100,15 +101,13 @@ final class ConnectHandler {
     /** Authenticates off the event loop, because checking a password is slow. */
     private void login(@Nullable String name, @Nullable String password, LoginCallback next) {
         X509Certificate certificate = client.certificate();
-        mqttConnections.access().broker().readers().offload(() -> {
-            Runnable step;
+        mqttConnections.pubSub().offload(() -> {
             try {
-                Principal user = mqttConnections.logins().login(client.address(), name, password, certificate);
-                step = () -> next.onLogin(user);
+                Principal user = mqttConnections.pubSub().access().login(client.address(), name, password, certificate);
+                return () -> next.onLogin(user);
             } catch (RejectedException rejection) {
-                step = () -> reject(rejection);
+                return () -> reject(rejection);
             }
-            mqttConnections.access().loop().execute(step);
         });
     }
 
@@ -137,18 +136,18 @@ final class ConnectHandler {
         client.setAuthenticated(clientId, user, keepAliveTimeoutMs);
         if (will != null) {
             String topic = TopicName.of(will.content().topic()).topic();
-            if (!client.principal().maySend(topic) || !TopicName.isForApplications(topic)) {
+            if (!client.principal().maySend(topic) || !MqttRecords.isForApplications(topic)) {
                 reject(new RejectedException(
                         ErrorCode.NOT_PERMITTED, "the user may not send to the topic '" + topic + "'"));
                 return;
             }
-            MemoryAccount memory = mqttConnections.access().broker().memory();
+            MemoryAccount memory = mqttConnections.pubSub().memory();
             Charge charge = memory.newCharge(MemoryUse.SUBSCRIPTIONS);
             if (!charge.tryAdd(will.heapBytes())) {
                 reject(RejectedException.overBudget(memory, MemoryUse.SUBSCRIPTIONS));
                 return;
             }
-            client.attach(new LastWill(mqttConnections, user, will, charge));
+            client.attach(new LastWill(mqttConnections, client.loop(), user, client.address(), will, charge));
         }
         MqttSessions.ConnectRequest connectRequest =
                 new MqttSessions.ConnectRequest(clientId, user, header.isCleanSession(), expiryS, inFlightMax, client);

@@ -4,11 +4,14 @@ import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.request.Callback;
 import io.ternmq.mqtt.session.MqttSession;
 import io.ternmq.mqtt.session.PendingWill;
-import io.ternmq.mqtt.topic.TopicName;
+import io.ternmq.mqtt.session.PublishService;
+import io.ternmq.protocol.message.HostAddress;
+import io.ternmq.protocol.mqtt.TopicName;
 import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.memory.Charge;
 import java.util.Objects;
 import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +21,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class LastWill implements PendingWill, Callback<Boolean> {
     private final MqttConnections mqttConnections;
+    private final ScheduledExecutorService loop;
     private final Principal login;
+    private final HostAddress address;
     private final Charge charge;
     private @Nullable Will will;
     private @Nullable MqttSession mqttSession;
@@ -29,7 +34,15 @@ final class LastWill implements PendingWill, Callback<Boolean> {
      *
      * @param charge the will's memory, which this object releases
      */
-    LastWill(MqttConnections mqttConnections, Principal login, Will will, Charge charge) {
+    LastWill(
+            MqttConnections mqttConnections,
+            ScheduledExecutorService loop,
+            Principal login,
+            HostAddress address,
+            Will will,
+            Charge charge) {
+        this.loop = loop;
+        this.address = address;
         this.mqttConnections = mqttConnections;
         this.login = login;
         this.will = will;
@@ -43,7 +56,7 @@ final class LastWill implements PendingWill, Callback<Boolean> {
         if (delayS == 0) {
             publish();
         } else {
-            timer = mqttConnections.access().loop().schedule(this::publish, delayS, TimeUnit.SECONDS);
+            timer = loop.schedule(this::publish, delayS, TimeUnit.SECONDS);
             ended.delayWill(this);
         }
     }
@@ -55,14 +68,12 @@ final class LastWill implements PendingWill, Callback<Boolean> {
         if (due == null || mqttSession == null) {
             return;
         }
-        if (mqttConnections
-                .logins()
-                .refresh(login)
-                .maySend(TopicName.of(due.content().topic()).topic())) {
+        Principal user = mqttConnections.pubSub().access().refresh(login);
+        if (user.maySend(TopicName.of(due.content().topic()).topic())) {
             clear();
             mqttConnections
                     .publishing()
-                    .publish(mqttConnections.access().internalClient(), mqttSession, due.content(), 0, this);
+                    .publish(new PublishService.Sender(mqttSession, user, address, true), due.content(), 0, this);
         } else {
             discard();
         }

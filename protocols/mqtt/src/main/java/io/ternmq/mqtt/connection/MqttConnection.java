@@ -6,18 +6,12 @@ import io.netty.handler.codec.mqtt.MqttMessage;
 import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.netty.handler.ssl.SslHandler;
 import io.ternmq.broker.account.Principal;
-import io.ternmq.broker.request.Client;
-import io.ternmq.broker.request.Completion;
-import io.ternmq.broker.request.LoopReplies;
-import io.ternmq.broker.request.MemoryLimit;
 import io.ternmq.mqtt.memory.DeliveryMemory;
 import io.ternmq.mqtt.message.ApplicationMessage;
 import io.ternmq.mqtt.session.MqttDelivery;
 import io.ternmq.mqtt.session.MqttSession;
 import io.ternmq.mqtt.session.SessionConnection;
 import io.ternmq.protocol.message.HostAddress;
-import io.ternmq.shard.claim.Connection;
-import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.memory.Charge;
 import io.ternmq.shard.memory.MemoryAccount;
@@ -25,15 +19,13 @@ import io.ternmq.shard.memory.MemoryBudget;
 import io.ternmq.shard.memory.MemoryUse;
 import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
+import java.util.concurrent.ScheduledExecutorService;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * An MQTT client's connection. Confined to the MQTT event loop, except for the thread-safe methods of
- * {@link Connection}.
- */
+/** An MQTT client's connection. Confined to the MQTT event loop, except for {@link #close}. */
 @SuppressWarnings("FutureReturnValueIgnored") // A failed write or close surfaces as a closed connection.
-final class MqttConnection implements Client, Connection, SessionConnection {
+final class MqttConnection implements SessionConnection {
     /** The heap estimate of an idle connection with its session, and what TLS adds. */
     static final int HEAP_BYTES = 4 * 1024;
 
@@ -46,7 +38,6 @@ final class MqttConnection implements Client, Connection, SessionConnection {
     private final Channel channel;
     private final MqttConnections mqttConnections;
     private final HostAddress address;
-    private final MemoryLimit.Share memory = new MemoryLimit(Long.MAX_VALUE, Long.MAX_VALUE).newShare();
     private final PacketReader reader;
     private final PacketWriter writer;
     private final MqttMembership mqttMembership;
@@ -54,10 +45,10 @@ final class MqttConnection implements Client, Connection, SessionConnection {
     private final Charge aliasCharge;
     private final long openedMs;
     private boolean isV5;
-    private volatile String id = "";
+    private String id = "";
     private Principal login = Principal.UNAUTHENTICATED;
     private boolean wantsReasons = true;
-    private volatile boolean isEnded;
+    private boolean isEnded;
     private long packetBytesMax = Long.MAX_VALUE;
     private long keepAliveTimeoutMs = Long.MAX_VALUE;
     private long lastPacketMs;
@@ -71,36 +62,35 @@ final class MqttConnection implements Client, Connection, SessionConnection {
     private @Nullable LastWill will;
 
     MqttConnection(Channel channel, MqttConnections mqttConnections, PacketReader reader) {
-        MemoryAccount account = mqttConnections.access().broker().memory();
+        MemoryAccount account = mqttConnections.pubSub().memory();
         this.reader = reader;
         this.writer = new PacketWriter(
                 channel,
                 mqttConnections.sessions().memory(),
                 mqttConnections.sessions().cache());
-        this.mqttMembership = new MqttMembership(mqttConnections, this);
+
         this.ownCharge = account.newCharge(MemoryUse.CONNECTIONS);
         this.aliasCharge = account.newCharge(MemoryUse.SUBSCRIPTIONS);
         this.channel = channel;
         this.mqttConnections = mqttConnections;
         this.address = HostAddress.of((InetSocketAddress) channel.remoteAddress());
-        this.openedMs = mqttConnections.access().nowMs();
+        this.openedMs = mqttConnections.pubSub().nowMs();
         this.lastPacketMs = openedMs;
+        this.mqttMembership = new MqttMembership(mqttConnections, this);
     }
 
     // Identity
 
-    @Override
-    public String id() {
+    String id() {
         return id;
     }
 
     @Override
     public Principal principal() {
-        return mqttConnections.logins().refresh(login);
+        return mqttConnections.pubSub().access().refresh(login);
     }
 
-    @Override
-    public HostAddress address() {
+    HostAddress address() {
         return address;
     }
 
@@ -109,14 +99,8 @@ final class MqttConnection implements Client, Connection, SessionConnection {
         return address.toString();
     }
 
-    @Override
-    public String protocol() {
-        return "mqtt";
-    }
-
     /** Stays true after the client closes the socket, until the packets received before that are handled. */
-    @Override
-    public boolean isOpen() {
+    boolean isOpen() {
         return !isEnded;
     }
 
@@ -140,10 +124,6 @@ final class MqttConnection implements Client, Connection, SessionConnection {
     MqttMembership presence() {
         return mqttMembership;
     }
-
-    /** No-op: MQTT clients do not rebalance queues. */
-    @Override
-    public void membersChanged(String group) {}
 
     boolean isV5() {
         return isV5;
@@ -203,32 +183,18 @@ final class MqttConnection implements Client, Connection, SessionConnection {
         }
     }
 
-    // Shard access
-
-    @Override
-    public void later(long delayMs, Completion step) {
-        mqttConnections.access().internalClient().later(delayMs, step);
+    ScheduledExecutorService loop() {
+        return channel.eventLoop();
     }
 
-    @Override
-    public boolean submit(Command command) {
-        return mqttConnections.access().shard().submit(command);
-    }
-
-    @Override
-    public LoopReplies replies() {
-        return mqttConnections.access().shard().replies();
-    }
-
-    @Override
-    public MemoryLimit.Share memory() {
-        return memory;
+    void later(long delayMs, Runnable step) {
+        mqttConnections.pubSub().later(delayMs, step);
     }
 
     // Inbound
 
     void markActive() {
-        lastPacketMs = mqttConnections.access().nowMs();
+        lastPacketMs = mqttConnections.pubSub().nowMs();
     }
 
     /**
@@ -298,7 +264,7 @@ final class MqttConnection implements Client, Connection, SessionConnection {
 
     @Override
     public boolean publish(MqttDelivery mqttDelivery, ApplicationMessage message, int packetId, boolean isDuplicate) {
-        long nowMs = mqttConnections.access().nowMs();
+        long nowMs = mqttConnections.pubSub().nowMs();
         long secondsLeft = message.secondsLeft(nowMs);
         PublishEncoder packet = new PublishEncoder(mqttDelivery, message, packetId, isV5, secondsLeft);
         if (secondsLeft == 0 || packet.packetBytes() > packetBytesMax) {
@@ -358,7 +324,7 @@ final class MqttConnection implements Client, Connection, SessionConnection {
             } // Deferred, to avoid running inside a flush.
 
         } else {
-            unreadSinceMs = mqttConnections.access().nowMs();
+            unreadSinceMs = mqttConnections.pubSub().nowMs();
         }
     }
 
@@ -366,7 +332,7 @@ final class MqttConnection implements Client, Connection, SessionConnection {
 
     /** Closes the connection if the client has timed out or stopped reading. */
     void sweep(boolean renewsMembership, boolean requestsWait) {
-        long nowMs = mqttConnections.access().nowMs();
+        long nowMs = mqttConnections.pubSub().nowMs();
         if (isEnded) {
             return;
         }
@@ -384,9 +350,7 @@ final class MqttConnection implements Client, Connection, SessionConnection {
                     ReasonCode.NOT_AUTHORIZED,
                     "not authenticated"); // Authentication has since been enabled, or the user was deleted.
         } else if (isLagging(nowMs - DeliveryMemory.LAG_MS_MAX)) {
-            end(
-                    ReasonCode.QUOTA_EXCEEDED,
-                    mqttConnections.access().broker().memory().reportRejection(MemoryUse.DELIVERIES));
+            end(ReasonCode.QUOTA_EXCEEDED, mqttConnections.pubSub().memory().reportRejection(MemoryUse.DELIVERIES));
         } else {
             if (renewsMembership && mqttSession != null) {
                 mqttSession.renewMemberships();
@@ -483,8 +447,7 @@ final class MqttConnection implements Client, Connection, SessionConnection {
      * Closes the connection without a reason code. Clients then reconnect, whereas some, such as mosquitto's, stop
      * permanently if given one.
      */
-    @Override
-    public void close() {
+    void close() {
         if (channel.eventLoop().inEventLoop()) {
             isEnded = true;
             channel.close();

@@ -1,10 +1,10 @@
 package io.ternmq.mqtt.connection;
 
 import io.ternmq.broker.core.RateLimitedLog;
-import io.ternmq.mqtt.context.MqttContext;
 import io.ternmq.mqtt.session.MqttSessions;
 import io.ternmq.mqtt.session.PublishService;
 import io.ternmq.mqtt.session.SubscriptionService;
+import io.ternmq.node.pubsub.PubSub;
 import io.ternmq.shard.memory.Charge;
 import io.ternmq.shard.memory.MemoryAccount;
 import io.ternmq.shard.memory.MemoryUse;
@@ -23,9 +23,8 @@ public final class MqttConnections {
     /** Caps the subscribers listed as group members, to leave most of that list to other groups' consumers. */
     private static final int LISTED_SUBSCRIBERS_MAX = 1_000;
 
-    private final MqttContext mqttContext;
+    private final PubSub pubSub;
     private final MqttConnectionLimits limits;
-    private final MqttAuthenticator mqttAuthenticator;
     private final MqttSessions mqttSessions;
     private final PublishService publishService;
     private final SubscriptionService subscriptionService;
@@ -38,32 +37,24 @@ public final class MqttConnections {
     private boolean isFull;
     private int sweeps;
 
-    public MqttConnections(
-            MqttContext mqttContext,
-            MqttConnectionLimits limits,
-            MqttAuthenticator mqttAuthenticator,
-            MqttSessions mqttSessions) {
-        this.mqttContext = mqttContext;
+    public MqttConnections(PubSub pubSub, MqttConnectionLimits limits, MqttSessions mqttSessions) {
+
+        this.pubSub = pubSub;
         this.limits = limits;
-        this.mqttAuthenticator = mqttAuthenticator;
         this.mqttSessions = mqttSessions;
-        this.publishService = new PublishService(mqttContext, mqttSessions);
+        this.publishService = new PublishService(pubSub, mqttSessions);
         this.subscriptionService = new SubscriptionService(mqttSessions);
-        this.memory = mqttContext.broker().memory();
+        this.memory = pubSub.memory();
         this.requests = memory.newCharge(MemoryUse.REQUESTS);
-        this.warnings = new RateLimitedLog(LOG, mqttContext::nowMs);
+        this.warnings = new RateLimitedLog(LOG, pubSub::nowMs);
     }
 
-    MqttContext access() {
-        return mqttContext;
+    PubSub pubSub() {
+        return pubSub;
     }
 
     MqttConnectionLimits limits() {
         return limits;
-    }
-
-    MqttAuthenticator logins() {
-        return mqttAuthenticator;
     }
 
     MqttSessions sessions() {
@@ -122,7 +113,7 @@ public final class MqttConnections {
         requests.add(bytes);
         if (isFull && requests.bytes() <= limits.allPublishBytesMax() / 2) {
             isFull = false;
-            mqttContext.internalClient().later(0, () -> List.copyOf(open).forEach(MqttConnection::resumeIfUnthrottled));
+            pubSub.later(0, () -> List.copyOf(open).forEach(MqttConnection::resumeIfUnthrottled));
         } else if (requests.bytes() > limits.allPublishBytesMax()) {
             isFull = true;
         }
@@ -161,7 +152,7 @@ public final class MqttConnections {
             connection.close();
         }
         mqttSessions.close();
-        mqttContext.remote().close();
+        pubSub.close();
     }
 
     public int count() {

@@ -1,28 +1,27 @@
 package io.ternmq.mqtt.connection;
 
 import io.ternmq.broker.account.Principal;
-import io.ternmq.broker.member.Member;
-import io.ternmq.broker.member.Membership;
-import io.ternmq.broker.member.Pollers;
 import io.ternmq.mqtt.session.MqttSession;
-import io.ternmq.mqtt.tail.LogTailers;
+import io.ternmq.node.pubsub.LogTailers;
+import io.ternmq.node.pubsub.Presence;
 
 /**
  * Registers a connection as a group member for admin views and alerts: as a consumer if it subscribes, and as a
  * producer unless it only subscribes.
  */
 final class MqttMembership {
-    /** The producer group under which MQTT publishers are listed. */
-    private static final String PRODUCER_GROUP = "MQTT";
-
     private final MqttConnections mqttConnections;
     private final MqttConnection client;
+    private final Presence presence;
+    private final Presence.ProducerListing producer;
     private boolean hasPublished;
     private boolean isListedAsConsumer;
 
     MqttMembership(MqttConnections mqttConnections, MqttConnection client) {
         this.mqttConnections = mqttConnections;
         this.client = client;
+        this.presence = mqttConnections.pubSub().presence();
+        this.producer = presence.newProducer(client.address(), client::close);
     }
 
     void published(MqttSession mqttSession) {
@@ -39,24 +38,20 @@ final class MqttMembership {
             return;
         }
         if (hasPublished || !mqttSession.hasSubscription()) {
-            membership()
-                    .joinProducers(
-                            new Member(client.id(), "MQTT", client.isV5() ? 5 : 3, client, user), PRODUCER_GROUP);
+            producer.renew(client.id(), client.isV5() ? 5 : 3, user);
         } else {
-            membership().leaveProducers(client, PRODUCER_GROUP);
+            producer.remove();
         }
         if (!mqttSession.hasPlainSubscription()) {
             leaveConsumers();
         } else if (isListedAsConsumer || mqttConnections.listSubscriber()) {
             isListedAsConsumer = true;
-            membership()
-                    .pollers()
-                    .seen(new Pollers.Poller(LogTailers.GROUP, client.id(), client.remoteAddress(), "mqtt"), 0);
+            presence.renewConsumer(LogTailers.GROUP, client.id(), client.remoteAddress());
         }
     }
 
     void end() {
-        membership().connectionLost(client);
+        producer.end();
         leaveConsumers();
     }
 
@@ -64,11 +59,7 @@ final class MqttMembership {
         if (isListedAsConsumer) {
             isListedAsConsumer = false;
             mqttConnections.unlistSubscriber();
-            membership().pollers().remove(LogTailers.GROUP, client.id());
+            presence.removeConsumer(LogTailers.GROUP, client.id());
         }
-    }
-
-    private Membership membership() {
-        return mqttConnections.access().broker().membership();
     }
 }

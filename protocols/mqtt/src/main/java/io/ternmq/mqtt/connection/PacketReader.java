@@ -76,7 +76,7 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
         this.channel = channel;
         this.client = new MqttConnection(channel, mqttConnections, this);
         this.handler = new PacketHandler(mqttConnections, client);
-        this.memory = mqttConnections.access().broker().memory();
+        this.memory = mqttConnections.pubSub().memory();
         this.charge = memory.newCharge(MemoryUse.REQUESTS);
     }
 
@@ -104,7 +104,7 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
             ReferenceCountUtil.release(message);
             return;
         }
-        readMs = mqttConnections.access().nowMs();
+        readMs = mqttConnections.pubSub().nowMs();
         buffer = ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(ctx.alloc(), buffer, (ByteBuf) message);
         resume();
     }
@@ -215,14 +215,14 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
         boolean fits = isComplete && mqttConnections.hasFewRequests(bytes);
         if (fits || memory.hasCapacity(MemoryUse.REQUESTS, bytes - charge.bytes())) {
             if (!isComplete) {
-                admittedMs = mqttConnections.access().nowMs();
+                admittedMs = mqttConnections.pubSub().nowMs();
                 readMs = admittedMs;
             }
             admittedBytes = bytes;
             waitingSinceMs = Long.MAX_VALUE;
             return true;
         }
-        waitingSinceMs = Math.min(waitingSinceMs, mqttConnections.access().nowMs());
+        waitingSinceMs = Math.min(waitingSinceMs, mqttConnections.pubSub().nowMs());
         mqttConnections.requestWaits();
         if (!isRetryScheduled) {
             isRetryScheduled = true;

@@ -6,9 +6,11 @@ import io.netty.handler.codec.mqtt.MqttProperties;
 import io.netty.handler.codec.mqtt.MqttProperties.IntegerProperty;
 import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import io.ternmq.broker.request.Callback;
-import io.ternmq.mqtt.message.MqttProduceRequest;
+import io.ternmq.mqtt.message.PublishContent;
 import io.ternmq.mqtt.session.MqttSession;
-import io.ternmq.mqtt.topic.TopicName;
+import io.ternmq.mqtt.session.PublishService;
+import io.ternmq.node.pubsub.MqttRecords;
+import io.ternmq.protocol.mqtt.TopicName;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.memory.MemoryUse;
@@ -58,7 +60,7 @@ final class PublishHandler {
         int packetId = packet.variableHeader().packetId();
         TopicName target = TopicName.of(topic);
         String problem = TopicName.validate(topic);
-        if (problem == null && (topic.charAt(0) == '$' || !TopicName.isForApplications(target.topic()))) {
+        if (problem == null && (topic.charAt(0) == '$' || !MqttRecords.isForApplications(target.topic()))) {
             problem = "topic: '" + topic + "' (expected: not a system topic)";
         }
         client.presence().published(mqttSession);
@@ -115,7 +117,7 @@ final class PublishHandler {
         if (!client.aliasCharge().tryAdd(aliasBytes(resolved) - aliasBytes(aliases.get(number)))) {
             client.end(
                     ReasonCode.QUOTA_EXCEEDED,
-                    mqttConnections.access().broker().memory().reportRejection(MemoryUse.SUBSCRIPTIONS));
+                    mqttConnections.pubSub().memory().reportRejection(MemoryUse.SUBSCRIPTIONS));
             return null;
         }
         aliases.put(number, resolved);
@@ -131,14 +133,14 @@ final class PublishHandler {
         int qos = packet.fixedHeader().qosLevel().value();
         int packetId = packet.variableHeader().packetId();
         byte[] payload = ByteBufUtil.getBytes(packet.payload());
-        MqttProduceRequest.Content content = new MqttProduceRequest.Content(
+        PublishContent content = new PublishContent(
                 topic,
                 payload,
                 qos,
                 packet.fixedHeader().isRetain(),
                 packet.variableHeader().properties());
         // The topic is created before its first message is stored, and later messages must not overtake that one.
-        boolean isFirst = mqttConnections.access().broker().catalog().topic(target.topic()) == null;
+        boolean isFirst = mqttConnections.pubSub().publisher().mayCreate(target.topic(), topic);
         client.publishStarted(heapBytes);
         Acknowledgement acknowledgement = enqueueAcknowledgement();
         if (isFirst) {
@@ -146,38 +148,44 @@ final class PublishHandler {
         }
         mqttConnections
                 .publishing()
-                .publish(client, mqttSession, content, qos == EXACTLY_ONCE ? packetId : 0, new Callback<>() {
-                    @Override
-                    public void onSuccess(Boolean stored) {
-                        ended(() -> acknowledge(qos, packetId, ReasonCode.SUCCESS, ""));
-                    }
+                .publish(
+                        new PublishService.Sender(mqttSession, client.principal(), client.address(), false),
+                        content,
+                        qos == EXACTLY_ONCE ? packetId : 0,
+                        new Callback<>() {
+                            @Override
+                            public void onSuccess(Boolean stored) {
+                                ended(() -> acknowledge(qos, packetId, ReasonCode.SUCCESS, ""));
+                            }
 
-                    @Override
-                    public void onRejected(RejectedException rejection) {
-                        if (rejection.errorCode() == ErrorCode.STOPPED) {
-                            onUnknown(rejection.detail()); // After reconnecting, the client may reach the leader.
-                            return;
-                        }
-                        ended(rejectAction(qos, packetId, ReasonCode.of(rejection.errorCode()), rejection.detail()));
-                    }
+                            @Override
+                            public void onRejected(RejectedException rejection) {
+                                if (rejection.errorCode() == ErrorCode.STOPPED) {
+                                    onUnknown(
+                                            rejection.detail()); // After reconnecting, the client may reach the leader.
+                                    return;
+                                }
+                                ended(rejectAction(
+                                        qos, packetId, ReasonCode.of(rejection.errorCode()), rejection.detail()));
+                            }
 
-                    /** Closes without an acknowledgement, so the client resends the message. */
-                    @Override
-                    public void onUnknown(String detail) {
-                        client.close();
-                        ended(() -> {});
-                    }
+                            /** Closes without an acknowledgement, so the client resends the message. */
+                            @Override
+                            public void onUnknown(String detail) {
+                                client.close();
+                                ended(() -> {});
+                            }
 
-                    private void ended(Runnable send) {
-                        if (qos == EXACTLY_ONCE) {
-                            inFlightIds.remove(packetId);
-                        }
-                        complete(acknowledgement, send, heapBytes);
-                        if (isFirst) {
-                            client.resume();
-                        }
-                    }
-                });
+                            private void ended(Runnable send) {
+                                if (qos == EXACTLY_ONCE) {
+                                    inFlightIds.remove(packetId);
+                                }
+                                complete(acknowledgement, send, heapBytes);
+                                if (isFirst) {
+                                    client.resume();
+                                }
+                            }
+                        });
     }
 
     /**

@@ -11,8 +11,8 @@ import io.ternmq.broker.request.Callback;
 import io.ternmq.mqtt.session.MqttSession;
 import io.ternmq.mqtt.session.SubscriptionRequest;
 import io.ternmq.mqtt.topic.SharedFilter;
-import io.ternmq.mqtt.topic.TopicFilter;
-import io.ternmq.mqtt.topic.TopicName;
+import io.ternmq.node.pubsub.MqttRecords;
+import io.ternmq.protocol.mqtt.TopicFilter;
 import io.ternmq.shard.command.RejectedException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -131,7 +131,7 @@ final class SubscribeHandler {
         if (topic == null) {
             return principal.isAuthenticated() ? null : new FilterError(ReasonCode.NOT_AUTHORIZED, "not authenticated");
         }
-        if (!TopicName.isForApplications(topic) || !principal.mayReceiveWithoutGroup(topic)) {
+        if (!MqttRecords.isForApplications(topic) || !principal.mayReceiveWithoutGroup(topic)) {
             return new FilterError(
                     ReasonCode.NOT_AUTHORIZED, "the user may not receive from the topic '" + topic + "'");
         }

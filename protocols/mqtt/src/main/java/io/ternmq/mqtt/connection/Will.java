@@ -3,7 +3,7 @@ package io.ternmq.mqtt.connection;
 import io.netty.handler.codec.mqtt.MqttConnectMessage;
 import io.netty.handler.codec.mqtt.MqttProperties;
 import io.netty.handler.codec.mqtt.MqttProperties.IntegerProperty;
-import io.ternmq.mqtt.message.MqttProduceRequest;
+import io.ternmq.mqtt.message.PublishContent;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param delayS the Will Delay Interval in seconds
  */
-record Will(MqttProduceRequest.Content content, long delayS) {
+record Will(PublishContent content, long delayS) {
     private static final int OBJECT_BYTES = 512;
     private static final int PROPERTY_BYTES = 128;
 
@@ -49,7 +49,7 @@ record Will(MqttProduceRequest.Content content, long delayS) {
                 : 0;
         byte[] payload = connect.payload().willMessageInBytes();
         return new Will(
-                new MqttProduceRequest.Content(
+                new PublishContent(
                         connect.payload().willTopic(),
                         payload == null ? new byte[0] : payload,
                         connect.variableHeader().willQos(),

@@ -1,14 +1,14 @@
 package io.ternmq.mqtt.memory;
 
 import io.ternmq.broker.request.Callback;
-import io.ternmq.mqtt.context.MqttContext;
 import io.ternmq.mqtt.message.ApplicationMessage;
+import io.ternmq.node.pubsub.MessageLocator;
+import io.ternmq.node.pubsub.PubSub;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.memory.Charge;
 import io.ternmq.shard.memory.MemoryAccount;
 import io.ternmq.shard.memory.MemoryUse;
-import io.ternmq.shard.tail.FoundRecord;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -19,16 +19,18 @@ import org.agrona.collections.Long2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches one copy of each message being delivered, keyed by {@linkplain io.ternmq.mqtt.message.MessageLocation location}, and
+ * Caches one copy of each message being delivered, keyed by {@linkplain io.ternmq.node.pubsub.MessageLocation location}, and
  * loads misses from the log. Evicts the oldest messages first, except those being written to a connection. Event loop
  * only.
  */
 public final class ApplicationMessageCache {
     private static final int LOADS_MAX = 2;
     private static final long LOAD_BYTES_MAX = 256 * 1024;
-    private static final long RETRY_MS = 500;
 
-    private final MqttContext mqttContext;
+    /** Short, because the usual cause is a replica that is about to learn of the commit. */
+    private static final long RETRY_MS = 50;
+
+    private final PubSub pubSub;
     private final DeliveryMemory memory;
     private final long bytesMax;
     private final Charge cachedCharge;
@@ -68,9 +70,9 @@ public final class ApplicationMessageCache {
      *
      * @param bytesMax the capacity for unpinned messages; the newest one is kept regardless of size
      */
-    public ApplicationMessageCache(MqttContext mqttContext, DeliveryMemory memory, long bytesMax) {
-        MemoryAccount account = mqttContext.broker().memory();
-        this.mqttContext = mqttContext;
+    public ApplicationMessageCache(PubSub pubSub, DeliveryMemory memory, long bytesMax) {
+        MemoryAccount account = pubSub.memory();
+        this.pubSub = pubSub;
         this.memory = memory;
         this.bytesMax = Math.min(bytesMax, account.budget().reservedBytes(MemoryUse.DELIVERIES) / 4);
         this.cachedCharge = account.newCharge(MemoryUse.DELIVERIES);
@@ -162,7 +164,7 @@ public final class ApplicationMessageCache {
         boolean mayLoad = pinned.isEmpty() || !memory.isTight();
         if (!mayLoad && !isRetryScheduled) {
             isRetryScheduled = true;
-            mqttContext.internalClient().later(DeliveryMemory.RETRY_MS, () -> {
+            pubSub.later(DeliveryMemory.RETRY_MS, () -> {
                 isRetryScheduled = false;
                 startLoads();
             });
@@ -177,12 +179,12 @@ public final class ApplicationMessageCache {
         } else {
             loadCount++;
             Load load = new Load(loader, locations);
-            mqttContext.locator().read(locations, load, load);
+            pubSub.locator().read(locations, load, load);
         }
     }
 
     /** One read, filled on a reader thread and completed on the event loop. */
-    private final class Load implements FoundRecord, Callback<Boolean> {
+    private final class Load implements MessageLocator.RecordVisitor, Callback<Boolean> {
         private final Loader loader;
         private final long[] locations;
         private final @Nullable ApplicationMessage[] messages;
@@ -226,7 +228,7 @@ public final class ApplicationMessageCache {
         @Override
         public void onRejected(RejectedException rejection) {
             loadCount--;
-            mqttContext.internalClient().later(RETRY_MS, () -> load(loader));
+            pubSub.later(RETRY_MS, () -> load(loader));
             startLoads();
         }
 

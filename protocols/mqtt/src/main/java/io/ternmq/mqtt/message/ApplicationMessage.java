@@ -1,12 +1,12 @@
 package io.ternmq.mqtt.message;
 
-import io.ternmq.mqtt.topic.TopicName;
+import io.ternmq.node.pubsub.MqttRecords;
+import io.ternmq.node.pubsub.TailedMessage;
 import io.ternmq.protocol.message.BodyDecompression;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.MessageRecordLayout;
-import io.ternmq.protocol.message.PropertyNames;
-import io.ternmq.shard.catalog.Names;
+import io.ternmq.protocol.mqtt.TopicName;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -14,10 +14,7 @@ import org.jspecify.annotations.Nullable;
  * A stored message as MQTT subscribers receive it, regardless of the protocol that produced it. Shared by all
  * subscribers and must not be modified.
  */
-public final class ApplicationMessage {
-    /** Holds the latest retained message of each MQTT topic. Only the server writes to it. */
-    public static final String RETAINED_TOPIC = "TERN_MQTT_RETAINED";
-
+public final class ApplicationMessage implements TailedMessage {
     /** The heap overhead of an instance, excluding its payload. */
     private static final int OBJECT_BYTES = 384;
 
@@ -38,10 +35,11 @@ public final class ApplicationMessage {
     private ApplicationMessage(MessageRecord record, long location, Map<String, String> recordProperties) {
         byte[] stored = record.body();
         this.payload = BodyDecompression.decompress(record.sysFlag(), stored, MessageRecordLayout.BODY_BYTES_MAX);
-        String originalTopic = originalTopicOf(record);
-        this.topic = topicOf(record, originalTopic);
-        this.brokerTopic =
-                originalTopic.equals(RETAINED_TOPIC) ? TopicName.of(topic).topic() : originalTopic;
+        String originalTopic = MqttRecords.originalTopic(record);
+        this.topic = MqttRecords.name(record, originalTopic);
+        this.brokerTopic = originalTopic.equals(MqttRecords.RETAINED_TOPIC)
+                ? TopicName.of(topic).topic()
+                : originalTopic;
         this.publisher = recordProperties.get(MqttRecordProperties.CLIENT);
         this.qos = publisher == null ? QOS_MAX : (int) number(recordProperties.get(MqttRecordProperties.QOS), QOS_MAX);
         this.retained = recordProperties.containsKey(MqttRecordProperties.RETAIN);
@@ -52,39 +50,6 @@ public final class ApplicationMessage {
                 ? Long.MAX_VALUE
                 : record.storeTimestamp() + SECOND_MS * number(expiry, Integer.toUnsignedLong(-1));
         this.properties = PropertyEncoder.encode(MqttRecordProperties.restore(recordProperties));
-    }
-
-    /** Returns the MQTT topic name of a record. */
-    public static String topicOf(MessageRecord record) {
-        return topicOf(record, originalTopicOf(record));
-    }
-
-    /** Returns the original topic, which differs from the record's for a message in a retry topic. */
-    private static String originalTopicOf(MessageRecord record) {
-        String topic = record.topic();
-        String originalTopic = Names.isRetryTopic(topic) ? record.property(PropertyNames.RETRY_TOPIC) : null;
-        return originalTopic == null ? topic : originalTopic;
-    }
-
-    private static String topicOf(MessageRecord record, String topic) {
-        String name = record.property(MqttRecordProperties.TOPIC);
-        return name != null && isNameOf(name, topic) ? name : TopicName.of(topic, record.property(PropertyNames.TAGS));
-    }
-
-    /** Any client can set the property, so it must not redirect into a topic that the client may not send to. */
-    private static boolean isNameOf(String name, String topic) {
-        return TopicName.validate(name) == null
-                && (topic.equals(RETAINED_TOPIC) || TopicName.of(name).topic().equals(topic));
-    }
-
-    /** Copies a record of the metadata shard. The record may be reused afterwards. */
-    public static ApplicationMessage of(MessageRecord record) {
-        return of(record, 0);
-    }
-
-    /** Copies a record of the given shard. The record may be reused afterwards. */
-    public static ApplicationMessage of(MessageRecord record, int shard) {
-        return at(record, MessageLocation.of(shard, record.position()));
     }
 
     /** Copies a record, keeping the location it was looked up by even if compaction has moved it. */
@@ -136,11 +101,12 @@ public final class ApplicationMessage {
         return brokerTopic;
     }
 
-    /** Returns the location, encoded by {@link MessageLocation}. */
+    @Override
     public long location() {
         return location;
     }
 
+    @Override
     public long queueOffset() {
         return queueOffset;
     }
@@ -157,7 +123,7 @@ public final class ApplicationMessage {
         return properties;
     }
 
-    /** Returns the estimated heap size. */
+    @Override
     public int heldBytes() {
         return OBJECT_BYTES
                 + payload.length

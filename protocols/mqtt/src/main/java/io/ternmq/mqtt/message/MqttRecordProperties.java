@@ -13,7 +13,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -30,8 +29,6 @@ final class MqttRecordProperties {
     static final String QOS = PREFIX + "QOS";
     /** The publisher's client id. */
     static final String CLIENT = PREFIX + "CLIENT";
-    /** The MQTT topic name, if it cannot be derived from the topic and tag. */
-    static final String TOPIC = PREFIX + "TOPIC";
     /** Present if the RETAIN flag was set. */
     static final String RETAIN = PREFIX + "RETAIN";
     /** The Message Expiry Interval in seconds. */
@@ -170,9 +167,5 @@ final class MqttRecordProperties {
         } catch (IllegalArgumentException malformed) {
             return text;
         }
-    }
-
-    static Map<String, String> newMap() {
-        return new LinkedHashMap<>();
     }
 }

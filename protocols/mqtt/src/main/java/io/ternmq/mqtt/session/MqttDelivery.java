@@ -1,6 +1,7 @@
 package io.ternmq.mqtt.session;
 
 import io.ternmq.mqtt.message.ApplicationMessage;
+import io.ternmq.node.pubsub.RetainedRef;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -31,12 +32,12 @@ public final class MqttDelivery {
     private final boolean retained;
     private final int[] identifiers;
     private final long offset;
-    private @Nullable Lease lease;
+    private @Nullable SharedLease lease;
     private @Nullable RetainedMatches matches;
     private long sinceMs;
 
     /** The lease of a message that a member of a shared subscription holds. */
-    interface Lease {
+    interface SharedLease {
         String group();
 
         /**
@@ -72,8 +73,8 @@ public final class MqttDelivery {
     }
 
     /** Creates the delivery of a retained message for a new subscription. */
-    static MqttDelivery ofRetained(RetainedIndex.Entry entry, MqttSessionStore.Options options) {
-        return of(entry.position(), entry.topicId(), options.qos(), true, identifiers(options));
+    static MqttDelivery ofRetained(RetainedRef entry, MqttSessionStore.Options options) {
+        return of(entry.location(), entry.topicId(), options.qos(), true, identifiers(options));
     }
 
     /** Creates a placeholder that holds the position of retained messages in an outbox and is never sent. */
@@ -91,7 +92,7 @@ public final class MqttDelivery {
 
     /** Creates a delivery for one member of a shared subscription. */
     static MqttDelivery ofShared(
-            ApplicationMessage message, int topicId, MqttSessionStore.Options options, Lease lease) {
+            ApplicationMessage message, int topicId, MqttSessionStore.Options options, SharedLease lease) {
         MqttDelivery shared = of(
                 message.location(),
                 topicId,
@@ -114,7 +115,7 @@ public final class MqttDelivery {
 
     /** Ends its lease, if it still has one. */
     void settle(boolean isAcknowledged) {
-        Lease held = lease;
+        SharedLease held = lease;
         lease = null;
         if (held != null) {
             held.settle(isAcknowledged);
@@ -123,7 +124,7 @@ public final class MqttDelivery {
 
     /** Ends its lease, if it still has one, as a failed attempt. */
     void fail() {
-        Lease held = lease;
+        SharedLease held = lease;
         lease = null;
         if (held != null) {
             held.fail();
@@ -150,7 +151,7 @@ public final class MqttDelivery {
         ByteBuffer fields = ByteBuffer.wrap(encoded);
         long location = fields.getLong();
         int flags = fields.get();
-        int topicId = (flags & HAS_TOPIC_ID) == 0 ? TopicIds.LEGACY : fields.getInt();
+        int topicId = (flags & HAS_TOPIC_ID) == 0 ? RetainedRef.LEGACY_ID : fields.getInt();
         int[] identifiers = new int[fields.remaining() / Integer.BYTES];
         for (int i = 0; i < identifiers.length; i++) {
             identifiers[i] = fields.getInt();
@@ -158,7 +159,7 @@ public final class MqttDelivery {
         return new MqttDelivery(location, topicId, flags & QOS_BITS, (flags & RETAINED) != 0, identifiers, offset);
     }
 
-    /** Returns the message's location, encoded by {@link io.ternmq.mqtt.message.MessageLocation}. */
+    /** Returns the message's location, encoded by {@link io.ternmq.node.pubsub.MessageLocation}. */
     long location() {
         return location;
     }

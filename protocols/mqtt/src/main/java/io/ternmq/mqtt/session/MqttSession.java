@@ -2,11 +2,9 @@ package io.ternmq.mqtt.session;
 
 import io.ternmq.broker.account.Principal;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +19,7 @@ public final class MqttSession {
     private final String clientId;
     private final @Nullable SessionQueue queue;
     private final Map<String, Subscriber> subscribers = new LinkedHashMap<>(2);
-    private Set<Integer> received = Set.of();
+    private Map<Integer, Integer> received = Map.of();
     private @Nullable PendingPublishes pendingPublishes;
     private Map<String, SharedSubscriptionMember> sharedMembers = Map.of();
     private @Nullable Outbox outbox;
@@ -164,7 +162,7 @@ public final class MqttSession {
     /** Returns the connected client or, while it is offline, the owner, with current permissions. */
     Principal principal() {
         return outbox == null
-                ? context.mqttContext().broker().authorizer().restore(owner)
+                ? context.pubSub().access().restore(owner)
                 : outbox.peer().principal();
     }
 
@@ -215,21 +213,27 @@ public final class MqttSession {
         return new MqttSessionStore.Row(rowExpiryS, owner, queue == null ? "" : queue.topic(), options);
     }
 
-    /** Returns the packet ids of stored QoS 2 messages that await PUBREL. The set must not be modified. */
-    Set<Integer> received() {
+    /** Returns the shards of the stored QoS 2 messages that await PUBREL, by packet id. Must not be modified. */
+    Map<Integer, Integer> received() {
         return received;
     }
 
-    void addReceived(int packetId) {
-        received = received.isEmpty() ? new HashSet<>() : received;
-        received.add(packetId);
+    void addReceived(int packetId, int shard) {
+        received = received.isEmpty() ? new HashMap<>() : received;
+        received.put(packetId, shard);
     }
 
     /** Returns whether the packet id was present. */
     boolean removeReceived(int packetId) {
-        boolean isKnown = !received.isEmpty() && received.remove(packetId);
-        received = received.isEmpty() ? Set.of() : received;
+        boolean isKnown = !received.isEmpty() && received.remove(packetId) != null;
+        received = received.isEmpty() ? Map.of() : received;
         return isKnown;
+    }
+
+    void removeReceivedIn(int shard) {
+        if (!received.isEmpty()) {
+            received.values().removeIf(each -> each == shard);
+        }
     }
 
     /** Returns the estimated heap size of the individually tracked packet ids and offsets. */

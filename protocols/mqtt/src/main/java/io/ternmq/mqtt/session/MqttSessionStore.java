@@ -1,32 +1,24 @@
 package io.ternmq.mqtt.session;
 
 import io.netty.buffer.ByteBufUtil;
-import io.ternmq.broker.send.AtomicBatch;
-import io.ternmq.mqtt.topic.TopicName;
-import io.ternmq.shard.catalog.Catalog;
-import io.ternmq.shard.catalog.SettingKey;
-import io.ternmq.shard.command.EncodedMessage;
+import io.ternmq.node.pubsub.AtomicBatch;
+import io.ternmq.node.pubsub.StateStore;
+import io.ternmq.node.pubsub.TopicDirectory;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Persists session state, apart from the queues, as settings:
+ * Persists session state, apart from the queues, as rows of the metadata shard:
  * <pre>
  *   session/CLIENT        expiry, owner, queue topic and subscriptions
  *   flight/CLIENT         the client's progress in its queue
- *   received/ID/QUEUE     an unreleased QoS 2 packet id published by the session with that queue
- *   retained/TOPIC        the retained message's log position and topic id
  *   legacy-topic-id       the highest topic id at the upgrade from a version without ids, see {@link TopicIds}
  * </pre>
  */
 final class MqttSessionStore {
     static final String SESSION = "session/";
     static final String FLIGHT = "flight/";
-    static final String RECEIVED = "received/";
-    static final String RETAINED = "retained/";
     private static final String LEGACY_TOPIC_ID = "legacy-topic-id";
 
     private static final int SUBSCRIPTION_FIELDS = 6;
@@ -34,10 +26,10 @@ final class MqttSessionStore {
     private static final int ROW_HEAP_BYTES = 500;
     private static final int HEAP_BYTES_PER_STORED_BYTE = 12;
 
-    private final Catalog catalog;
+    private final StateStore state;
 
-    MqttSessionStore(Catalog catalog) {
-        this.catalog = catalog;
+    MqttSessionStore(StateStore state) {
+        this.state = state;
     }
 
     /**
@@ -79,15 +71,6 @@ final class MqttSessionStore {
         return ROW_HEAP_BYTES + (long) HEAP_BYTES_PER_STORED_BYTE * ByteBufUtil.utf8Bytes(text);
     }
 
-    /** Visits all rows with the given key prefix, passing the rest of the key and the value. */
-    void forEach(String kind, BiConsumer<String, String> row) {
-        catalog.settings().forEach((key, value) -> {
-            if (key.namespace().equals(SettingKey.MQTT) && key.key().startsWith(kind)) {
-                row.accept(key.key().substring(kind.length()), value);
-            }
-        });
-    }
-
     static Row parse(String text) {
         String[] lines = text.split("\n", -1);
         String[] head = lines[0].split(" ", HEAD_FIELDS);
@@ -106,80 +89,37 @@ final class MqttSessionStore {
                 .append(' ')
                 .append(row.user);
         row.subscriptions.forEach(each -> text.append('\n').append(each.text()));
-        AtomicBatch unused = atomicBatch.put(key(SESSION + clientId), text.toString());
+        atomicBatch.put(SESSION + clientId, text.toString());
     }
 
     void putFlight(AtomicBatch atomicBatch, String clientId, InFlightState inFlightState) {
-        AtomicBatch unused = atomicBatch.put(key(FLIGHT + clientId), inFlightState.text());
+        atomicBatch.put(FLIGHT + clientId, inFlightState.text());
     }
 
     @Nullable
     String flight(String clientId) {
-        return catalog.setting(key(FLIGHT + clientId));
+        return state.get(FLIGHT + clientId);
     }
 
-    /**
-     * Records an unreleased packet id.
-     *
-     * @param queue the session's queue, whose name is never reused, so a late write for an ended session is harmless
-     */
-    void putReceived(AtomicBatch atomicBatch, String queue, int packetId) {
-        AtomicBatch unused = atomicBatch.put(key(RECEIVED + packetId + "/" + queue), "1");
-    }
-
-    void removeReceived(AtomicBatch atomicBatch, String queue, int packetId) {
-        AtomicBatch unused = atomicBatch.remove(key(RECEIVED + packetId + "/" + queue));
-    }
-
-    void removeSession(AtomicBatch atomicBatch, String clientId, String queue, Iterable<Integer> received) {
-        AtomicBatch unused = atomicBatch
-                .remove(key(SESSION + clientId))
-                .remove(key(FLIGHT + clientId))
-                .deleteTopic(queue);
-        received.forEach(packetId -> removeReceived(atomicBatch, queue, packetId));
-    }
-
-    /**
-     * Records a retained message.
-     *
-     * @param stored receives the entry on the shard thread when the batch is applied
-     */
-    void putRetained(
-            AtomicBatch atomicBatch, String topic, EncodedMessage message, Consumer<RetainedIndex.Entry> stored) {
-        AtomicBatch unused = atomicBatch.putComputed(
-                key(RETAINED + topic), TopicName.of(topic).topic(), home -> {
-                    RetainedIndex.Entry entry = new RetainedIndex.Entry(message.position(), TopicIds.of(home));
-                    stored.accept(entry);
-                    return entry.text();
-                });
-    }
-
-    /** Adds changes that are skipped if the topic's retained message was replaced in the meantime. */
-    void ifStillRetained(AtomicBatch atomicBatch, String topic, RetainedIndex.Entry entry, AtomicBatch changes) {
-        AtomicBatch unused = atomicBatch.ifUnchanged(key(RETAINED + topic), entry.text(), changes);
+    void removeSession(AtomicBatch atomicBatch, String clientId, String queue) {
+        atomicBatch.remove(SESSION + clientId);
+        atomicBatch.remove(FLIGHT + clientId);
+        atomicBatch.deleteQueue(queue);
     }
 
     /**
      * Returns the highest topic id that data without an id can belong to, and adds it to the batch if it is not stored
      * yet.
      */
-    int legacyTopicIdMax(AtomicBatch atomicBatch) {
-        String stored = catalog.setting(key(LEGACY_TOPIC_ID));
+    int legacyTopicIdMax(TopicDirectory topics, AtomicBatch atomicBatch) {
+        String stored = state.get(LEGACY_TOPIC_ID);
         if (stored != null) {
             return Integer.parseInt(stored);
         }
-        int max = TopicIds.max(catalog);
-        if (catalog.settings().keySet().stream().anyMatch(key -> key.namespace().equals(SettingKey.MQTT))) {
-            AtomicBatch unused = atomicBatch.put(key(LEGACY_TOPIC_ID), Integer.toString(max));
+        int max = topics.maxId();
+        if (!state.isEmpty()) {
+            atomicBatch.put(LEGACY_TOPIC_ID, Integer.toString(max));
         }
         return max;
-    }
-
-    void removeRetained(AtomicBatch atomicBatch, String topic) {
-        AtomicBatch unused = atomicBatch.remove(key(RETAINED + topic));
-    }
-
-    private static SettingKey key(String name) {
-        return new SettingKey(SettingKey.MQTT, name);
     }
 }

@@ -2,19 +2,21 @@ package io.ternmq.mqtt.session;
 
 import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.request.Callback;
-import io.ternmq.broker.send.AtomicBatch;
-import io.ternmq.mqtt.context.MqttContext;
 import io.ternmq.mqtt.memory.ApplicationMessageCache;
 import io.ternmq.mqtt.memory.DeliveryMemory;
-import io.ternmq.mqtt.tail.CrossShardBridges;
-import io.ternmq.mqtt.tail.LogTailers;
-import io.ternmq.shard.catalog.Topic;
-import io.ternmq.shard.catalog.TopicConfig;
+import io.ternmq.mqtt.message.ApplicationMessage;
+import io.ternmq.node.messaging.Messaging;
+import io.ternmq.node.pubsub.AtomicBatch;
+import io.ternmq.node.pubsub.LogTailers;
+import io.ternmq.node.pubsub.LoggingCallback;
+import io.ternmq.node.pubsub.PubSub;
+import io.ternmq.node.pubsub.RetainedRef;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.memory.Charge;
 import io.ternmq.shard.memory.MemoryAccount;
 import io.ternmq.shard.memory.MemoryUse;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,15 +38,15 @@ public final class MqttSessions {
     /** The heap estimate of a session's queue and progress row, which the shard charges once they are stored. */
     private static final int QUEUE_HEAP_BYTES = 1_000;
 
-    private final MqttContext mqttContext;
+    private final PubSub pubSub;
     private final SessionLimits limits;
     private final MqttSessionStore rows;
     private final SessionContext context;
     private final Map<String, MqttSession> sessions = new HashMap<>();
     private final Subscriptions subscriptions;
-    private final LogTailers tailers;
-    private final RetainedIndex retainedIndex;
-    private final RetainedCleaner cleaner;
+    private final LogTailers<ApplicationMessage> tailers;
+    private final RetainedMessages retained;
+    private final Receipts receipts;
     private final Charge persistentCharge;
     private final Charge trackedByPersistent;
     private final Charge trackedByOthers;
@@ -52,66 +54,43 @@ public final class MqttSessions {
     private long lastQueue;
 
     /** Recovers the persistent sessions and retained messages from the log. */
-    public MqttSessions(MqttContext mqttContext, SessionLimits limits) {
-        this.mqttContext = mqttContext;
+    public MqttSessions(PubSub pubSub, Messaging messaging, SessionLimits limits) {
+        this.pubSub = pubSub;
         this.limits = limits;
-        this.rows = new MqttSessionStore(mqttContext.broker().catalog());
-        MemoryAccount account = mqttContext.broker().memory();
+        this.rows = new MqttSessionStore(pubSub.state());
+        MemoryAccount account = pubSub.memory();
         DeliveryMemory memory = new DeliveryMemory(account);
-        AtomicBatch upgrade = mqttContext.sending().newBatch();
+        AtomicBatch upgrade = pubSub.state().newBatch();
         this.context = new SessionContext(
-                mqttContext,
+                pubSub,
+                messaging,
                 limits,
                 rows,
                 memory,
-                new ApplicationMessageCache(mqttContext, memory, limits.memoryBytesMax()),
-                new CrossShardBridges(mqttContext),
-                new TopicIds(mqttContext.broker().catalog(), rows.legacyTopicIdMax(upgrade)));
+                new ApplicationMessageCache(pubSub, memory, limits.memoryBytesMax()),
+                new TopicIds(pubSub.topics(), rows.legacyTopicIdMax(pubSub.topics(), upgrade)));
         store(upgrade, new LoggingCallback<>("the legacy topic id"));
         this.subscriptions = new Subscriptions(account);
-        this.retainedIndex = new RetainedIndex(account);
-        this.cleaner = new RetainedCleaner(context, retainedIndex);
+        this.retained = new RetainedMessages(context);
+        this.receipts = new Receipts(pubSub.publisher());
         this.persistentCharge = account.newCharge(MemoryUse.METADATA);
         this.trackedByPersistent = account.newCharge(MemoryUse.METADATA);
         this.trackedByOthers = account.newCharge(MemoryUse.SUBSCRIPTIONS);
-        this.tailers = new LogTailers(mqttContext, new SubscriptionRouter(context, subscriptions));
-        rows.forEach(
-                MqttSessionStore.RETAINED, (topic, text) -> retainedIndex.put(topic, RetainedIndex.Entry.parse(text)));
-        rows.forEach(MqttSessionStore.SESSION, this::restore);
-        restoreReceived();
-    }
-
-    private void restoreReceived() {
-        Map<String, MqttSession> byQueue = new HashMap<>();
-        for (MqttSession mqttSession : sessions.values()) {
-            SessionQueue sessionQueue = mqttSession.queue();
-            if (sessionQueue != null) {
-                byQueue.put(sessionQueue.topic(), mqttSession);
-            }
-        }
-        AtomicBatch leftovers = mqttContext.sending().newBatch();
-        rows.forEach(MqttSessionStore.RECEIVED, (key, value) -> {
-            int slash = key.indexOf('/');
-            int packetId = Integer.parseInt(key.substring(0, slash));
-            String queue = key.substring(slash + 1);
-            MqttSession mqttSession = byQueue.get(queue);
-            if (mqttSession == null) {
-                rows.removeReceived(leftovers, queue, packetId);
-            } else {
-                mqttSession.addReceived(packetId);
-            }
+        this.tailers = pubSub.tail(ApplicationMessage::at, new SubscriptionRouter(context, subscriptions));
+        pubSub.state().forEach(MqttSessionStore.SESSION, this::restore);
+        List<String> receiptKeys = new ArrayList<>();
+        pubSub.state().forEach(Receipts.PREFIX, (key, value) -> receiptKeys.add(Receipts.PREFIX + key));
+        receipts.load(0, receiptKeys, sessions.values());
+        pubSub.publisher().start((shard, shardRows) -> {
+            retained.load(shard, shardRows);
+            receipts.load(shard, shardRows.keySet(), sessions.values());
         });
-        store(leftovers, new LoggingCallback<>("the cleanup of orphaned packet ids"));
     }
 
     private void restore(String clientId, String text) {
         MqttSessionStore.Row row = MqttSessionStore.parse(text);
         String flight = rows.flight(clientId);
-        long end = mqttContext
-                .receiving()
-                .offsets()
-                .range(mqttContext.internalClient(), row.queue(), 0)
-                .end();
+        long end = pubSub.state().endOffset(row.queue());
         MqttSession mqttSession = registerPersistent(
                 clientId,
                 row.user(),
@@ -127,18 +106,13 @@ public final class MqttSessions {
                 tailers.restoreFilter(subscriber.filter());
             }
         }
-        mqttSession.disconnected(mqttContext.nowMs());
+        mqttSession.disconnected(pubSub.nowMs());
     }
 
     private MqttSession registerPersistent(
             String clientId, String user, long expiryS, String queue, InFlightState inFlightState, long end) {
-        Topic stored = mqttContext.broker().catalog().topic(queue);
-        SessionQueue sessionQueue = new SessionQueue(
-                context,
-                clientId,
-                stored == null ? queue : stored.name(),
-                inFlightState,
-                end); // Reuses the catalog's name string to save memory.
+        SessionQueue sessionQueue =
+                new SessionQueue(context, clientId, pubSub.topics().intern(queue), inFlightState, end);
         MqttSession mqttSession = new MqttSession(context, clientId, user, expiryS, sessionQueue);
         sessions.put(clientId, mqttSession);
         persistentCount++;
@@ -187,7 +161,7 @@ public final class MqttSessions {
     public void connect(ConnectRequest connectRequest, Callback<ConnectResult> callback) {
         MqttSession existing = sessions.get(connectRequest.clientId());
         boolean isOwn = existing == null || isOwner(connectRequest.user(), existing);
-        if (existing != null && !isOwn && !mqttContext.broker().authorizer().isDeleted(existing.owner())) {
+        if (existing != null && !isOwn && !pubSub.access().isDeleted(existing.owner())) {
             callback.onRejected(new RejectedException(
                     ErrorCode.NOT_PERMITTED,
                     "client id: '" + connectRequest.clientId()
@@ -203,17 +177,20 @@ public final class MqttSessions {
         }
         SessionConnection previous = existing == null ? null : existing.connection();
         if (previous != null && previous.isDraining()) {
-            mqttContext.internalClient().later(WAIT_FOR_DRAIN_MS, () -> connect(connectRequest, callback));
+            pubSub.later(WAIT_FOR_DRAIN_MS, () -> connect(connectRequest, callback));
             return;
         }
         if (previous != null) {
             previous.end(SessionConnection.CloseReason.TAKEN_OVER);
             existing = sessions.get(connectRequest.clientId()); // The session may have ended with its connection.
         }
-        AtomicBatch atomicBatch = mqttContext.sending().newBatch();
+        AtomicBatch atomicBatch = pubSub.state().newBatch();
         boolean replacesPersistent = existing != null && existing.isPersistent();
-        if (existing != null && (connectRequest.isCleanStart() || !existing.isPersistent() || !isOwn)) {
-            remove(existing, atomicBatch);
+        MqttSession replaced = existing != null && (connectRequest.isCleanStart() || !existing.isPersistent() || !isOwn)
+                ? existing
+                : null;
+        if (replaced != null) {
+            remove(replaced, atomicBatch);
             existing = null;
         }
         boolean sessionPresent = existing != null;
@@ -229,7 +206,7 @@ public final class MqttSessions {
                 return;
             }
             String queue = newQueue();
-            AtomicBatch unused = atomicBatch.createTopic(TopicConfig.of(queue, 1));
+            atomicBatch.createQueue(queue);
             mqttSession = registerPersistent(
                     connectRequest.clientId(),
                     connectRequest.user().identity(),
@@ -255,6 +232,9 @@ public final class MqttSessions {
             @Override
             public void onSuccess(AtomicBatch stored) {
                 found.endConnect();
+                if (replaced != null) {
+                    discardReceipts(replaced);
+                }
                 attach(connectRequest, found, expiryS, sessionPresent, callback);
             }
 
@@ -305,14 +285,12 @@ public final class MqttSessions {
     /**
      * Records the packet id of a stored QoS 2 message, or removes it if the session has ended and no PUBREL will come.
      */
-    void received(MqttSession mqttSession, int packetId) {
+    void received(MqttSession mqttSession, int packetId, int shard) {
         SessionQueue sessionQueue = mqttSession.queue();
         if (sessions.get(mqttSession.clientId()) == mqttSession) {
-            mqttSession.addReceived(packetId);
+            mqttSession.addReceived(packetId, shard);
         } else if (sessionQueue != null) {
-            AtomicBatch atomicBatch = mqttContext.sending().newBatch();
-            rows.removeReceived(atomicBatch, sessionQueue.topic(), packetId);
-            store(atomicBatch, new LoggingCallback<>("the cleanup of an ended session"));
+            receipts.discard(sessionQueue, Map.of(packetId, shard));
         }
     }
 
@@ -321,7 +299,7 @@ public final class MqttSessions {
      * rejection.
      */
     private @Nullable RejectedException reserve(Charge reserved, long bytes) {
-        if (persistentCount + retainedIndex.count() >= limits.rowsMax()) {
+        if (persistentCount + retained.index().count() >= limits.rowsMax()) {
             return new RejectedException(
                     ErrorCode.BUSY,
                     "persistent sessions and retained messages: " + limits.rowsMax() + " (expected: fewer)");
@@ -331,7 +309,7 @@ public final class MqttSessions {
 
     /** Returns a never-used queue name, so that late writes for an earlier session have no effect. */
     private String newQueue() {
-        lastQueue = Math.max(lastQueue + 1, mqttContext.nowMs() * HEX);
+        lastQueue = Math.max(lastQueue + 1, pubSub.nowMs() * HEX);
         return QUEUE_PREFIX + Long.toString(lastQueue, Character.MAX_RADIX);
     }
 
@@ -339,7 +317,7 @@ public final class MqttSessions {
         mqttSession.subscribers().values().forEach(this::unregister);
         SessionQueue sessionQueue = mqttSession.queue();
         if (sessionQueue != null) {
-            rows.removeSession(atomicBatch, mqttSession.clientId(), sessionQueue.topic(), mqttSession.received());
+            rows.removeSession(atomicBatch, mqttSession.clientId(), sessionQueue.topic());
             persistentCount--;
             persistentCharge.add(-heapBytes(mqttSession.clientId()));
         }
@@ -371,21 +349,17 @@ public final class MqttSessions {
     }
 
     void store(AtomicBatch atomicBatch, Callback<AtomicBatch> callback) {
-        if (atomicBatch.isEmpty()) {
-            callback.onSuccess(atomicBatch);
-        } else {
-            mqttContext.sending().store(mqttContext.internalClient(), atomicBatch, callback);
-        }
+        pubSub.state().store(atomicBatch, callback);
     }
 
     public void disconnected(MqttSession mqttSession, SessionConnection sessionConnection) {
         if (mqttSession.isAttachedTo(sessionConnection)) {
-            mqttSession.disconnected(mqttContext.nowMs());
+            mqttSession.disconnected(pubSub.nowMs());
             SessionQueue sessionQueue = mqttSession.queue();
             if (sessionQueue != null) {
                 sessionQueue.persist();
             }
-            if (mqttSession.isExpired(mqttContext.nowMs())) {
+            if (mqttSession.isExpired(pubSub.nowMs())) {
                 endNow(mqttSession);
             }
         }
@@ -395,21 +369,31 @@ public final class MqttSessions {
     public void expireAfter(MqttSession mqttSession, long expiryS) {
         if (mqttSession.isPersistent()) {
             mqttSession.expireAfter(Math.min(expiryS, limits.expirySMax()));
-            AtomicBatch atomicBatch = mqttContext.sending().newBatch();
+            AtomicBatch atomicBatch = pubSub.state().newBatch();
             putRow(mqttSession, atomicBatch);
             store(atomicBatch, new LoggingCallback<>("the session expiry interval"));
         }
     }
 
     private void endNow(MqttSession mqttSession) {
-        AtomicBatch atomicBatch = mqttContext.sending().newBatch();
+        AtomicBatch atomicBatch = pubSub.state().newBatch();
         remove(mqttSession, atomicBatch);
-        store(atomicBatch, new LoggingCallback<>("the end of a session"));
+        store(
+                atomicBatch,
+                new LoggingCallback<Boolean>("the end of a session").after(stored -> discardReceipts(mqttSession)));
+    }
+
+    /** Call once the session's end is stored; until then a restart would bring it back without them. */
+    private void discardReceipts(MqttSession ended) {
+        SessionQueue sessionQueue = ended.queue();
+        if (sessionQueue != null) {
+            receipts.discard(sessionQueue, ended.received());
+        }
     }
 
     /** Ends expired sessions and persists the clients' progress. Call once per second. */
     public void sweep() {
-        long nowMs = mqttContext.nowMs();
+        long nowMs = pubSub.nowMs();
         long persistentBytes = 0;
         long otherBytes = 0;
         int endedCount = 0;
@@ -427,8 +411,7 @@ public final class MqttSessions {
         trackedByPersistent.resize(persistentBytes);
         trackedByOthers.resize(otherBytes);
         tailers.checkpoint();
-        cleaner.sweep();
-        context.bridges().sweep();
+        retained.sweep();
         context.cache().clear();
     }
 
@@ -448,7 +431,7 @@ public final class MqttSessions {
         return context;
     }
 
-    LogTailers tailers() {
+    LogTailers<ApplicationMessage> tailers() {
         return tailers;
     }
 
@@ -457,22 +440,18 @@ public final class MqttSessions {
     }
 
     RetainedIndex retained() {
-        return retainedIndex;
+        return retained.index();
     }
 
-    void retain(String topic, RetainedIndex.Entry entry) {
-        retainedIndex.put(topic, entry);
-        cleaner.stored(topic, entry);
-    }
-
-    MqttSessionStore rows() {
-        return rows;
+    /** @param entry the topic's new retained message; null if the shard has removed it */
+    void retain(int shard, String topic, @Nullable RetainedRef entry) {
+        retained.stored(shard, topic, entry);
     }
 
     /** Reserves capacity for the topic's retained message. Returns null on success, or else the rejection. */
     @Nullable
     RejectedException reserveRetained(String topic, Charge reserved) {
-        return retainedIndex.has(topic)
+        return retained.index().has(topic)
                 ? null
                 : reserve(reserved, RetainedIndex.heapBytes(topic) + MqttSessionStore.heapBytesMax(topic));
     }

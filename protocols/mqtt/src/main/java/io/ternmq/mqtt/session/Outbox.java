@@ -1,6 +1,5 @@
 package io.ternmq.mqtt.session;
 
-import io.ternmq.broker.account.Authorizer;
 import io.ternmq.mqtt.memory.ApplicationMessageCache;
 import io.ternmq.mqtt.message.ApplicationMessage;
 import java.util.ArrayDeque;
@@ -150,7 +149,7 @@ final class Outbox implements ApplicationMessageCache.Loader {
             return;
         }
         MqttDelivery[] portion = matches.poll(LOAD_BATCH_SIZE);
-        long nowMs = context.mqttContext().nowMs();
+        long nowMs = context.pubSub().nowMs();
         first.sinceMs(nowMs); // A subscriber that makes progress does not count as lagging.
         if (matches.isEmpty()) {
             deliveryBytes -= waiting.remove().heapBytes();
@@ -215,16 +214,13 @@ final class Outbox implements ApplicationMessageCache.Loader {
         if (context.topicIds().isDeleted(message.brokerTopic(), mqttDelivery.topicId(), mqttDelivery.location())) {
             return Outcome.FINISHED;
         }
-        Authorizer authorizer = context.mqttContext().broker().authorizer();
-        String group = mqttDelivery.group();
-        boolean isAuthorized = group == null
-                ? authorizer.mayDeliver(sessionConnection.principal(), message.brokerTopic())
-                : authorizer.mayDeliver(sessionConnection.principal(), message.brokerTopic(), group);
-        if (!isAuthorized) {
+        if (!context.pubSub()
+                .access()
+                .mayDeliver(sessionConnection.principal(), message.brokerTopic(), mqttDelivery.group())) {
             return Outcome.DENIED;
         }
         if (!sessionConnection.publish(mqttDelivery, message, packetId, isDuplicate)) {
-            return message.secondsLeft(context.mqttContext().nowMs()) == 0 ? Outcome.FINISHED : Outcome.TOO_LARGE;
+            return message.secondsLeft(context.pubSub().nowMs()) == 0 ? Outcome.FINISHED : Outcome.TOO_LARGE;
         }
         if (packetId == 0) {
             return Outcome.FINISHED;
@@ -234,7 +230,7 @@ final class Outbox implements ApplicationMessageCache.Loader {
     }
 
     private void awaitAcknowledgement(MqttDelivery mqttDelivery, int packetId, boolean isReceived) {
-        mqttDelivery.sinceMs(context.mqttContext().nowMs());
+        mqttDelivery.sinceMs(context.pubSub().nowMs());
         sent.put(packetId, new Sent(mqttDelivery, isReceived));
         largestCount = Math.max(largestCount, sent.size());
         deliveryBytes += mqttDelivery.heapBytes();

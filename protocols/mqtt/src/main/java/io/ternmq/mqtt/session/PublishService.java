@@ -1,19 +1,18 @@
 package io.ternmq.mqtt.session;
 
+import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.core.RateLimitedLog;
 import io.ternmq.broker.request.Callback;
-import io.ternmq.broker.request.Client;
-import io.ternmq.broker.send.AtomicBatch;
-import io.ternmq.broker.send.ProduceCallback;
-import io.ternmq.broker.send.StoredMessages;
-import io.ternmq.mqtt.context.MqttContext;
-import io.ternmq.mqtt.message.MqttProduceRequest;
-import io.ternmq.shard.command.EncodedMessage;
+import io.ternmq.mqtt.message.PublishContent;
+import io.ternmq.node.pubsub.PubSub;
+import io.ternmq.node.pubsub.Publication;
+import io.ternmq.protocol.message.HostAddress;
+import io.ternmq.protocol.mqtt.TopicName;
 import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.memory.Charge;
 import io.ternmq.shard.memory.MemoryAccount;
 import io.ternmq.shard.memory.MemoryUse;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,161 +24,137 @@ public final class PublishService {
     /** The unreleased QoS 2 packet ids that a session may have while the memory budget is exhausted. */
     private static final int UNRELEASED_MAX_WHILE_FULL = 32;
 
-    private final MqttContext mqttContext;
+    private static final long LOAD_WAIT_MS = 20;
+    private static final int LOAD_WAITS_MAX = 500;
+
+    private final PubSub pubSub;
     private final MqttSessions mqttSessions;
     private final RateLimitedLog warnings;
 
-    public PublishService(MqttContext mqttContext, MqttSessions mqttSessions) {
-        this.mqttContext = mqttContext;
+    public PublishService(PubSub pubSub, MqttSessions mqttSessions) {
+        this.pubSub = pubSub;
         this.mqttSessions = mqttSessions;
-        this.warnings = new RateLimitedLog(LOG, mqttContext::nowMs);
+        this.warnings = new RateLimitedLog(LOG, pubSub::nowMs);
     }
+
+    /**
+     * Who publishes.
+     *
+     * @param isWill whether the message is a will, whose rejection cannot be reported
+     */
+    public record Sender(MqttSession session, Principal user, HostAddress address, boolean isWill) {}
 
     /**
      * Stores a message. QoS 2 messages are deduplicated, because the client resends them until acknowledged, possibly
      * on another connection. The QoS 2 packet id and any retained copy are stored atomically with the message.
      *
-     * @param from the publisher
-     * @param mqttSession the publisher's session
      * @param packetId the packet id for QoS 2; 0 otherwise
      */
-    public void publish(
-            Client from,
-            MqttSession mqttSession,
-            MqttProduceRequest.Content content,
-            int packetId,
-            Callback<Boolean> callback) {
+    public void publish(Sender from, PublishContent content, int packetId, Callback<Boolean> callback) {
+        MqttSession mqttSession = from.session();
         if (packetId == 0) {
-            store(from, mqttSession, content, packetId, callback);
-        } else if (mqttSession.received().contains(packetId)) {
+            store(from, content, packetId, callback);
+        } else if (mqttSession.received().containsKey(packetId)) {
             callback.onSuccess(true); // A duplicate: the client missed the PUBREC.
         } else {
             Callback<Boolean> all = mqttSession.pendingPublishes().begin(packetId, callback);
             if (all != null) {
-                store(from, mqttSession, content, packetId, all);
+                store(from, content, packetId, all);
             }
         }
     }
 
-    private void store(
-            Client from,
-            MqttSession mqttSession,
-            MqttProduceRequest.Content content,
-            int packetId,
-            Callback<Boolean> callback) {
+    private void store(Sender from, PublishContent content, int packetId, Callback<Boolean> callback) {
+        MqttSession mqttSession = from.session();
         RejectedException error = packetId == 0 ? null : checkPacketIdMemory(mqttSession);
-        Charge reserved = mqttContext.broker().memory().newCharge(MemoryUse.METADATA);
+        Charge reserved = pubSub.memory().newCharge(MemoryUse.METADATA);
         if (error == null && content.isRetained() && content.payload().length > 0) {
             error = mqttSessions.reserveRetained(content.topic(), reserved);
         }
         if (error == null) {
-            store(
-                    from,
-                    mqttSession,
-                    content,
-                    packetId,
-                    content.isRetained(),
-                    new ReservationCallback<>(reserved, callback));
-        } else if (content.qos() == 0 || from == mqttContext.internalClient()) {
+            store(from, content, packetId, content.isRetained(), new ReservationCallback<>(reserved, callback));
+        } else if (content.qos() == 0 || from.isWill()) {
             // A rejection of a will or a QoS 0 message cannot be reported, so at least deliver it to current
             // subscribers.
             warnings.warn(
                     "not retained",
                     "Delivered a message of the MQTT client '" + mqttSession.clientId() + "' without retaining it: "
                             + error.detail());
-            store(from, mqttSession, content, packetId, false, callback);
+            store(from, content, packetId, false, callback);
         } else {
             callback.onRejected(error);
         }
     }
 
     private @Nullable RejectedException checkPacketIdMemory(MqttSession mqttSession) {
-        MemoryAccount memory = mqttContext.broker().memory();
+        MemoryAccount memory = pubSub.memory();
         MemoryUse use = Subscriptions.useOf(mqttSession);
         boolean fits = mqttSession.received().size() < UNRELEASED_MAX_WHILE_FULL
                 || memory.hasCapacity(use, MqttDelivery.HEAP_BYTES);
         return fits ? null : RejectedException.overBudget(memory, use);
     }
 
-    private void store(
-            Client from,
-            MqttSession mqttSession,
-            MqttProduceRequest.Content content,
-            int packetId,
-            boolean retains,
-            Callback<Boolean> callback) {
-        AtomicBatch atomicBatch = mqttContext.sending().newBatch();
+    private void store(Sender from, PublishContent content, int packetId, boolean retains, Callback<Boolean> callback) {
+        MqttSession mqttSession = from.session();
         SessionQueue sessionQueue = mqttSession.queue();
-        if (packetId > 0 && sessionQueue != null) {
-            mqttSessions.rows().putReceived(atomicBatch, sessionQueue.topic(), packetId);
-        }
-        MqttProduceRequest draft = new MqttProduceRequest(
-                mqttContext.broker().catalog(), content, mqttSession.clientId(), mqttContext.nowMs(), atomicBatch);
-        Runnable updateRetained = retains ? retain(draft, content, atomicBatch) : () -> {};
-        mqttContext.sending().send(from, draft, new ProduceCallback() {
-            @Override
-            public void onSuccess(StoredMessages stored) {
-                if (packetId > 0) {
-                    mqttSessions.received(mqttSession, packetId);
-                }
-                updateRetained.run();
-                callback.onSuccess(true);
-            }
-
-            @Override
-            public void onRejected(RejectedException rejection) {
-                callback.onRejected(rejection);
-            }
-
-            @Override
-            public void onUnknown(String detail) {
-                callback.onUnknown(detail);
-            }
-        });
+        TopicName target = TopicName.of(content.topic());
+        Publication publication = new Publication(
+                content.topic(),
+                target.topic(),
+                content.payload(),
+                content.recordProperties(target, mqttSession.clientId()),
+                retains,
+                packetId > 0 && sessionQueue != null ? Receipts.key(sessionQueue, packetId) : null,
+                from.address(),
+                pubSub.nowMs());
+        pubSub.publisher()
+                .publish(
+                        from.user(),
+                        from.isWill() ? "" : mqttSession.clientId(),
+                        publication,
+                        () -> !mqttSession.received().containsKey(packetId),
+                        callback.after(published -> {
+                            if (packetId > 0 && !published.isDuplicate()) {
+                                mqttSessions.received(mqttSession, packetId, published.shard());
+                            }
+                            if (retains && !published.isDuplicate()) {
+                                mqttSessions.retain(published.shard(), content.topic(), published.retained());
+                            }
+                            callback.onSuccess(true);
+                        }));
     }
 
-    /**
-     * Adds the retained copy and returns the action to run once the batch is stored. An empty message is written too,
-     * or compaction would keep the previous one forever.
-     */
-    private Runnable retain(MqttProduceRequest draft, MqttProduceRequest.Content content, AtomicBatch atomicBatch) {
-        String topic = content.topic();
-        boolean isEmpty = content.payload().length == 0;
-        if (isEmpty && !mqttSessions.retained().has(topic)) {
-            return () -> {};
-        }
-        EncodedMessage retainedCopy = draft.addRetainedCopy(atomicBatch);
-        if (isEmpty) {
-            mqttSessions.rows().removeRetained(atomicBatch, topic);
-            return () -> mqttSessions.retained().remove(topic);
-        }
-        AtomicReference<RetainedIndex.@Nullable Entry> stored = new AtomicReference<>();
-        mqttSessions.rows().putRetained(atomicBatch, topic, retainedCopy, stored::set);
-        return () -> {
-            RetainedIndex.Entry entry = stored.get();
-            if (entry != null) {
-                mqttSessions.retain(topic, entry);
-            }
-        };
-    }
-
-    /**
-     * Releases a QoS 2 packet id, and completes once that is persisted. A later connection is stored after this, so it
-     * sees the release.
-     */
+    /** Releases a QoS 2 packet id, and completes once that is persisted. */
     public void release(MqttSession mqttSession, int packetId, Callback<Boolean> callback) {
+        release(mqttSession, packetId, callback, LOAD_WAITS_MAX);
+    }
+
+    /**
+     * An id is unknown only once all shards' ids are loaded. If it stayed in a shard, the client's next message with
+     * that id would be dropped as a duplicate.
+     */
+    private void release(MqttSession mqttSession, int packetId, Callback<Boolean> callback, int waitsLeft) {
         SessionQueue sessionQueue = mqttSession.queue();
-        if (sessionQueue == null || !mqttSession.received().contains(packetId)) {
+        Integer shard = mqttSession.received().get(packetId);
+        if (sessionQueue != null && shard != null) {
+            pubSub.publisher()
+                    .removeReceipts(
+                            shard,
+                            List.of(Receipts.key(sessionQueue, packetId)),
+                            callback.after(stored -> callback.onSuccess(mqttSession.removeReceived(packetId))));
+        } else if (sessionQueue == null || pubSub.publisher().isLoaded()) {
             callback.onSuccess(mqttSession.removeReceived(packetId));
-            return;
+        } else if (waitsLeft == 0) {
+            callback.onUnknown("a shard is unavailable");
+        } else {
+            SessionConnection asking = mqttSession.connection();
+            pubSub.later(LOAD_WAIT_MS, () -> {
+                if (mqttSession.connection() == asking) {
+                    release(mqttSession, packetId, callback, waitsLeft - 1);
+                } else { // By now the id may belong to a new message.
+                    callback.onUnknown("the connection has ended");
+                }
+            });
         }
-        AtomicBatch atomicBatch = mqttContext.sending().newBatch();
-        mqttSessions.rows().removeReceived(atomicBatch, sessionQueue.topic(), packetId);
-        mqttContext
-                .sending()
-                .store(
-                        mqttContext.internalClient(),
-                        atomicBatch,
-                        callback.after(stored -> callback.onSuccess(mqttSession.removeReceived(packetId))));
     }
 }

@@ -1,6 +1,7 @@
 package io.ternmq.mqtt.session;
 
-import io.ternmq.mqtt.topic.TopicFilter;
+import io.ternmq.node.pubsub.RetainedRef;
+import io.ternmq.protocol.mqtt.TopicFilter;
 import io.ternmq.shard.memory.Charge;
 import io.ternmq.shard.memory.MemoryAccount;
 import io.ternmq.shard.memory.MemoryUse;
@@ -9,30 +10,12 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The log position of the retained message of each MQTT topic. Bodies stay on disk. Event loop only. */
+/** The location of the retained message of each MQTT topic. Bodies stay on disk. Event loop only. */
 final class RetainedIndex {
     private static final int ENTRY_BYTES = 100;
 
-    private final Map<String, Entry> entries = new HashMap<>();
+    private final Map<String, RetainedRef> entries = new HashMap<>();
     private final Charge charge;
-
-    /**
-     * The location of a retained message.
-     *
-     * @param topicId see {@link TopicIds}
-     */
-    record Entry(long position, int topicId) {
-        static Entry parse(String text) {
-            int blank = text.indexOf(' ');
-            return blank < 0
-                    ? new Entry(Long.parseLong(text), TopicIds.LEGACY)
-                    : new Entry(Long.parseLong(text.substring(0, blank)), Integer.parseInt(text.substring(blank + 1)));
-        }
-
-        String text() {
-            return topicId == TopicIds.LEGACY ? Long.toString(position) : position + " " + topicId;
-        }
-    }
 
     RetainedIndex(MemoryAccount memory) {
         this.charge = memory.newCharge(MemoryUse.METADATA);
@@ -42,16 +25,32 @@ final class RetainedIndex {
         return ENTRY_BYTES + (long) Character.BYTES * topic.length();
     }
 
-    void put(String topic, Entry entry) {
-        if (entries.put(topic, entry) == null) {
+    /** Returns the entry that it replaces, or null. */
+    @Nullable
+    RetainedRef put(String topic, RetainedRef entry) {
+        RetainedRef previous = entries.put(topic, entry);
+        if (previous == null) {
             charge.add(heapBytes(topic));
         }
+        return previous;
     }
 
-    void remove(String topic) {
-        if (entries.remove(topic) != null) {
+    /** Returns the removed entry, or null. */
+    @Nullable
+    RetainedRef remove(String topic) {
+        RetainedRef previous = entries.remove(topic);
+        if (previous != null) {
             charge.add(-heapBytes(topic));
         }
+        return previous;
+    }
+
+    void removeShard(int shard) {
+        entries.entrySet().stream()
+                .filter(entry -> entry.getValue().shard() == shard)
+                .map(Map.Entry::getKey)
+                .toList()
+                .forEach(this::remove);
     }
 
     boolean has(String topic) {
@@ -59,12 +58,12 @@ final class RetainedIndex {
     }
 
     @Nullable
-    Entry get(String topic) {
+    RetainedRef get(String topic) {
         return entries.get(topic);
     }
 
     /** Returns a live view by MQTT topic, which must not be modified. */
-    Iterable<Map.Entry<String, Entry>> entries() {
+    Iterable<Map.Entry<String, RetainedRef>> entries() {
         return entries.entrySet();
     }
 

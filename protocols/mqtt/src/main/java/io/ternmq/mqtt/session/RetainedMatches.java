@@ -1,5 +1,6 @@
 package io.ternmq.mqtt.session;
 
+import io.ternmq.node.pubsub.RetainedRef;
 import java.util.List;
 import java.util.Objects;
 
@@ -23,8 +24,8 @@ final class RetainedMatches {
         this.positions = new long[topics.size()];
         this.topicIds = new int[topics.size()];
         for (int i = 0; i < positions.length; i++) {
-            RetainedIndex.Entry entry = Objects.requireNonNull(retainedIndex.get(topics.get(i)));
-            positions[i] = entry.position();
+            RetainedRef entry = Objects.requireNonNull(retainedIndex.get(topics.get(i)));
+            positions[i] = entry.location();
             topicIds[i] = entry.topicId();
         }
     }
@@ -41,7 +42,7 @@ final class RetainedMatches {
     MqttDelivery[] poll(int countMax) {
         MqttDelivery[] portion = new MqttDelivery[Math.min(countMax, positions.length - next)];
         for (int i = 0; i < portion.length; i++, next++) {
-            portion[i] = MqttDelivery.ofRetained(new RetainedIndex.Entry(positions[next], topicIds[next]), options);
+            portion[i] = MqttDelivery.ofRetained(new RetainedRef(positions[next], topicIds[next]), options);
         }
         return portion;
     }

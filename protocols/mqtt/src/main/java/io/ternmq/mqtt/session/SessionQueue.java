@@ -1,19 +1,12 @@
 package io.ternmq.mqtt.session;
 
-import io.ternmq.broker.member.TopicSubscription;
-import io.ternmq.broker.receive.OffsetReadRequest;
-import io.ternmq.broker.receive.OffsetReadResult;
-import io.ternmq.broker.receive.ResponseCollector;
 import io.ternmq.broker.request.Callback;
-import io.ternmq.broker.send.AtomicBatch;
-import io.ternmq.log.RecordSink;
-import io.ternmq.mqtt.context.MqttContext;
-import io.ternmq.mqtt.tail.LogTailers;
-import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.node.pubsub.AtomicBatch;
+import io.ternmq.node.pubsub.PubSub;
+import io.ternmq.node.pubsub.StateStore;
 import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.memory.MemoryUse;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -29,12 +22,12 @@ import org.jspecify.annotations.Nullable;
  * <p>A QoS 2 receipt (PUBREC) is persisted before PUBREL is sent. Other acknowledgements are persisted asynchronously,
  * so a crash may cause redeliveries, as QoS 1 allows.
  */
-final class SessionQueue implements ResponseCollector<RecordSink, OffsetReadResult> {
+final class SessionQueue implements Callback<StateStore.QueuePage> {
     /** Packet ids up to this value are for queued messages, higher ones for in-memory messages. */
     static final int PACKET_IDS = 32_767;
 
     private static final int READ_COUNT_MAX = 128;
-    private static final int READ_BYTES_MAX = 64 * 1024;
+
     private static final int AHEAD_COUNT_MAX = 512;
     private static final int READ_COUNT_WHILE_TIGHT = 4;
 
@@ -51,7 +44,7 @@ final class SessionQueue implements ResponseCollector<RecordSink, OffsetReadResu
     private @Nullable Outbox outbox;
 
     private @Nullable Queue<MqttDelivery> readAhead;
-    private List<MqttDelivery> readResult = List.of();
+
     private InFlightState inFlightState;
     /** The offset up to which references have been read into {@link #readAhead}. */
     private long readTo;
@@ -243,10 +236,10 @@ final class SessionQueue implements ResponseCollector<RecordSink, OffsetReadResu
         isDirty = false;
         isStoring = true;
         List<Long> receipts = List.copyOf(unpersistedReceipts);
-        MqttContext mqttContext = context.mqttContext();
-        AtomicBatch atomicBatch = mqttContext.sending().newBatch();
+        PubSub pubSub = context.pubSub();
+        AtomicBatch atomicBatch = pubSub.state().newBatch();
         context.store().putFlight(atomicBatch, clientId, stateToPersist());
-        mqttContext.sending().store(mqttContext.internalClient(), atomicBatch, new Callback<>() {
+        pubSub.state().store(atomicBatch, new Callback<>() {
             @Override
             public void onSuccess(AtomicBatch stored) {
                 isStoring = false;
@@ -271,7 +264,7 @@ final class SessionQueue implements ResponseCollector<RecordSink, OffsetReadResu
             private void tryAgain() {
 
                 isDirty = true;
-                mqttContext.internalClient().later(RETRY_MS, () -> {
+                pubSub.later(RETRY_MS, () -> {
                     isStoring = false;
                     persist();
                 });
@@ -295,48 +288,15 @@ final class SessionQueue implements ResponseCollector<RecordSink, OffsetReadResu
         }
         isReading = true;
         readingFrom = readTo;
-        MqttContext mqttContext = context.mqttContext();
-        TopicSubscription everything =
-                TopicSubscription.parse(topic, TopicSubscription.TYPE_TAG, TopicSubscription.EVERYTHING, 0);
-        mqttContext
-                .receiving()
-                .read(
-                        mqttContext.internalClient(),
-                        new OffsetReadRequest(
-                                LogTailers.GROUP,
-                                everything.topic(),
-                                0,
-                                everything,
-                                false,
-                                readTo,
-                                Math.min(READ_COUNT_MAX, aheadCountMax()),
-                                READ_BYTES_MAX,
-                                0,
-                                OffsetReadRequest.NOTHING_COMMITTED),
-                        this);
+        context.pubSub().state().read(topic, readTo, Math.min(READ_COUNT_MAX, aheadCountMax()), this);
     }
 
     @Override
-    public RecordSink begin(int bytesExpected, boolean isQuick) {
-        readResult = new ArrayList<>();
-        MessageRecord record = new MessageRecord();
-        return (buffer, index, length, offset) -> readResult.add(
-                MqttDelivery.decode(record.wrap(buffer, index, length).body(), offset));
-    }
-
-    @Override
-    public void discard() {
-        readResult = List.of();
-    }
-
-    @Override
-    public void onSuccess(OffsetReadResult read) {
+    public void onSuccess(StateStore.QueuePage read) {
         isReading = false;
-        List<MqttDelivery> found = readResult;
-        readResult = List.of();
         if (outbox != null && readingFrom == readTo) { // Otherwise the client reconnected in the meantime.
-            found.forEach(this::add);
-            if (read.kind() == OffsetReadResult.Kind.OUT_OF_RANGE) {
+            read.entries().forEach((offset, entry) -> add(MqttDelivery.decode(entry, offset)));
+            if (read.isTruncated()) {
                 inFlightState = inFlightState.skipTo(read.nextOffset()); // Retention deleted the earlier entries.
             }
             skipTo(read.nextOffset());
@@ -361,7 +321,7 @@ final class SessionQueue implements ResponseCollector<RecordSink, OffsetReadResu
 
     @Override
     public void onRejected(RejectedException rejection) {
-        context.mqttContext().internalClient().later(RETRY_MS, () -> {
+        context.pubSub().later(RETRY_MS, () -> {
             isReading = false;
             pump();
         });

@@ -1,60 +1,59 @@
 package io.ternmq.mqtt.session;
 
-import io.ternmq.broker.member.Pollers;
-import io.ternmq.broker.member.TopicSubscription;
-import io.ternmq.broker.receive.LeaseRequest;
-import io.ternmq.broker.receive.ReceiveCollector;
-import io.ternmq.broker.receive.ReceiveOutcome;
 import io.ternmq.broker.receive.Settlement;
 import io.ternmq.broker.request.Callback;
-import io.ternmq.mqtt.context.MqttContext;
 import io.ternmq.mqtt.message.ApplicationMessage;
-import io.ternmq.mqtt.message.ApplicationMessageBatch;
-import io.ternmq.mqtt.tail.CrossShardBridge;
 import io.ternmq.mqtt.topic.SharedFilter;
-import io.ternmq.mqtt.topic.TopicFilter;
-import io.ternmq.protocol.filter.RecordFilter;
+import io.ternmq.node.messaging.Delivery;
+import io.ternmq.node.messaging.Lease;
+import io.ternmq.node.messaging.Profile;
+import io.ternmq.node.messaging.Receive;
+import io.ternmq.node.messaging.Received;
+import io.ternmq.node.pubsub.MessageLocation;
+import io.ternmq.node.pubsub.MqttRecords;
+import io.ternmq.node.pubsub.PubSub;
+import io.ternmq.node.pubsub.ReceivingCaller;
 import io.ternmq.protocol.message.MessageRecord;
-import io.ternmq.shard.catalog.GroupConfig;
-import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.lease.ChangedLease;
-import io.ternmq.shard.lease.LaneMember;
-import io.ternmq.shard.lease.LeaseHandle;
-import io.ternmq.shard.lease.LeasedMessageSink;
-import io.ternmq.shard.lease.QueueRef;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.BitSet;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
- * One client's membership in a shared subscription: a consumer group member that receives by lease. Messages that are
- * unacknowledged when it disconnects go to other members. Runs on the MQTT event loop, except for the reads.
+ * One client's membership in a shared subscription: a consumer group member that receives by lease from all shards.
+ * Messages that are unacknowledged when it disconnects go to other members. Event loop only.
  */
-final class SharedSubscriptionMember implements ReceiveCollector {
+final class SharedSubscriptionMember implements Callback<Received> {
     /** Maximum leased messages per member. */
     private static final int HELD_MAX = 32;
 
-    private static final int BYTES_MAX = 1024 * 1024;
-    private static final long LEASE_MS = TimeUnit.MINUTES.toMillis(1);
     private static final long WAIT_MS = TimeUnit.MINUTES.toMillis(1);
+
+    /** How often it looks whether the group has been started in all shards. */
+    private static final long STARTING_CHECK_MS = 50;
+
     private static final long RETRY_MS = 1_000;
 
     private final SessionContext context;
-    private final MqttContext mqttContext;
+    private final PubSub pubSub;
     private final MqttSession mqttSession;
     private final SessionConnection sessionConnection;
     private final MqttSessionStore.Options options;
     private final SharedFilter shared;
     private final String topic;
-    private final CrossShardBridge bridge;
-    private final ApplicationMessageBatch batch;
-    private List<MqttDelivery> readResult = new ArrayList<>();
-    private long popTimeMs;
-    private long bytes;
+    private final ReceivingCaller caller;
+
+    /** The shards in which the group has not been started yet. */
+    private BitSet pending = new BitSet();
+
+    /** Cancels the receive that is waiting; null if there is none. */
+    private @Nullable Runnable cancelReceive;
+
+    private long receiveCount;
     private int heldCount;
     private boolean isReceiving;
-    private volatile boolean isEnded;
+    private boolean isEnded;
 
     SharedSubscriptionMember(
             SessionContext context,
@@ -62,38 +61,56 @@ final class SharedSubscriptionMember implements ReceiveCollector {
             SessionConnection sessionConnection,
             MqttSessionStore.Options options) {
         this.context = context;
-        this.mqttContext = context.mqttContext();
-        this.batch = new ApplicationMessageBatch(context.account(), BYTES_MAX, false);
+        this.pubSub = context.pubSub();
         this.mqttSession = mqttSession;
         this.sessionConnection = sessionConnection;
         this.options = options;
+        this.caller = pubSub.newReceiver();
         this.shared = SharedFilter.of(options.filter());
         this.topic = String.valueOf(shared.filter().brokerTopic());
-        this.bridge = context.bridges().of(shared);
-        bridge.join();
     }
 
     /**
-     * The group's start offsets were stored with its first subscription. Partitions created since then are read from
-     * the beginning.
+     * The group's start was stored with its first subscription. Partitions created since then are read from the
+     * beginning.
      */
     void begin() {
         renewMembership();
+        includeStartedShards();
+    }
+
+    private void includeStartedShards() {
+        if (isEnded) {
+            return;
+        }
+        BitSet stillPending = pubSub.groupStarts().pendingShards(shared.group(), topic);
+        if (!stillPending.equals(pending)) {
+            pending = stillPending;
+            cancelReceive();
+        }
+        if (!pending.isEmpty()) {
+            pubSub.later(STARTING_CHECK_MS, this::includeStartedShards);
+        }
         receive();
+    }
+
+    private void cancelReceive() {
+        if (cancelReceive != null) {
+            cancelReceive.run();
+            cancelReceive = null;
+            isReceiving = false;
+        }
     }
 
     /** Counts the client as a member of the group for the next minute, so that alerts and views see it. */
     void renewMembership() {
-        if (mqttContext.broker().authorizer().mayDeliver(sessionConnection.principal(), topic, shared.group())) {
-            mqttContext
-                    .broker()
-                    .membership()
-                    .pollers()
-                    .seen(
-                            new Pollers.Poller(
-                                    shared.group(), mqttSession.clientId(), sessionConnection.remoteAddress(), "mqtt"),
-                            0);
+        if (isAuthorized()) {
+            pubSub.presence().renewConsumer(shared.group(), mqttSession.clientId(), sessionConnection.remoteAddress());
         }
+    }
+
+    private boolean isAuthorized() {
+        return pubSub.access().mayDeliver(sessionConnection.principal(), topic, shared.group());
     }
 
     private void receive() {
@@ -101,111 +118,87 @@ final class SharedSubscriptionMember implements ReceiveCollector {
             return;
         }
         isReceiving = true;
-        if (context.memory().isTight()
-                || !mqttContext
-                        .broker()
-                        .authorizer()
-                        .mayDeliver(sessionConnection.principal(), topic, shared.group())) {
+        if (context.memory().isTight() || !isAuthorized()) {
             receiveLater();
             return;
         }
-        GroupConfig group = mqttContext.broker().catalog().group(shared.group());
-        mqttContext
-                .receiving()
-                .receive(
-                        mqttContext.internalClient(),
-                        new LeaseRequest(
-                                shared.group(),
-                                topic,
-                                LeaseRequest.ANY_QUEUE,
-                                TopicSubscription.withFilter(topic, "MQTT", options.filter(), this::matcher),
-                                true,
-                                group != null && group.ordered(),
-                                true,
-                                false,
-                                HELD_MAX - heldCount,
-                                BYTES_MAX,
-                                LEASE_MS,
-                                WAIT_MS,
-                                LaneMember.BASE,
-                                () -> !isEnded,
-                                null),
-                        this);
+        Receive request = Receive.of(
+                        Profile.MQTT,
+                        shared.group(),
+                        MqttRecords.subscription(topic, shared.filter().toString()))
+                .count(HELD_MAX - heldCount)
+                .waitMs(WAIT_MS)
+                .shards(shard -> !pending.get(shard))
+                .renewWhileOpen();
+        long number = receiveCount;
+        Runnable cancel = context.messaging().receive(caller, request, this);
+        if (number == receiveCount) { // Otherwise it has completed already.
+            cancelReceive = cancel;
+        }
+    }
+
+    private void onReceiveEnded() {
+        receiveCount++;
+        cancelReceive = null;
     }
 
     private void receiveLater() {
-        mqttContext.internalClient().later(RETRY_MS, () -> {
+        pubSub.later(RETRY_MS, () -> {
             isReceiving = false;
             receive();
         });
     }
 
-    private RecordFilter matcher() {
-        MessageRecord record = new MessageRecord();
-        TopicFilter filter = shared.filter();
-        return (buffer, index, length) ->
-                filter.matches(ApplicationMessage.topicOf(record.wrap(buffer, index, length)));
-    }
-
     @Override
-    public void setPopTime(long newPopTimeMs) {
-        popTimeMs = newPopTimeMs;
-    }
-
-    @Override
-    public LeasedMessageSink begin(int bytesExpected, boolean isQuick) {
-        discard();
-        return (record, lease) -> {
-            LeaseHandle handle = new LeaseHandle(
-                    new QueueRef(
-                            shared.group(), lease.from().topic(), lease.from().queueId()),
-                    new long[] {lease.offset()},
-                    popTimeMs);
-            ApplicationMessage message = ApplicationMessage.of(record);
-            boolean unused = batch.add(message); // If it does not fit, it is read again at delivery time.
-            readResult.add(
-                    MqttDelivery.ofShared(message, context.topicIds().of(message), options, new HeldLease(handle)));
-            bytes += lease.length();
-            return LeasedMessageSink.Result.TAKEN;
-        };
-    }
-
-    @Override
-    public long bytes() {
-        return bytes;
-    }
-
-    @Override
-    public boolean isAbandoned() {
-        return isEnded;
-    }
-
-    @Override
-    public void discard() {
-        readResult = new ArrayList<>();
-        bytes = 0;
-        batch.release();
-    }
-
-    @Override
-    public void onSuccess(ReceiveOutcome end) {
+    public void onSuccess(Received received) {
+        onReceiveEnded();
         isReceiving = false;
-        List<MqttDelivery> received = readResult;
-        readResult = new ArrayList<>();
-        heldCount += received.size();
-        batch.messages().forEach(context.cache()::put);
-        batch.release();
-        long nowMs = mqttContext.nowMs();
-        received.forEach(mqttDelivery -> mqttSession.deliver(mqttDelivery, nowMs));
+        heldCount += received.deliveries().size();
+        long nowMs = pubSub.nowMs();
+        for (Delivery leased : received.deliveries()) {
+            MessageRecord record = leased.view();
+            ApplicationMessage message = ApplicationMessage.at(
+                    record, MessageLocation.of(leased.lease().shard(), record.position()));
+            context.cache().put(message);
+            mqttSession.deliver(
+                    MqttDelivery.ofShared(
+                            message, context.topicIds().of(message), options, new HeldLease(leased.lease())),
+                    nowMs);
+        }
         mqttSession.pump();
         receive();
     }
 
-    private final class HeldLease implements MqttDelivery.Lease {
-        private final LeaseHandle handle;
+    /** Retries, because the topic may be created later. */
+    @Override
+    public void onRejected(RejectedException rejection) {
+        onReceiveEnded();
+        receiveLater();
+    }
 
-        HeldLease(LeaseHandle handle) {
-            this.handle = handle;
+    @Override
+    public void onUnknown(String detail) {
+        onReceiveEnded();
+        receiveLater();
+    }
+
+    /** Leaves the group, on unsubscribe or disconnect. */
+    void end() {
+        if (!isEnded) {
+            isEnded = true;
+            cancelReceive();
+            caller.close();
+            pubSub.presence().removeConsumer(shared.group(), mqttSession.clientId());
+        }
+    }
+
+    /** A lease is renewed until it is settled, so a settlement that may not have arrived is repeated. */
+    private final class HeldLease implements MqttDelivery.SharedLease, Callback<ChangedLease> {
+        private final Lease lease;
+        private Settlement settlement = Settlement.ACKNOWLEDGED;
+
+        HeldLease(Lease lease) {
+            this.lease = lease;
         }
 
         @Override
@@ -214,60 +207,40 @@ final class SharedSubscriptionMember implements ReceiveCollector {
         }
 
         @Override
-        public void settle(boolean isDone) {
-            if (isDone) {
-                bridge.onAcknowledged(handle.queue().topic());
-            }
-            SharedSubscriptionMember.this.settle(handle, isDone ? Settlement.ACKNOWLEDGED : new Settlement.Released(0));
+        public void settle(boolean isAcknowledged) {
+            end(isAcknowledged ? Settlement.ACKNOWLEDGED : new Settlement.Released(0));
         }
 
         @Override
         public void fail() {
-            SharedSubscriptionMember.this.settle(handle, new Settlement.Retried(RETRY_MS, 0));
+            end(new Settlement.Retried(RETRY_MS, 0));
         }
-    }
 
-    private void settle(LeaseHandle lease, Settlement settlement) {
-        heldCount--;
-        mqttContext
-                .receiving()
-                .settlements()
-                .settle(mqttContext.internalClient(), lease, settlement, new SettleCallback());
-        receive();
-    }
+        private void end(Settlement outcome) {
+            heldCount--;
+            settlement = outcome;
+            send();
+            receive();
+        }
 
-    /** Ignores failures: the message is then redelivered. */
-    private static final class SettleCallback implements Callback<ChangedLease> {
+        private void send() {
+            context.messaging().settle(pubSub.caller(), lease, settlement, this);
+        }
+
         @Override
         public void onSuccess(ChangedLease result) {}
 
         @Override
-        public void onRejected(RejectedException rejection) {}
+        public void onRejected(RejectedException rejection) {
+            switch (rejection.errorCode().kind()) {
+                case BUSY, READ_ONLY, UNAVAILABLE -> pubSub.later(RETRY_MS, this::send);
+                default -> {} // The lease has ended with its topic or group.
+            }
+        }
 
         @Override
-        public void onUnknown(String detail) {}
-    }
-
-    /** Retries, because the topic may be created later. */
-    @Override
-    public void onRejected(RejectedException rejection) {
-        discard();
-        if (rejection.errorCode() != ErrorCode.STOPPED) {
-            receiveLater();
-        }
-    }
-
-    @Override
-    public void onUnknown(String detail) {
-        onRejected(RejectedException.busy());
-    }
-
-    /** Leaves the group, on unsubscribe or disconnect. */
-    void end() {
-        if (!isEnded) {
-            isEnded = true;
-            mqttContext.broker().membership().pollers().remove(shared.group(), mqttSession.clientId());
-            bridge.leave();
+        public void onUnknown(String detail) {
+            pubSub.later(RETRY_MS, this::send);
         }
     }
 }

@@ -1,7 +1,7 @@
 package io.ternmq.mqtt.session;
 
 import io.ternmq.mqtt.topic.SharedFilter;
-import io.ternmq.mqtt.topic.TopicFilter;
+import io.ternmq.protocol.mqtt.TopicFilter;
 
 /** One subscription of a session. Compared by identity in the filter tree. */
 final class Subscriber {

@@ -1,13 +1,12 @@
 package io.ternmq.mqtt.session;
 
 import io.ternmq.broker.request.Callback;
-import io.ternmq.broker.send.AtomicBatch;
-import io.ternmq.mqtt.context.MqttContext;
 import io.ternmq.mqtt.memory.DeliveryMemory;
 import io.ternmq.mqtt.message.ApplicationMessage;
-import io.ternmq.mqtt.tail.TailListener;
-import io.ternmq.mqtt.tail.TailSource;
-import io.ternmq.shard.command.EncodedMessage;
+import io.ternmq.node.pubsub.AtomicBatch;
+import io.ternmq.node.pubsub.PubSub;
+import io.ternmq.node.pubsub.TailListener;
+import io.ternmq.node.pubsub.TailSource;
 import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.memory.MemoryUse;
 import java.util.ArrayList;
@@ -17,13 +16,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.LongSupplier;
 
 /**
  * Routes messages to matching sessions. QoS 0 messages and those for non-persistent sessions are delivered directly;
  * the others are first appended as references to the session queues. References are stored atomically with the read
  * position, so a crash does not queue a message twice.
  */
-final class SubscriptionRouter implements TailListener {
+final class SubscriptionRouter implements TailListener<ApplicationMessage> {
     /** After routing this many bytes of deliveries and payloads, the router yields to client I/O. */
     private static final long TURN_BYTES_MAX = 1024 * 1024;
 
@@ -35,13 +35,13 @@ final class SubscriptionRouter implements TailListener {
     private static final long BATCH_BYTES_MAX = 4 * 1024 * 1024;
     private static final long RETRY_MS = 500;
 
-    private final MqttContext mqttContext;
+    private final PubSub pubSub;
     private final SessionContext context;
     private final Subscriptions subscriptions;
     private long referenceBytes;
 
     SubscriptionRouter(SessionContext context, Subscriptions subscriptions) {
-        this.mqttContext = context.mqttContext();
+        this.pubSub = context.pubSub();
         this.context = context;
         this.subscriptions = subscriptions;
     }
@@ -83,14 +83,12 @@ final class SubscriptionRouter implements TailListener {
     private void route(TailSource from, List<ApplicationMessage> messages, int[] topicIds, int begin, Runnable next) {
         if (context.memory().isTight()
                 || (referenceBytes > 0 && !context.account().hasCapacity(MemoryUse.DELIVERIES, REFERENCES_BYTES_MAX))) {
-            mqttContext
-                    .internalClient()
-                    .later(DeliveryMemory.RETRY_MS, () -> route(from, messages, topicIds, begin, next));
+            pubSub.later(DeliveryMemory.RETRY_MS, () -> route(from, messages, topicIds, begin, next));
             return;
         }
         List<QueuedReference> references = new ArrayList<>();
         Set<MqttSession> touched = new LinkedHashSet<>();
-        long nowMs = mqttContext.nowMs();
+        long nowMs = pubSub.nowMs();
         long bytes = 0;
         long newReferenceBytes = 0;
         int at = begin;
@@ -117,9 +115,8 @@ final class SubscriptionRouter implements TailListener {
         }
         touched.forEach(MqttSession::pump);
         int end = at;
-        Runnable continuation = end == messages.size()
-                ? next
-                : () -> mqttContext.internalClient().later(0, () -> route(from, messages, topicIds, end, next));
+        Runnable continuation =
+                end == messages.size() ? next : () -> pubSub.later(0, () -> route(from, messages, topicIds, end, next));
         if (references.isEmpty()) {
             continuation.run();
         } else {
@@ -168,28 +165,25 @@ final class SubscriptionRouter implements TailListener {
      * the last one. A crash in between queues that message twice for some sessions but loses nothing.
      */
     private void store(TailSource from, ApplicationMessage last, List<QueuedReference> all, int begin, Runnable next) {
-        AtomicBatch atomicBatch = mqttContext.sending().newBatch();
-        List<EncodedMessage> stored = new ArrayList<>();
+        AtomicBatch atomicBatch = pubSub.state().newBatch();
+        List<LongSupplier> stored = new ArrayList<>();
         while (begin + stored.size() < all.size() && atomicBatch.bytes() < BATCH_BYTES_MAX) {
             QueuedReference reference = all.get(begin + stored.size());
-            stored.add(atomicBatch.add(
-                    Objects.requireNonNull(reference.session.queue()).topic(),
-                    reference.delivery.encode(),
-                    "",
-                    Map.of()));
+            stored.add(atomicBatch.enqueue(
+                    Objects.requireNonNull(reference.session.queue()).topic(), reference.delivery.encode()));
         }
         int end = begin + stored.size();
         List<QueuedReference> references = all.subList(begin, end);
         if (end == all.size()) {
             from.checkpointAfter(last, atomicBatch);
         }
-        mqttContext.sending().store(mqttContext.internalClient(), atomicBatch, new Callback<>() {
+        pubSub.state().store(atomicBatch, new Callback<>() {
             @Override
             public void onSuccess(AtomicBatch committed) {
                 Set<MqttSession> touched = new LinkedHashSet<>();
                 for (int i = 0; i < references.size(); i++) {
                     QueuedReference reference = references.get(i);
-                    long offset = stored.get(i).queueOffset();
+                    long offset = stored.get(i).getAsLong();
                     if (offset >= 0) { // Otherwise the session ended in the meantime.
                         reference.session.stored(reference.delivery.at(offset));
                         touched.add(reference.session);
@@ -206,7 +200,7 @@ final class SubscriptionRouter implements TailListener {
 
             @Override
             public void onRejected(RejectedException rejection) {
-                mqttContext.internalClient().later(RETRY_MS, () -> store(from, last, all, begin, next));
+                pubSub.later(RETRY_MS, () -> store(from, last, all, begin, next));
             }
 
             @Override

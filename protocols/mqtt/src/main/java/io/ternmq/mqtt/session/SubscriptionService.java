@@ -2,13 +2,12 @@ package io.ternmq.mqtt.session;
 
 import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.request.Callback;
-import io.ternmq.broker.send.AtomicBatch;
-import io.ternmq.mqtt.context.MqttContext;
 import io.ternmq.mqtt.topic.SharedFilter;
-import io.ternmq.mqtt.topic.TopicName;
-import io.ternmq.shard.catalog.Catalog;
-import io.ternmq.shard.catalog.Topic;
-import io.ternmq.shard.command.EncodedMessage;
+import io.ternmq.node.pubsub.AtomicBatch;
+import io.ternmq.node.pubsub.PubSub;
+import io.ternmq.node.pubsub.RetainedRef;
+import io.ternmq.node.pubsub.TopicDirectory;
+import io.ternmq.protocol.mqtt.TopicName;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.memory.Charge;
@@ -21,11 +20,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 
 /** Adds subscriptions to sessions, and removes them. Event loop only. */
 public final class SubscriptionService {
     private static final long WAIT_MS = 100;
     private static final int WAITS_MAX = 100;
+    private static final long TAIL_WAIT_MS = 2;
+    private static final int TAIL_WAITS_MAX = 250;
 
     /** The filters of a persistent session are stored as one record. */
     private static final int FILTER_CHARS_PER_SESSION_MAX = 512 * 1024;
@@ -39,12 +42,12 @@ public final class SubscriptionService {
     private static final int OFFSET_HEAP_BYTES = 16;
 
     private final SessionContext context;
-    private final MqttContext mqttContext;
+    private final PubSub pubSub;
     private final MqttSessions mqttSessions;
 
     public SubscriptionService(MqttSessions mqttSessions) {
         this.context = mqttSessions.context();
-        this.mqttContext = context.mqttContext();
+        this.pubSub = context.pubSub();
         this.mqttSessions = mqttSessions;
     }
 
@@ -54,20 +57,33 @@ public final class SubscriptionService {
      * @param callback receives one string per filter: empty if granted, or else the limit that was exceeded
      */
     public void subscribe(MqttSession mqttSession, List<SubscriptionRequest> all, Callback<List<String>> callback) {
-        subscribe(mqttSession, all, callback, WAITS_MAX);
+        awaitTail(
+                mqttSessions.tailers().catchingUp(),
+                TAIL_WAITS_MAX,
+                () -> subscribe(mqttSession, all, callback, WAITS_MAX));
+    }
+
+    /** Keeps messages that were acknowledged before the SUBSCRIBE from reaching it, unless routing lags anyway. */
+    private void awaitTail(BooleanSupplier isCaughtUp, int waitsLeft, Runnable next) {
+        if (waitsLeft == 0 || isCaughtUp.getAsBoolean()) {
+            next.run();
+        } else {
+            pubSub.later(TAIL_WAIT_MS, () -> awaitTail(isCaughtUp, waitsLeft - 1, next));
+        }
     }
 
     private void subscribe(
             MqttSession mqttSession, List<SubscriptionRequest> all, Callback<List<String>> callback, int waitsLeft) {
         if (!mqttSessions.isActive(mqttSession)) {
             callback.onUnknown("the session has ended");
-        } else if (mqttSessions.tailers().isReady() && (waitsLeft == 0 || hasMemoryForRetained(all))) {
+        } else if (mqttSessions.tailers().isReady()
+                && (waitsLeft == 0 || (!pubSub.publisher().isLoading() && hasMemoryForRetained(all)))) {
             new Request(mqttSession, callback).start(all);
         } else if (waitsLeft == 0) {
             callback.onRejected(new RejectedException(
                     ErrorCode.BUSY, "this node has not opened all shards yet; try again in a moment"));
         } else {
-            mqttContext.internalClient().later(WAIT_MS, () -> subscribe(mqttSession, all, callback, waitsLeft - 1));
+            pubSub.later(WAIT_MS, () -> subscribe(mqttSession, all, callback, waitsLeft - 1));
         }
     }
 
@@ -93,7 +109,7 @@ public final class SubscriptionService {
                 mqttSessions.unregister(before);
             }
         }
-        AtomicBatch atomicBatch = mqttContext.sending().newBatch();
+        AtomicBatch atomicBatch = pubSub.state().newBatch();
         mqttSessions.putRow(mqttSession, atomicBatch);
         mqttSessions.store(atomicBatch, callback.after(stored -> callback.onSuccess(existed)));
     }
@@ -111,7 +127,7 @@ public final class SubscriptionService {
         private final List<Subscriber> added = new ArrayList<>();
         private final Map<String, Subscriber> shared = new LinkedHashMap<>();
         private final Queue<Matches> queuedMatches = new ArrayDeque<>();
-        private final AtomicBatch groups = mqttContext.sending().newBatch();
+        private final AtomicBatch groups = pubSub.state().newBatch();
         private long filterChars;
 
         Request(MqttSession mqttSession, Callback<List<String>> callback) {
@@ -197,11 +213,13 @@ public final class SubscriptionService {
 
         private long groupBytes(Subscriber subscriber) {
             SharedFilter filter = SharedFilter.of(subscriber.options().filter());
-            Catalog catalog = mqttContext.broker().catalog();
-            Topic topic = catalog.topic(String.valueOf(filter.filter().brokerTopic()));
-            return catalog.group(filter.group()) != null
+            TopicDirectory topics = pubSub.topics();
+            return topics.hasGroup(filter.group())
                     ? 0
-                    : GROUP_HEAP_BYTES + (long) OFFSET_HEAP_BYTES * (topic == null ? 0 : topic.queueCount());
+                    : GROUP_HEAP_BYTES
+                            + (long) OFFSET_HEAP_BYTES
+                                    * topics.queueCount(
+                                            String.valueOf(filter.filter().brokerTopic()));
         }
 
         /**
@@ -212,9 +230,12 @@ public final class SubscriptionService {
             SharedFilter filter = SharedFilter.of(subscriber.options().filter());
             shared.put(subscriber.options().filter(), subscriber);
             if (!mqttSessions.subscriptions().hasMembers(filter.group())) {
-                AtomicBatch unused = groups.createGroup(filter.group())
-                        .startAtEnd(
-                                filter.group(), String.valueOf(filter.filter().brokerTopic()));
+                mqttSessions
+                        .tailers()
+                        .startGroupAtEnd(
+                                groups,
+                                filter.group(),
+                                String.valueOf(filter.filter().brokerTopic()));
             }
         }
 
@@ -248,7 +269,7 @@ public final class SubscriptionService {
             } else {
                 mqttSession.deliver(
                         MqttDelivery.placeholder(new RetainedMatches(mqttSessions.retained(), topics, options)),
-                        mqttContext.nowMs());
+                        pubSub.nowMs());
             }
         }
 
@@ -257,7 +278,7 @@ public final class SubscriptionService {
                 joinGroups();
                 return;
             }
-            Map<MqttDelivery, EncodedMessage> references = new LinkedHashMap<>();
+            Map<MqttDelivery, LongSupplier> references = new LinkedHashMap<>();
             mqttSessions
                     .tailers()
                     .persistOffsets(
@@ -274,54 +295,44 @@ public final class SubscriptionService {
         /**
          * Looks up the positions again, so that a later batch never queues a retained message that has been replaced.
          */
-        private void addReferences(AtomicBatch atomicBatch, Map<MqttDelivery, EncodedMessage> references) {
+        private void addReferences(AtomicBatch atomicBatch, Map<MqttDelivery, LongSupplier> references) {
             String queue = Objects.requireNonNull(mqttSession.queue()).topic();
             while (references.size() < REFERENCES_PER_BATCH && !queuedMatches.isEmpty()) {
                 Matches match = queuedMatches.element();
-                RetainedIndex.Entry entry = mqttSessions.retained().get(match.topics.next());
+                RetainedRef entry = mqttSessions.retained().get(match.topics.next());
                 if (!match.topics.hasNext()) {
                     queuedMatches.remove();
                 }
                 if (entry != null) {
                     MqttDelivery mqttDelivery = MqttDelivery.ofRetained(entry, match.options);
-                    references.put(mqttDelivery, atomicBatch.add(queue, mqttDelivery.encode(), "", Map.of()));
+                    references.put(mqttDelivery, atomicBatch.enqueue(queue, mqttDelivery.encode()));
                 }
             }
         }
 
-        private void onReferencesStored(Map<MqttDelivery, EncodedMessage> references) {
+        private void onReferencesStored(Map<MqttDelivery, LongSupplier> references) {
             references.forEach((mqttDelivery, reference) -> {
-                if (reference.queueOffset() >= 0) {
-                    mqttSession.stored(mqttDelivery.at(reference.queueOffset()));
+                if (reference.getAsLong() >= 0) {
+                    mqttSession.stored(mqttDelivery.at(reference.getAsLong()));
                 }
             });
             if (queuedMatches.isEmpty()) {
                 joinGroups();
                 return;
             }
-            AtomicBatch atomicBatch = mqttContext.sending().newBatch();
-            Map<MqttDelivery, EncodedMessage> nextReferences = new LinkedHashMap<>();
+            AtomicBatch atomicBatch = pubSub.state().newBatch();
+            Map<MqttDelivery, LongSupplier> nextReferences = new LinkedHashMap<>();
             addReferences(atomicBatch, nextReferences);
             mqttSessions.store(atomicBatch, after(stored -> onReferencesStored(nextReferences)));
         }
 
         private void joinGroups() {
-            int[] pending = {1};
-            Runnable joined = () -> {
-                if (--pending[0] == 0) {
-                    onSuccess(groups);
-                }
-            };
             for (Subscriber subscriber : shared.values()) {
                 if (mqttSession.subscribers().get(subscriber.options().filter()) == subscriber) {
                     mqttSession.joinShared(subscriber);
-                    pending[0]++;
-                    context.bridges()
-                            .of(SharedFilter.of(subscriber.options().filter()))
-                            .whenTailing(joined);
                 }
             }
-            joined.run();
+            onSuccess(groups);
         }
 
         @Override

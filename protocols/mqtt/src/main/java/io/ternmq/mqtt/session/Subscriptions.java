@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 final class Subscriptions {
     private static final int SUBSCRIPTION_BYTES = 200;
 
-    /** The heap estimate of a shared subscription's group member and cross-shard bridge. */
+    /** The heap estimate of a shared subscription's group member and its waiting receive. */
     private static final int SHARED_BYTES = 1_500;
 
     /** The heap estimate of the entries that count the filters of one first level. */

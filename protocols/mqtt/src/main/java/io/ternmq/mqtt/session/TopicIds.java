@@ -1,25 +1,16 @@
 package io.ternmq.mqtt.session;
 
 import io.ternmq.mqtt.message.ApplicationMessage;
-import io.ternmq.mqtt.message.MessageLocation;
-import io.ternmq.shard.catalog.Catalog;
-import io.ternmq.shard.catalog.Topic;
+import io.ternmq.node.pubsub.MessageLocation;
+import io.ternmq.node.pubsub.RetainedRef;
+import io.ternmq.node.pubsub.TopicDirectory;
 
-/**
- * Distinguishes a topic from a deleted one with the same name. A topic's id is the number of its first queue in the
- * metadata shard; these numbers increase and are never reused. Deliveries and retained messages carry their topic's
- * id.
- */
+/** Detects messages of deleted topics. Deliveries and retained messages carry their {@linkplain TopicDirectory topic's id}. */
 final class TopicIds {
-    /** Stored by a version without topic ids. */
-    static final int LEGACY = -2;
-
-    private static final int DELETED = -1;
-
     /** The topic exists only in another shard, so its deletion cannot be seen here. */
     private static final int UNTRACKED = Integer.MAX_VALUE;
 
-    private final Catalog catalog;
+    private final TopicDirectory topics;
     private final int legacyMax;
 
     /**
@@ -27,35 +18,24 @@ final class TopicIds {
      *
      * @param legacyMax the highest id that data without an id can belong to
      */
-    TopicIds(Catalog catalog, int legacyMax) {
-        this.catalog = catalog;
+    TopicIds(TopicDirectory topics, int legacyMax) {
+        this.topics = topics;
         this.legacyMax = legacyMax;
-    }
-
-    static int of(Topic topic) {
-        return topic.queueNo(0);
-    }
-
-    static int max(Catalog catalog) {
-        return catalog.topics().stream().mapToInt(TopicIds::of).max().orElse(DELETED);
     }
 
     /** Returns the topic id for a message that has just been read. */
     int of(ApplicationMessage message) {
-        Topic topic = catalog.topic(message.brokerTopic());
-        if (topic != null) {
-            return of(topic);
-        }
-        return MessageLocation.shard(message.location()) == 0 ? DELETED : UNTRACKED;
+        int id = topics.id(message.brokerTopic());
+        return id == TopicDirectory.NO_ID && MessageLocation.shard(message.location()) > 0 ? UNTRACKED : id;
     }
 
     /** Returns whether the message's topic was deleted, even if its name has been reused. */
     boolean isDeleted(String topicName, int id, long location) {
-        Topic topic = catalog.topic(topicName);
-        if (topic == null) {
-            return id != UNTRACKED && (id != LEGACY || MessageLocation.shard(location) == 0);
+        int current = topics.id(topicName);
+        if (current == TopicDirectory.NO_ID) {
+            return id != UNTRACKED && (id != RetainedRef.LEGACY_ID || MessageLocation.shard(location) == 0);
         }
         // A peer shard's topic can reach the metadata shard after the upgrade without having been deleted.
-        return id == LEGACY ? MessageLocation.shard(location) == 0 && of(topic) > legacyMax : of(topic) > id;
+        return id == RetainedRef.LEGACY_ID ? MessageLocation.shard(location) == 0 && current > legacyMax : current > id;
     }
 }

@@ -1,5 +1,6 @@
 package io.ternmq.mqtt.topic;
 
+import io.ternmq.protocol.mqtt.TopicFilter;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;

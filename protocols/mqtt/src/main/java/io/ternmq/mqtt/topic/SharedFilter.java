@@ -1,5 +1,7 @@
 package io.ternmq.mqtt.topic;
 
+import io.ternmq.protocol.mqtt.TopicFilter;
+import io.ternmq.protocol.mqtt.TopicName;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 

@@ -1,4 +1,4 @@
-/** MQTT topic names and filters: their mapping to broker topics, and subscription matching. */
+/** Shared subscription filters, and the tree that matches a topic name against many filters. */
 @NullMarked
 package io.ternmq.mqtt.topic;
 

@@ -2,6 +2,7 @@ package io.ternmq.mqtt.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.node.pubsub.RetainedRef;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 
@@ -12,7 +13,7 @@ class MqttDeliveryTest {
         byte[] stored =
                 ByteBuffer.allocate(13).putLong(4_096).put((byte) 6).putInt(9).array();
 
-        assertFields(MqttDelivery.decode(stored, 0), TopicIds.LEGACY);
+        assertFields(MqttDelivery.decode(stored, 0), RetainedRef.LEGACY_ID);
     }
 
     @Test

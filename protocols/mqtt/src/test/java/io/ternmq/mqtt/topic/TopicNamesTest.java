@@ -2,6 +2,8 @@ package io.ternmq.mqtt.topic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.protocol.mqtt.TopicFilter;
+import io.ternmq.protocol.mqtt.TopicName;
 import io.ternmq.shard.catalog.Names;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,0 +1,230 @@
+package io.ternmq.node.pubsub;
+
+import io.ternmq.log.CommandLimits;
+import io.ternmq.protocol.message.HostAddress;
+import io.ternmq.protocol.message.MessageFields;
+import io.ternmq.protocol.message.MessageProperties;
+import io.ternmq.protocol.message.MessageRecordEncoder;
+import io.ternmq.shard.catalog.GroupConfig;
+import io.ternmq.shard.catalog.SettingKey;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.catalog.TopicConfig;
+import io.ternmq.shard.command.AppendRule;
+import io.ternmq.shard.command.Command;
+import io.ternmq.shard.command.Decision;
+import io.ternmq.shard.command.EncodedMessage;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.record.CommittedOffset;
+import io.ternmq.shard.record.OffsetsCommitted;
+import io.ternmq.shard.state.Progress;
+import io.ternmq.shard.state.Settings;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Changes to one shard that are stored atomically. Single use; do not modify it after submitting it. It is not checked
+ * against the memory budget: the adapter does that before adding to it.
+ */
+public final class AtomicBatch {
+    private static final long RECORD_BYTES = 256;
+
+    private final HostAddress host;
+    private final List<Consumer<Decision>> changes = new ArrayList<>();
+    private @Nullable Consumer<Decision> precondition;
+    private @Nullable MessageRecordEncoder encoder;
+    private long bytes;
+    private boolean hasMessages;
+
+    /** Chooses a group's first offset in a queue. */
+    @FunctionalInterface
+    interface StartOffset {
+        long in(Decision decision, int queueNo);
+    }
+
+    /** @param host the server's address, written into message records */
+    AtomicBatch(HostAddress host) {
+        this.host = host;
+    }
+
+    public boolean isEmpty() {
+        return changes.isEmpty();
+    }
+
+    /** Returns the approximate size in the log. */
+    public long bytes() {
+        return bytes;
+    }
+
+    public void put(String name, String value) {
+        SettingKey key = StateStore.key(name);
+        change(RECORD_BYTES + name.length() + 2L * value.length(), decision -> {
+            Settings settings = decision.state().settings();
+            String problem = settings.problem(key, value);
+            if (problem != null) {
+                throw new RejectedException(ErrorCode.BUSY, problem);
+            }
+            settings.decidePut(key, value).ifPresent(decision::append);
+        });
+    }
+
+    /** Removes a row, if it exists. */
+    public void remove(String name) {
+        SettingKey key = StateStore.key(name);
+        change(
+                RECORD_BYTES + name.length(),
+                decision -> decision.state().settings().decideDelete(key).ifPresent(decision::append));
+    }
+
+    /** Creates a queue, which is an internal topic, unless it exists. */
+    public void createQueue(String name) {
+        createTopic(TopicConfig.of(name, 1));
+    }
+
+    /** Deletes a queue and its entries, if it exists. */
+    public void deleteQueue(String name) {
+        change(RECORD_BYTES, decision -> {
+            decision.state().topics().decideDelete(name).ifPresent(decision::append);
+            decision.progress().discardTopic(name);
+        });
+    }
+
+    /** Appends an entry. Once the batch is stored, the result has its offset; negative if the queue did not exist. */
+    public LongSupplier enqueue(String queue, byte[] entry) {
+        return append(queue, entry, Map.of())::queueOffset;
+    }
+
+    void createTopic(TopicConfig config) {
+        change(RECORD_BYTES + config.name().length(), decision -> {
+            if (decision.state().topics().get(config.name()) == null) {
+                decision.state().topics().decidePut(config).ifPresent(decision::append);
+            }
+        });
+    }
+
+    /** Creates a group unless it exists, and starts it in each queue of the topic where it has no offset. */
+    void startGroup(String group, String topicName, StartOffset start) {
+        change(2 * RECORD_BYTES + group.length(), decision -> {
+            if (decision.state().groups().get(group) == null) {
+                decision.state().groups().decidePut(GroupConfig.of(group)).ifPresent(decision::append);
+            }
+            Topic topic = decision.state().topics().get(topicName);
+            List<CommittedOffset> starts = new ArrayList<>();
+            for (int queueId = 0; topic != null && queueId < topic.queueCount(); queueId++) {
+                if (decision.progress().get(group, topicName, queueId) == Progress.NONE) {
+                    starts.add(
+                            new CommittedOffset(group, topicName, queueId, start.in(decision, topic.queueNo(queueId))));
+                }
+            }
+            OffsetsCommitted.inParts(starts).forEach(decision::append);
+        });
+    }
+
+    /**
+     * Sets a value that is known only when the batch is stored, such as the position of a message added earlier.
+     *
+     * @param value called on the shard thread; not called if the topic does not exist
+     */
+    void putComputed(String name, String topicName, Function<Topic, String> value) {
+        change(RECORD_BYTES + name.length(), decision -> {
+            Topic topic = decision.state().topics().get(topicName);
+            if (topic != null) {
+                decision.state()
+                        .settings()
+                        .decidePut(StateStore.key(name), value.apply(topic))
+                        .ifPresent(decision::append);
+            }
+        });
+    }
+
+    /** Adds the changes of another batch, which are applied only if the row's value then passes the test. */
+    void ifValue(String name, Predicate<@Nullable String> test, AtomicBatch conditional) {
+        hasMessages |= conditional.hasMessages;
+        change(conditional.bytes, decision -> {
+            if (test.test(decision.state().settings().get(StateStore.key(name)))) {
+                conditional.decide(decision);
+            }
+        });
+    }
+
+    /** Sets a check that runs before anything is stored, and rejects by throwing. */
+    void require(Consumer<Decision> check) {
+        precondition = check;
+    }
+
+    /** Sets group offsets. Unlike ordinary commits, these are never lost. Offsets of deleted topics are skipped. */
+    void setOffsets(List<CommittedOffset> offsets) {
+        change(RECORD_BYTES * offsets.size(), decision -> {
+            List<CommittedOffset> known = offsets.stream()
+                    .filter(offset -> decision.state().topics().get(offset.topic()) != null)
+                    .toList();
+            known.forEach(decision.progress()::discard);
+            OffsetsCommitted.inParts(known).forEach(decision::append);
+        });
+    }
+
+    /** Appends a message to the first queue of an internal topic, unless the topic has been deleted. */
+    EncodedMessage append(String topic, byte[] body, Map<String, String> properties) {
+        if (encoder == null) {
+            encoder = new MessageRecordEncoder();
+        }
+        MessageFields fields = new MessageFields()
+                .topic(topic.getBytes(StandardCharsets.UTF_8))
+                .bornHost(host)
+                .storeHost(host)
+                .body(new UnsafeBuffer(body), 0, body.length)
+                .properties(MessageProperties.format(properties));
+        UnsafeBuffer record = new UnsafeBuffer(new byte[encoder.encodedLength(fields)]);
+        int length = encoder.encode(fields, record, 0);
+        EncodedMessage message = new EncodedMessage(record, 0, length, 0);
+        hasMessages = true;
+        change(CommandLimits.messageBytes(length, 1), decision -> {
+            Topic known = decision.state().topics().get(topic);
+            if (known != null) {
+                decision.append(message, known.queueNo(0));
+            }
+        });
+        return message;
+    }
+
+    private void change(long length, Consumer<Decision> change) {
+        bytes += length;
+        changes.add(change);
+    }
+
+    /** Applies all changes. Shard thread only. */
+    void decide(Decision decision) {
+        changes.forEach(change -> change.accept(decision));
+    }
+
+    /** Rejects the command if the batch cannot be stored now. A batch with messages may not use the disk reserve. */
+    boolean admits(Command command, Decision decision) {
+        if (precondition != null) {
+            precondition.accept(decision);
+        }
+        return hasMessages ? decision.admitsWrite(command, bytes) : decision.admitsRecords(command, bytes);
+    }
+
+    /** Returns the rule that stores this batch together with a message. */
+    AppendRule asRule() {
+        return new AppendRule() {
+            @Override
+            public boolean admits(Command command, Decision decision) {
+                return AtomicBatch.this.admits(command, decision);
+            }
+
+            @Override
+            public void appended(EncodedMessage message, Decision decision) {
+                decide(decision);
+            }
+        };
+    }
+}

@@ -1,0 +1,109 @@
+package io.ternmq.node.pubsub;
+
+import io.ternmq.broker.core.RateLimitedLog;
+import io.ternmq.broker.request.Callback;
+import io.ternmq.node.Cancellable;
+import io.ternmq.node.ShardHandle;
+import io.ternmq.shard.command.Decision;
+import io.ternmq.shard.command.RejectedException;
+import java.util.BitSet;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.IntToLongFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Starts the groups of shared subscriptions at the end of every shard. The start in another shard is first stored in
+ * the metadata shard, as the row {@code shared/SHARD/GROUP} with a log position, and then turned into offsets there;
+ * so subscribing does not depend on that shard's leader. Earlier releases kept a group's progress in the same rows.
+ */
+public final class GroupStarts {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupStarts.class);
+    private static final String PREFIX = "shared/";
+    private static final long RETRY_MS = 1_000;
+
+    private final PubSubContext context;
+    private final StateStore store;
+
+    private final int shardCount;
+    private final RateLimitedLog warnings;
+
+    /** The keys of the rows that are being turned into offsets. */
+    private final Set<String> starting = new HashSet<>();
+
+    GroupStarts(PubSubContext context, StateStore store) {
+        this.context = context;
+        this.store = store;
+
+        this.shardCount = context.shard().node().router().count();
+        this.warnings = new RateLimitedLog(LOG, context::nowMs);
+        AtomicBatch orphans = store.newBatch();
+        store.forEach(PREFIX, (key, position) -> {
+            if (context.catalog().group(key.substring(key.indexOf('/') + 1)) == null) {
+                orphans.remove(PREFIX + key);
+            }
+        });
+        store.store(orphans, new LoggingCallback<>("the cleanup of deleted groups"));
+    }
+
+    private static String key(int shard, String group) {
+        return PREFIX + shard + "/" + group;
+    }
+
+    /** @param endPosition returns the end of another shard's log */
+    void startAtEnd(AtomicBatch batch, String group, String topic, IntToLongFunction endPosition) {
+        boolean isNew = context.catalog().group(group) == null;
+        batch.startGroup(group, topic, Decision::nextOffset);
+        for (int shard = 1; shard < shardCount; shard++) {
+            if (isNew || store.get(key(shard, group)) == null) {
+                batch.put(key(shard, group), Long.toString(endPosition.applyAsLong(shard)));
+            }
+        }
+    }
+
+    /** Returns the shards from which the group must not receive yet, and starts it there. */
+    public BitSet pendingShards(String group, String topic) {
+        BitSet pending = new BitSet();
+        for (int shard = 1; shard < shardCount; shard++) {
+            String key = key(shard, group);
+            String position = store.get(key);
+            if (position != null) {
+                pending.set(shard);
+                if (starting.add(key)) {
+                    start(shard, key, new StartGroup(group, topic, Long.parseLong(position)));
+                }
+            }
+        }
+        return pending;
+    }
+
+    private void start(int number, String key, StartGroup request) {
+        ShardHandle shard = context.shard().node().router().shard(number);
+        Callback<AtomicBatch> removed = new Callback<>() {
+            @Override
+            public void onSuccess(AtomicBatch stored) {
+                starting.remove(key);
+            }
+
+            @Override
+            public void onRejected(RejectedException rejection) {
+                onUnknown(rejection.detail());
+            }
+
+            @Override
+            public void onUnknown(String detail) {
+                warnings.warn(
+                        "start",
+                        "The group '" + request.group() + "' cannot receive from " + shard.brokerName() + " yet: "
+                                + detail);
+                context.later(RETRY_MS, () -> starting.remove(key));
+            }
+        };
+        Cancellable unused = shard.call(context, request, removed.after(started -> {
+            AtomicBatch batch = store.newBatch();
+            batch.remove(key);
+            store.store(batch, removed);
+        }));
+    }
+}

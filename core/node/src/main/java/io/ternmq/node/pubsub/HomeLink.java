@@ -1,0 +1,313 @@
+package io.ternmq.node.pubsub;
+
+import io.ternmq.broker.core.PeerShardReader;
+import io.ternmq.broker.core.RateLimitedLog;
+import io.ternmq.broker.request.Callback;
+import io.ternmq.node.Cancellable;
+import io.ternmq.node.ShardHandle;
+import io.ternmq.node.ShardRequest;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The ordered stream of writes to a shard other than the metadata shard.
+ *
+ * <p>Before the first write, after a leader change there, and after any unknown outcome, the link is opened: it stores
+ * a new epoch in the metadata shard, which only that shard's leader can do, fences earlier epochs with it, and loads
+ * the shard's rows. While it is open, the sessions therefore know exactly which receipts and retained messages the
+ * shard has. Meanwhile writes are held; their publishers have charged them to the memory budget.
+ */
+final class HomeLink {
+    private static final Logger LOG = LoggerFactory.getLogger(HomeLink.class);
+
+    /** The row of the link's latest epoch. Without it, the shard has never been written to. */
+    private static final String EPOCH_PREFIX = "epoch/";
+
+    private static final int ATTEMPTS_MAX = 50;
+    private static final long FENCED_RETRY_MS = 100;
+    private static final long FAILED_RETRY_MS = 1_000;
+
+    private final PubSubContext context;
+    private final StateStore store;
+    private final ShardHandle shard;
+    private final RateLimitedLog warnings;
+    private final Deque<Write> held = new ArrayDeque<>();
+    private final List<Write> fenced = new ArrayList<>();
+
+    /** The publishers that had a write with an unknown outcome, which their later writes must not overtake. */
+    private final Set<String> interrupted = new HashSet<>();
+
+    private Publisher.RowListener listener = (number, rows) -> {};
+    private Runnable onAcknowledged = () -> {};
+    private State state = State.UNUSED;
+    private long epoch;
+    private long sentCount;
+    private long completedCount;
+    private long epochFirstCount;
+    private long lastRetainingCount;
+    private long acknowledgedTo = PeerShardReader.NOT_OPEN;
+    private long awaitedCount;
+    private @Nullable Runnable awaiting;
+
+    private enum State {
+        /** The shard has no rows. The first write opens the link. */
+        UNUSED,
+        OPENING,
+        OPEN,
+        /** The epoch has ended. The link is opened again once its writes have completed. */
+        DRAINING,
+        /** Opening failed, and is repeated after a delay or by the next write. */
+        FAILED
+    }
+
+    HomeLink(PubSubContext context, StateStore store, ShardHandle shard) {
+        this.context = context;
+        this.store = store;
+        this.shard = shard;
+        this.warnings = new RateLimitedLog(LOG, context::nowMs);
+    }
+
+    /** Reports the rows of this node's replica, which serve until the leader's have been loaded. */
+    void start(Publisher.RowListener rowListener) {
+        listener = rowListener;
+        String stored = store.get(EPOCH_PREFIX + shard.number());
+        if (stored != null) {
+            epoch = Long.parseLong(stored);
+            listener.onRows(shard.number(), StateStore.rows(shard.catalog(), RetainedRef.PREFIX));
+            open();
+        }
+    }
+
+    ShardHandle shard() {
+        return shard;
+    }
+
+    /** Returns whether the listener knows all rows of the shard, except those of writes in flight. */
+    boolean isLoaded() {
+        return state == State.UNUSED || state == State.OPEN;
+    }
+
+    boolean isLoading() {
+        return state == State.OPENING || state == State.DRAINING;
+    }
+
+    /** Returns a position that is past every message acknowledged through this link. */
+    long acknowledgedTo() {
+        return acknowledgedTo;
+    }
+
+    void onAcknowledged(Runnable step) {
+        onAcknowledged = step;
+    }
+
+    /** Runs the step once the retained messages that are in flight now have been reported. One step at a time. */
+    void afterRetained(Runnable step) {
+        if (completedCount >= lastRetainingCount) {
+            step.run();
+        } else {
+            awaitedCount = lastRetainingCount;
+            awaiting = step;
+        }
+    }
+
+    /**
+     * Writes a change after all earlier ones.
+     *
+     * @param publisher the client id, or an empty string for the server's own changes
+     * @param isNeeded asked just before each attempt, when all rows are known; if not, the write succeeds unsent
+     */
+    void write(
+            String publisher, HomeChange change, BooleanSupplier isNeeded, Callback<HomeChange.HomeResult> callback) {
+        held.add(new Write(publisher, change, isNeeded, callback));
+        if (state == State.UNUSED || state == State.FAILED) {
+            open();
+        } else {
+            sendHeld();
+        }
+    }
+
+    private void sendHeld() {
+        while (state == State.OPEN && !held.isEmpty()) {
+            held.remove().send();
+        }
+    }
+
+    private void open() {
+        state = State.OPENING;
+        epoch++;
+        AtomicBatch batch = store.newBatch();
+        batch.put(EPOCH_PREFIX + shard.number(), Long.toString(epoch));
+        Opening opening = new Opening();
+        store.store(batch, opening.after(stored -> call(new OpenHome(epoch), opening.after(opening::onFenced))));
+    }
+
+    private <R> void call(ShardRequest<R> request, Callback<R> callback) {
+        Cancellable unused = shard.call(context, request, callback);
+    }
+
+    private final class Opening implements Callback<ReadHomeRows.RowPage> {
+        private final Map<String, String> rows = new HashMap<>();
+
+        void onFenced(Long current) {
+            if (current > epoch) { // The metadata shard has lost its tail in a forced recovery.
+                epoch = current;
+                open();
+            } else {
+                call(new ReadHomeRows(""), this);
+            }
+        }
+
+        @Override
+        public void onSuccess(ReadHomeRows.RowPage page) {
+            if (page.rows().isEmpty()) {
+                listener.onRows(shard.number(), rows);
+                epochFirstCount = sentCount;
+                state = State.OPEN;
+                sendHeld();
+            } else {
+                rows.putAll(page.rows());
+                call(new ReadHomeRows(page.lastKey()), this);
+            }
+        }
+
+        @Override
+        public void onRejected(RejectedException rejection) {
+            onUnknown(rejection.detail());
+        }
+
+        /** A held write may repeat one that is stored, so it cannot be rejected as having had no effect. */
+        @Override
+        public void onUnknown(String detail) {
+            if (context.isOpen()) {
+                warnings.warn("open", "MQTT clients cannot publish to " + shard.brokerName() + " for now: " + detail);
+            }
+            state = State.FAILED;
+            List<Write> failed = List.copyOf(held);
+            held.clear();
+            failed.forEach(write -> write.callback.onUnknown(detail));
+            long failedEpoch = epoch;
+            context.later(FAILED_RETRY_MS, () -> {
+                if (state == State.FAILED && epoch == failedEpoch) {
+                    open();
+                }
+            });
+        }
+    }
+
+    private void onCompleted() {
+        completedCount++;
+        Runnable step = awaiting;
+        if (step != null && completedCount >= awaitedCount) {
+            awaiting = null;
+            step.run();
+        }
+        if (state == State.DRAINING && completedCount == sentCount) {
+            reopen();
+        }
+    }
+
+    private void reopen() {
+        state = State.OPENING;
+        fenced.sort(Comparator.comparingLong(write -> write.number));
+        boolean isRepeated = !fenced.isEmpty() && fenced.get(0).attempts > 1;
+        List<Write> waiting = new ArrayList<>(fenced);
+        waiting.addAll(held);
+        fenced.clear();
+        held.clear();
+        List<Write> failed = new ArrayList<>();
+        for (Write write : waiting) {
+            if (write.attempts >= ATTEMPTS_MAX) {
+                interrupted.add(write.publisher);
+            }
+            (interrupted.contains(write.publisher) ? failed : held).add(write);
+        }
+        interrupted.clear();
+        failed.forEach(write -> write.callback.onUnknown("the writes to " + shard.brokerName() + " were interrupted"));
+        context.later(isRepeated ? FENCED_RETRY_MS : 0, this::open);
+    }
+
+    private final class Write implements Callback<HomeChange.HomeResult> {
+        private final String publisher;
+        private final HomeChange change;
+        private final BooleanSupplier isNeeded;
+        private final Callback<HomeChange.HomeResult> callback;
+        private long number;
+        private int attempts;
+
+        Write(String publisher, HomeChange change, BooleanSupplier isNeeded, Callback<HomeChange.HomeResult> callback) {
+            this.publisher = publisher;
+            this.change = change;
+            this.isNeeded = isNeeded;
+            this.callback = callback;
+        }
+
+        void send() {
+            if (!isNeeded.getAsBoolean()) {
+                callback.onSuccess(HomeChange.HomeResult.DONE);
+                return;
+            }
+            attempts++;
+            number = sentCount++;
+            if (change instanceof HomeChange.AppendMessage append
+                    && append.publication().retains()) {
+                lastRetainingCount = sentCount;
+            }
+            call(new WriteHome(epoch, number - epochFirstCount, change), this);
+        }
+
+        @Override
+        public void onSuccess(HomeChange.HomeResult result) {
+            if (result.isFenced()) {
+                state = State.DRAINING;
+                fenced.add(this);
+                onCompleted();
+                return;
+            }
+            if (result.position() >= 0) {
+                acknowledgedTo = Math.max(acknowledgedTo, result.position() + 1);
+            }
+            complete(() -> callback.onSuccess(result));
+            onAcknowledged.run();
+        }
+
+        @Override
+        public void onRejected(RejectedException rejection) {
+            if (rejection.errorCode() == ErrorCode.STOPPED) {
+                interrupt();
+            }
+            complete(() -> callback.onRejected(rejection));
+        }
+
+        @Override
+        public void onUnknown(String detail) {
+            interrupt();
+            complete(() -> callback.onUnknown(detail));
+        }
+
+        private void interrupt() {
+            state = State.DRAINING;
+            interrupted.add(publisher);
+        }
+
+        private void complete(Runnable outcome) {
+            try {
+                outcome.run();
+            } finally {
+                onCompleted();
+            }
+        }
+    }
+}

@@ -1,0 +1,253 @@
+package io.ternmq.node.pubsub;
+
+import io.ternmq.broker.admin.MetadataReplicator;
+import io.ternmq.broker.request.Callback;
+import io.ternmq.broker.request.Client;
+import io.ternmq.broker.request.LoopCallback;
+import io.ternmq.broker.send.ProduceCallback;
+import io.ternmq.broker.send.ProduceService;
+import io.ternmq.broker.send.StoredMessages;
+import io.ternmq.node.LocalShard;
+import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.mqtt.TopicName;
+import io.ternmq.shard.catalog.Catalog;
+import io.ternmq.shard.catalog.CleanupPolicy;
+import io.ternmq.shard.catalog.Names;
+import io.ternmq.shard.catalog.Permission;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.catalog.TopicConfig;
+import io.ternmq.shard.command.AppendRule;
+import io.ternmq.shard.command.Command;
+import io.ternmq.shard.command.Decision;
+import io.ternmq.shard.command.EncodedMessage;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.command.StateCommand;
+import io.ternmq.shard.command.StateCommands;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies {@link HomeChange}s to a shard that this node leads. Writes are admitted only in the epoch that was opened
+ * during this leadership, and without gaps: so a write never overtakes one that was lost. Thread-safe.
+ */
+final class HomeShard {
+    /** The epoch of writes to the metadata shard, whose leader is the only writer. */
+    static final long UNFENCED = -1;
+
+    private static final String EPOCH = "epoch";
+    private static final long NO_SEQUENCE = -1;
+    private static final TopicConfig RETAINED = new TopicConfig(
+            MqttRecords.RETAINED_TOPIC,
+            1,
+            1,
+            Permission.READ | Permission.WRITE,
+            false,
+            Map.of(CleanupPolicy.ATTRIBUTE, CleanupPolicy.COMPACTION.name()));
+
+    private final LocalShard shard;
+    private final Catalog catalog;
+    private final ProduceService producing;
+    private long epoch = UNFENCED;
+    private long nextSequence = NO_SEQUENCE;
+
+    HomeShard(LocalShard shard) {
+        this.shard = shard;
+        this.catalog = shard.broker().catalog();
+        this.producing = new ProduceService(shard.broker(), shard.identity().produceOptions());
+    }
+
+    /** Completes once the new epoch is committed, and so after every write that was decided before it. */
+    void open(Client client, long requested, Callback<Long> callback) {
+        Callback<Long> opened = callback.after(current -> {
+            if (current == requested) {
+                begin(requested);
+            }
+            callback.onSuccess(current);
+        });
+        Function<Decision, Long> raise = decision -> {
+            long highest = Math.max(storedEpoch(decision), requested);
+            decision.requireSpace(Decision.RECORDS_BYTES);
+            decision.state()
+                    .settings()
+                    .decidePut(StateStore.key(EPOCH), Long.toString(highest))
+                    .ifPresent(decision::append);
+            return highest;
+        };
+        submit(client, new StateCommand<>(true, raise, new LoopCallback<>(client, opened)), callback);
+    }
+
+    private static long storedEpoch(Decision decision) {
+        String stored = decision.state().settings().get(StateStore.key(EPOCH));
+        return stored == null ? UNFENCED : Long.parseLong(stored);
+    }
+
+    private synchronized void begin(long opened) {
+        if (opened > epoch) {
+            epoch = opened;
+            nextSequence = 0;
+        }
+    }
+
+    /** Returns whether the write is the next one. If not, all later writes of its epoch are fenced too. */
+    synchronized boolean admits(WriteHome write) {
+        if (write.epoch() != epoch) {
+            return false;
+        }
+        boolean isNext = write.sequence() == nextSequence && !awaitsDeletion(write.change());
+        nextSequence = isNext ? nextSequence + 1 : NO_SEQUENCE;
+        return isNext;
+    }
+
+    /** A deletion that this shard has yet to copy from the metadata shard would take the new message with it. */
+    private boolean awaitsDeletion(HomeChange change) {
+        return change instanceof HomeChange.AppendMessage append
+                && append.deletedAt() >= 0
+                && !MetadataReplicator.hasDeletedTopicsTo(catalog, append.deletedAt());
+    }
+
+    /** Creates a topic in this shard, as its first message would. */
+    void createTopic(Client client, String name, Callback<Topic> callback) {
+        try {
+            producing.findOrCreateTopic(
+                    client, name, Names.TEMPLATE_TOPIC, PublicationRequest.QUEUES_OF_NEW_TOPIC, callback);
+        } catch (RejectedException rejection) {
+            callback.onRejected(rejection);
+        }
+    }
+
+    void apply(Client client, long writeEpoch, HomeChange change, Callback<HomeChange.HomeResult> callback) {
+        if (change instanceof HomeChange.AppendMessage append) {
+            TopicConfig config = append.config();
+            if (config == null || catalog.topic(config.name()) != null) {
+                append(client, writeEpoch, append, callback);
+            } else {
+                Callback<Topic> created = callback.after(topic -> append(client, writeEpoch, append, callback));
+                submit(client, StateCommands.putTopicIfAbsent(config, new LoopCallback<>(client, created)), callback);
+            }
+            return;
+        }
+        AtomicBatch batch = newBatch();
+        if (change instanceof HomeChange.RemoveReceipts receipts) {
+            receipts.keys().forEach(batch::remove);
+        } else if (change instanceof HomeChange.RemoveRetained retained) {
+            retained.expected()
+                    .forEach(
+                            (name, ref) -> batch.ifValue(RetainedRef.PREFIX + name, ref.text()::equals, removal(name)));
+        }
+        StoreAtomicBatch.submit(
+                shard,
+                client,
+                fenced(batch, writeEpoch),
+                callback.after(stored -> callback.onSuccess(HomeChange.HomeResult.DONE)));
+    }
+
+    private void append(
+            Client client, long writeEpoch, HomeChange.AppendMessage append, Callback<HomeChange.HomeResult> callback) {
+        Publication publication = append.publication();
+        Appended appended = new Appended(callback);
+        AppendRule alongside = AppendRule.NONE;
+        if (publication.retains() || publication.receipt() != null || writeEpoch != UNFENCED) {
+            AtomicBatch batch = fenced(newBatch(), writeEpoch);
+            if (publication.receipt() != null) {
+                batch.put(publication.receipt(), "1");
+            }
+            if (publication.retains()) {
+                retain(append, batch, appended);
+            }
+            alongside = batch.asRule();
+        }
+        producing.send(
+                new PublishingClient(client, publication.bornHost()),
+                new PublicationRequest(catalog, publication, alongside),
+                appended);
+    }
+
+    private void retain(HomeChange.AppendMessage append, AtomicBatch batch, Appended appended) {
+        Publication publication = append.publication();
+        String name = publication.name();
+        if (publication.payload().length == 0) {
+            batch.ifValue(RetainedRef.PREFIX + name, Objects::nonNull, removal(name));
+            return;
+        }
+        Map<String, String> properties = new LinkedHashMap<>(publication.properties());
+        properties.put(MqttRecords.NAME_PROPERTY, name);
+        properties.put(PropertyNames.KEYS, compactionKey(name));
+        batch.createTopic(RETAINED);
+        EncodedMessage copy = batch.append(RETAINED.name(), publication.payload(), properties);
+        batch.putComputed(RetainedRef.PREFIX + name, publication.topic(), topic -> {
+            RetainedRef ref = new RetainedRef(
+                    MessageLocation.of(shard.number(), copy.position()),
+                    shard.number() == 0 ? TopicDirectory.id(topic) : append.topicId());
+            appended.retained = ref;
+            return ref.text();
+        });
+    }
+
+    /** The empty record lets compaction remove the retained message from the log. */
+    private AtomicBatch removal(String name) {
+        AtomicBatch removal = newBatch();
+        EncodedMessage unused =
+                removal.append(RETAINED.name(), new byte[0], Map.of(PropertyNames.KEYS, compactionKey(name)));
+        removal.remove(RetainedRef.PREFIX + name);
+        return removal;
+    }
+
+    private static String compactionKey(String name) {
+        return TopicName.SEPARATOR + name;
+    }
+
+    private AtomicBatch newBatch() {
+        return new AtomicBatch(shard.identity().storeHost());
+    }
+
+    /** A write that was admitted may still reach the shard after the next epoch has been opened. */
+    private static AtomicBatch fenced(AtomicBatch batch, long writeEpoch) {
+        if (writeEpoch != UNFENCED) {
+            batch.require(decision -> {
+                long current = storedEpoch(decision);
+                if (current != writeEpoch) {
+                    throw new RejectedException(
+                            ErrorCode.STOPPED, "MQTT epoch: " + writeEpoch + " (expected: " + current + ")");
+                }
+            });
+        }
+        return batch;
+    }
+
+    private static void submit(Client client, Command command, Callback<?> callback) {
+        if (!client.submit(command)) {
+            callback.onRejected(RejectedException.busy());
+        }
+    }
+
+    private static final class Appended implements ProduceCallback {
+        private final Callback<HomeChange.HomeResult> callback;
+
+        /** Set on the shard thread, before the send completes. */
+        private @Nullable RetainedRef retained;
+
+        Appended(Callback<HomeChange.HomeResult> callback) {
+            this.callback = callback;
+        }
+
+        @Override
+        public void onSuccess(StoredMessages stored) {
+            callback.onSuccess(
+                    new HomeChange.HomeResult(false, stored.message(0).position(), retained));
+        }
+
+        @Override
+        public void onRejected(RejectedException rejection) {
+            callback.onRejected(rejection);
+        }
+
+        @Override
+        public void onUnknown(String detail) {
+            callback.onUnknown(detail);
+        }
+    }
+}

@@ -1,0 +1,297 @@
+package io.ternmq.node.pubsub;
+
+import io.ternmq.broker.receive.Offsets;
+import io.ternmq.broker.request.Callback;
+import io.ternmq.protocol.mqtt.TopicFilter;
+import io.ternmq.shard.catalog.Permission;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.memory.MemoryUse;
+import io.ternmq.shard.record.CommittedOffset;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.agrona.collections.IntArrayList;
+
+/**
+ * Tails the topics that have subscribers: those named by a filter's first level, or all application topics while a
+ * filter starts with a wildcard. For persistent sessions, reading resumes after a restart at the committed offsets of
+ * the group {@link #GROUP}. Event loop only.
+ */
+public final class LogTailers<M extends TailedMessage> {
+    /** The consumer group that reads on behalf of all MQTT clients. */
+    public static final String GROUP = "TERN_MQTT";
+
+    private static final int OFFSETS_PER_BATCH = 2_048;
+
+    private final PubSubContext context;
+    private final StateStore store;
+    private final QueueReads<M> reads;
+    private final GroupStarts groupStarts;
+    private final Map<String, TailedTopic> tailed = new HashMap<>();
+    private final SubscriptionCounts filters = new SubscriptionCounts();
+
+    /** The filters of persistent sessions. */
+    private final SubscriptionCounts persistentFilters = new SubscriptionCounts();
+
+    /** The queues whose stored offset is out of date. */
+    private final QueueSet dirtyQueues = new QueueSet();
+
+    private final List<PeerShardTailer<M>> peerShards;
+    private boolean isStoring;
+
+    /** Where reading begins in a queue. */
+    private enum Start {
+        BEGIN,
+        END,
+        STORED
+    }
+
+    LogTailers(
+            PubSubContext context,
+            StateStore store,
+            GroupStarts groupStarts,
+            List<HomeLink> links,
+            TailedMessage.Decoder<M> decoder,
+            TailListener<M> listener) {
+        this.context = context;
+        this.store = store;
+        this.reads = new QueueReads<>(context, decoder, listener, this::onAdvanced);
+        this.peerShards = context.broker().localReplicas().stream()
+                .map(replica -> new PeerShardTailer<>(
+                        context,
+                        replica,
+                        links.get(replica.number() - 1),
+                        filters,
+                        decoder,
+                        listener,
+                        this::mayReadPeer))
+                .toList();
+        this.groupStarts = groupStarts;
+        context.catalog().addTopicListener(topic -> context.client().replies().run(() -> onTopicChanged(topic)));
+    }
+
+    /** With little free memory only one other shard is read at a time, and its first message may exceed the budget. */
+    private boolean mayReadPeer() {
+        return context.account().hasCapacity(MemoryUse.DELIVERIES, QueueReads.CONCURRENT_READS_FREE_BYTES_MIN)
+                || peerShards.stream().noneMatch(PeerShardTailer::isReading);
+    }
+
+    /** Adds the creation of a group, and its start at the end of every queue of the topic where it has no offset. */
+    public void startGroupAtEnd(AtomicBatch batch, String group, String topic) {
+        groupStarts.startAtEnd(
+                batch, group, topic, shard -> peerShards.get(shard - 1).endPosition());
+    }
+
+    /** Returns a test of whether all that clients have published to other shards until now has been processed. */
+    public BooleanSupplier catchingUp() {
+        List<BooleanSupplier> tests =
+                peerShards.stream().map(PeerShardTailer::catchingUp).toList();
+        return () -> tests.stream().allMatch(BooleanSupplier::getAsBoolean);
+    }
+
+    /** Returns whether no future message would be missed. Briefly false during startup. */
+    public boolean isReady() {
+        return peerShards.stream().allMatch(PeerShardTailer::isReady);
+    }
+
+    /**
+     * Adds a filter and reads its messages from now on. For a persistent session, {@link #persistOffsets} must follow.
+     *
+     * @param isPersistent whether the session is persistent
+     */
+    public void addFilter(TopicFilter filter, boolean isPersistent) {
+        boolean isCovered = (isPersistent ? persistentFilters : filters).includesAll();
+        List<Topic> topics = isCovered ? List.of() : topics(filter);
+        topics.forEach(topic ->
+                tail(topic, Start.BEGIN)); // First catch up on a just-created topic for the existing subscribers.
+        List<Topic> newlyPersistent = isPersistent
+                ? topics.stream()
+                        .filter(topic -> !persistentFilters.include(topic.name()))
+                        .toList()
+                : List.of();
+        filters.add(filter);
+        if (isPersistent) {
+            persistentFilters.add(filter);
+        }
+        topics.forEach(topic -> tail(topic, Start.END));
+        peerShards.forEach(PeerShardTailer::start);
+        newlyPersistent.forEach(topic -> Arrays.stream(topic.queueNos()).forEach(this::onAdvanced));
+    }
+
+    /** Restores a persisted filter and resumes reading at the stored offsets. */
+    public void restoreFilter(TopicFilter filter) {
+        List<Topic> topics = filters.includesAll() ? List.of() : topics(filter);
+        filters.add(filter);
+        persistentFilters.add(filter);
+        topics.forEach(topic -> tail(topic, Start.STORED));
+        peerShards.forEach(PeerShardTailer::resume);
+    }
+
+    public void removeFilter(TopicFilter filter, boolean isPersistent) {
+        filters.remove(filter);
+        if (isPersistent) {
+            persistentFilters.remove(filter);
+        }
+        if (!filters.includesAll()) {
+            String only = filter.brokerTopic();
+            List<String> candidates = only == null ? List.copyOf(tailed.keySet()) : List.of(only);
+            candidates.stream().filter(topic -> !filters.include(topic)).forEach(this::stopTailing);
+        }
+    }
+
+    /**
+     * Persists the read positions of all queues and peer shards, in one or more batches.
+     *
+     * @param lastChanges adds the caller's changes to the last batch, just before it is submitted
+     */
+    public void persistOffsets(Consumer<AtomicBatch> lastChanges, Callback<AtomicBatch> callback) {
+        persistOffsets(dirtyQueues.size(), lastChanges, callback);
+    }
+
+    private void persistOffsets(int leftCount, Consumer<AtomicBatch> lastChanges, Callback<AtomicBatch> callback) {
+        IntArrayList queueNos = new IntArrayList();
+        List<CommittedOffset> offsets = new ArrayList<>();
+        int left = leftCount;
+        for (; left > 0 && !dirtyQueues.isEmpty() && offsets.size() < OFFSETS_PER_BATCH; left--) {
+            int queueNo = dirtyQueues.remove();
+            CommittedOffset offset = reads.offsetToPersist(queueNo);
+            if (offset != null) {
+                queueNos.addInt(queueNo);
+                offsets.add(offset);
+            }
+        }
+        int stillLeft = Math.min(left, dirtyQueues.size());
+        AtomicBatch batch = store.newBatch();
+        if (!offsets.isEmpty()) {
+            batch.setOffsets(offsets);
+        }
+        if (stillLeft == 0) {
+            peerShards.forEach(shard -> shard.checkpoint(batch));
+            lastChanges.accept(batch);
+        }
+
+        store.store(batch, new Callback<>() {
+            @Override
+            public void onSuccess(AtomicBatch stored) {
+                if (stillLeft == 0) {
+                    callback.onSuccess(stored);
+                } else {
+                    persistOffsets(stillLeft, lastChanges, callback);
+                }
+            }
+
+            @Override
+            public void onRejected(RejectedException rejection) {
+                queueNos.forEachInt(dirtyQueues::add);
+                callback.onRejected(rejection);
+            }
+
+            @Override
+            public void onUnknown(String detail) {
+                callback.onUnknown(detail);
+            }
+        });
+    }
+
+    /** Persists offsets that advanced without a message for a persistent session. Call once per second. */
+    public void checkpoint() {
+        boolean hasMoved = !dirtyQueues.isEmpty() || peerShards.stream().anyMatch(PeerShardTailer::hasAdvanced);
+        if (isStoring || persistentFilters.isEmpty() || !hasMoved) {
+            return;
+        }
+        isStoring = true;
+        persistOffsets(batch -> {}, new Callback<>() {
+            @Override
+            public void onSuccess(AtomicBatch stored) {
+                isStoring = false;
+            }
+
+            @Override
+            public void onRejected(RejectedException rejection) {
+                isStoring = false;
+            }
+
+            @Override
+            public void onUnknown(String detail) {
+                isStoring = false;
+            }
+        });
+    }
+
+    public void close() {
+        reads.close();
+    }
+
+    private void onAdvanced(int queueNo) {
+        String topic = reads.topicName(queueNo);
+        if (topic != null && persistentFilters.include(topic)) {
+            dirtyQueues.add(queueNo);
+        }
+    }
+
+    private List<Topic> topics(TopicFilter filter) {
+        String only = filter.brokerTopic();
+        if (only == null) {
+            return List.copyOf(context.catalog().topics());
+        }
+        Topic topic = context.catalog().topic(only);
+        return topic == null ? List.of() : List.of(topic);
+    }
+
+    private void stopTailing(String name) {
+        TailedTopic topic = tailed.remove(name);
+        for (int queueId = 0; topic != null && queueId < topic.queueCount(); queueId++) {
+            reads.remove(topic.queueNo(queueId));
+        }
+    }
+
+    /** A subscribed topic or partition that is not tailed yet is new, so it is read from the beginning. */
+    private void onTopicChanged(String name) {
+        Topic topic = context.catalog().topic(name);
+        if (topic == null) {
+            stopTailing(name);
+        } else {
+            tail(topic, Start.BEGIN);
+        }
+    }
+
+    private void tail(Topic topic, Start start) {
+        TailedTopic known = tailed.get(topic.name());
+        if (known != null && !known.isSameAs(topic)) {
+            stopTailing(topic.name());
+        }
+        if (!filters.include(topic.name())
+                || !Permission.isReadable(topic.config().permission())) {
+            return;
+        }
+        TailedTopic found = tailed.computeIfAbsent(topic.name(), name -> new TailedTopic(topic));
+        int knownCount = found.queueCount();
+        if (knownCount < topic.queueCount()) {
+            found.update(topic);
+            for (int queueId = knownCount; queueId < topic.queueCount(); queueId++) {
+                reads.add(found, queueId);
+                begin(found, queueId, start);
+            }
+        }
+    }
+
+    private void begin(TailedTopic topic, int queueId, Start start) {
+        Offsets.Range range;
+        try {
+            range = context.consuming().offsets().range(context.client(), topic.name(), queueId);
+        } catch (RejectedException deletedMeanwhile) {
+            return; // The catalog is about to report the deletion.
+        }
+        if (start == Start.END || range.begin() == range.end()) {
+            topic.offset(queueId, range.end());
+        } else {
+            topic.offset(queueId, start == Start.BEGIN ? range.begin() : TailedTopic.STORED);
+            reads.readSoon(topic.queueNo(queueId));
+        }
+    }
+}

@@ -1,0 +1,103 @@
+package io.ternmq.node.pubsub;
+
+import io.ternmq.broker.account.AccessToken;
+import io.ternmq.broker.account.Authentication;
+import io.ternmq.broker.account.Authorizer;
+import io.ternmq.broker.account.Principal;
+import io.ternmq.protocol.message.HostAddress;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
+import java.security.cert.X509Certificate;
+import javax.naming.InvalidNameException;
+import javax.naming.ldap.LdapName;
+import javax.naming.ldap.Rdn;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Authenticates and authorizes MQTT clients. Like the HTTP API, a server that is reachable from other machines always requires a
+ * login, so it rejects all clients until a user exists. Thread-safe.
+ */
+public final class MqttAccess {
+    private final Authentication authentication;
+    private final Authorizer authorizer;
+    private final boolean isExposed;
+
+    /**
+     * Creates the authenticator.
+     *
+     * @param isExposed whether other machines can connect
+     */
+    MqttAccess(Authentication authentication, boolean isExposed) {
+        this.authorizer = authentication.authorizer();
+        this.authentication = authentication;
+        this.isExposed = isExposed;
+    }
+
+    /** Returns the principal with its current permissions. */
+    public Principal refresh(Principal login) {
+        return isExposed && !authentication.isRequired() ? Principal.UNAUTHENTICATED : authorizer.current(login);
+    }
+
+    /**
+     * Authenticates a client by user name and password, by a token given as the password, or by certificate. May block
+     * for about 100 ms.
+     *
+     * @param certificate the verified client certificate; null if there is none
+     * @return the user, or the anonymous principal if authentication is not required
+     * @throws RejectedException if required credentials are missing or invalid
+     */
+    public Principal login(
+            HostAddress from, @Nullable String name, @Nullable String password, @Nullable X509Certificate certificate) {
+        if (!authentication.isRequired()) {
+            if (isExposed) {
+                throw unauthenticated(
+                        "no users (expected: at least one, since other machines can reach this server: tern user create admin"
+                                + " --role admin --save admin.credentials)");
+            }
+            return authentication.anonymous();
+        }
+        Principal principal;
+        if (password != null && password.startsWith(AccessToken.PREFIX)) {
+            principal = authentication.byToken(from, password);
+        } else if (name != null) {
+            principal = authentication.login(from, name, password == null ? "" : password);
+        } else {
+            principal = certificate == null
+                    ? Principal.UNAUTHENTICATED
+                    : authentication.currentPrincipal(commonName(certificate));
+        }
+        principal.requireAuthenticated();
+        return principal;
+    }
+
+    /** Returns the current principal of a session's stored owner. */
+    public Principal restore(String identity) {
+        return authorizer.restore(identity);
+    }
+
+    public boolean isDeleted(String identity) {
+        return authorizer.isDeleted(identity);
+    }
+
+    /** @param group the group of a shared subscription; null for other subscriptions */
+    public boolean mayDeliver(Principal login, String topic, @Nullable String group) {
+        return group == null ? authorizer.mayDeliver(login, topic) : authorizer.mayDeliver(login, topic, group);
+    }
+
+    private static RejectedException unauthenticated(String detail) {
+        return new RejectedException(ErrorCode.UNAUTHENTICATED, detail);
+    }
+
+    private static String commonName(X509Certificate certificate) {
+        try {
+            for (Rdn part : new LdapName(certificate.getSubjectX500Principal().getName()).getRdns()) {
+                if (part.getType().equalsIgnoreCase("CN")) {
+                    return part.getValue().toString();
+                }
+            }
+        } catch (InvalidNameException e) {
+            throw unauthenticated("certificate: " + e.getMessage());
+        }
+        return "";
+    }
+}

@@ -1,0 +1,56 @@
+package io.ternmq.node.pubsub;
+
+import io.ternmq.broker.member.TopicSubscription;
+import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.mqtt.TopicFilter;
+import io.ternmq.protocol.mqtt.TopicName;
+import io.ternmq.shard.catalog.Names;
+
+/** Maps log records to MQTT topic names, whichever protocol produced them. */
+public final class MqttRecords {
+    /** The type of a subscription whose expression is an MQTT topic filter. */
+    public static final String FILTER_TYPE = "MQTT";
+
+    /** Holds the latest retained message of each MQTT topic. Only the server writes to it. */
+    public static final String RETAINED_TOPIC = "TERN_MQTT_RETAINED";
+
+    /** The property with the MQTT topic name, if that cannot be derived from the topic and tag. */
+    public static final String NAME_PROPERTY = "MQTT_TOPIC";
+
+    private MqttRecords() {}
+
+    /** Returns whether MQTT clients may use the broker topic, which excludes system, retry and dead-letter topics. */
+    public static boolean isForApplications(String topic) {
+        return !Names.isInternalTopic(topic) && !Names.isRetryTopic(topic) && !Names.isDeadLetterTopic(topic);
+    }
+
+    /** Returns the original topic, which differs from the record's for a message in a retry topic. */
+    public static String originalTopic(MessageRecord record) {
+        String topic = record.topic();
+        String original = Names.isRetryTopic(topic) ? record.property(PropertyNames.RETRY_TOPIC) : null;
+        return original == null ? topic : original;
+    }
+
+    /** Returns the MQTT topic name of a record with the given {@link #originalTopic}. */
+    public static String name(MessageRecord record, String topic) {
+        String name = record.property(NAME_PROPERTY);
+        return name != null && isNameOf(name, topic) ? name : TopicName.of(topic, record.property(PropertyNames.TAGS));
+    }
+
+    /** Any client can set the property, so it must not redirect into a topic that the client may not send to. */
+    private static boolean isNameOf(String name, String topic) {
+        return TopicName.validate(name) == null
+                && (topic.equals(RETAINED_TOPIC) || TopicName.of(name).topic().equals(topic));
+    }
+
+    /** Returns the subscription to those messages of a topic that match a valid MQTT topic filter. */
+    public static TopicSubscription subscription(String topic, String filter) {
+        TopicFilter parsed = TopicFilter.of(filter);
+        return TopicSubscription.withFilter(topic, FILTER_TYPE, filter, () -> {
+            MessageRecord record = new MessageRecord();
+            return (buffer, index, length) ->
+                    parsed.matches(name(record.wrap(buffer, index, length), originalTopic(record)));
+        });
+    }
+}

@@ -1,0 +1,68 @@
+package io.ternmq.node.pubsub;
+
+import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.shard.memory.Charge;
+import io.ternmq.shard.memory.MemoryAccount;
+import io.ternmq.shard.memory.MemoryUse;
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.Queue;
+
+/**
+ * The messages of one read of another shard's log, charged to the memory budget while they are held. They arrive queue
+ * by queue; if they do not all fit, those with the highest positions are left for the next read, so that one position
+ * still describes the progress. The first message is kept even beyond the budget. One thread at a time.
+ */
+final class PeerChunk<M extends TailedMessage> {
+    /** The limit with bodies decompressed. */
+    private static final long BYTES_MAX = 2 * 1024 * 1024;
+
+    private final int shard;
+    private final TailedMessage.Decoder<M> decoder;
+    private final Charge charge;
+    private final Comparator<M> logOrder = Comparator.comparingLong(TailedMessage::location);
+    private final Queue<M> lastFirst = new PriorityQueue<>(logOrder.reversed());
+    private long cutPosition = Long.MAX_VALUE;
+
+    PeerChunk(int shard, TailedMessage.Decoder<M> decoder, MemoryAccount memory) {
+        this.shard = shard;
+        this.decoder = decoder;
+        this.charge = memory.newCharge(MemoryUse.DELIVERIES);
+    }
+
+    void add(MessageRecord record) {
+        if (record.position() >= cutPosition) {
+            return;
+        }
+        M message = decoder.decode(record, MessageLocation.of(shard, record.position()));
+        int bytes = message.heldBytes();
+        lastFirst.add(message);
+        while (charge.bytes() + bytes > BYTES_MAX || !charge.tryAdd(bytes)) {
+            if (lastFirst.size() == 1) {
+                charge.add(bytes);
+                return;
+            }
+            M last = lastFirst.remove();
+            cutPosition = MessageLocation.position(last.location());
+            if (last.location() == message.location()) {
+                return;
+            }
+            charge.add(-last.heldBytes());
+        }
+    }
+
+    /** Returns the messages in the order of the log. */
+    List<M> messages() {
+        return lastFirst.stream().sorted(logOrder).toList();
+    }
+
+    /** Returns where the next read begins, if this one ended at the given position. */
+    long end(long readEnd) {
+        return Math.min(readEnd, cutPosition);
+    }
+
+    void release() {
+        charge.resize(0);
+    }
+}

@@ -1,0 +1,291 @@
+package io.ternmq.node.pubsub;
+
+import io.ternmq.broker.core.PeerShardReader;
+import io.ternmq.broker.core.Readers;
+import io.ternmq.broker.request.Callback;
+import io.ternmq.log.ReadScratch;
+import io.ternmq.node.Cancellable;
+import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.memory.MemoryUse;
+import io.ternmq.shard.tail.LogTail;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tails another shard's log, from the local replica or else from that shard's leader. The position is checkpointed in
+ * the metadata shard, together with the sessions, so a new leader resumes at the same message. Runs on the event loop,
+ * except for the reads.
+ */
+final class PeerShardTailer<M extends TailedMessage> implements TailSource {
+    private static final Logger LOG = LoggerFactory.getLogger(PeerShardTailer.class);
+    private static final String CHECKPOINT_PREFIX = "followed/";
+    private static final long POLL_MS = 10;
+
+    /** Remote nodes are polled less often. */
+    private static final long REMOTE_POLL_MS = 50;
+
+    /** Each poll scans all tailed queues, so the interval grows with their number. */
+    private static final int QUEUES_PER_MS = 1_000;
+
+    private static final long RETRY_MS = 500;
+    private static final long UNKNOWN = PeerShardReader.NOT_OPEN;
+
+    private final PubSubContext context;
+    private final PeerShardReader replica;
+    private final HomeLink link;
+    private final SubscriptionCounts filters;
+    private final TailedMessage.Decoder<M> decoder;
+    private final TailListener<M> listener;
+    private final BooleanSupplier mayRead;
+    private final LogTail tail;
+    private final String checkpointKey;
+
+    /** All messages before this position have been processed. */
+    private long processedTo = UNKNOWN;
+
+    private long checkpointedTo = UNKNOWN;
+    private boolean isRunning;
+
+    /** Null between reads. */
+    private @Nullable PeerChunk<M> chunk;
+
+    /** True while messages are being routed; the checkpoint is then stored with them. */
+    private boolean isRouting;
+
+    /** Identifies the latest scheduled poll; earlier ones do nothing. */
+    private long pollNumber;
+
+    private boolean mayWake;
+
+    /** @param mayRead whether the memory budget has room for another read */
+    PeerShardTailer(
+            PubSubContext context,
+            PeerShardReader replica,
+            HomeLink link,
+            SubscriptionCounts filters,
+            TailedMessage.Decoder<M> decoder,
+            TailListener<M> listener,
+            BooleanSupplier mayRead) {
+        this.context = context;
+        this.replica = replica;
+        this.link = link;
+        this.filters = filters;
+        this.decoder = decoder;
+        this.listener = listener;
+        this.mayRead = mayRead;
+        this.tail = new LogTail(filters);
+        this.checkpointKey = CHECKPOINT_PREFIX + replica.number();
+        link.onAcknowledged(this::wake);
+    }
+
+    /** Returns whether tailing can start, which is false while the local replica is opening. */
+    boolean isReady() {
+        return endPosition() != UNKNOWN;
+    }
+
+    /** Returns the end of the log as far as this node knows it, which includes all that its clients have published. */
+    long endPosition() {
+        return Math.max(processedTo, Math.max(replica.position(), link.acknowledgedTo()));
+    }
+
+    /** Returns a test of whether everything that clients have published until now has been processed. */
+    BooleanSupplier catchingUp() {
+        long position = link.acknowledgedTo();
+        return () -> !isRunning || processedTo >= position;
+    }
+
+    boolean isReading() {
+        return chunk != null;
+    }
+
+    /** Starts tailing at the current end of the log. */
+    void start() {
+        if (!isRunning) {
+            isRunning = true;
+            processedTo = endPosition();
+            idle(POLL_MS);
+        }
+    }
+
+    /** Resumes tailing from the stored checkpoint, if there is one. */
+    void resume() {
+        String stored = context.catalog().setting(StateStore.key(checkpointKey));
+        if (stored == null) {
+            start();
+        } else if (!isRunning) {
+            isRunning = true;
+            processedTo = Long.parseLong(stored);
+            checkpointedTo = processedTo;
+            idle(POLL_MS); // Deferred until all subscriptions are restored.
+        }
+    }
+
+    private void wake() {
+        if (mayWake && link.acknowledgedTo() > processedTo) {
+            schedulePoll(0);
+        }
+    }
+
+    private void idle(long delayMs) {
+        schedulePoll(delayMs);
+        mayWake = true;
+    }
+
+    private void schedulePoll(long delayMs) {
+        mayWake = false;
+        long number = ++pollNumber;
+        context.later(delayMs, () -> {
+            if (number == pollNumber) {
+                mayWake = false;
+                poll();
+            }
+        });
+    }
+
+    private void poll() {
+        if (filters.isEmpty()) {
+            isRunning = false;
+            processedTo = UNKNOWN;
+            checkpointedTo = UNKNOWN;
+            return;
+        }
+        long position = replica.position();
+        if (processedTo == UNKNOWN) {
+            processedTo = position;
+        }
+        // A follower learns of a commit only with the next batch or heartbeat, which is too late for an idle topic.
+        boolean asksLeader = processedTo != UNKNOWN && position <= processedTo && link.acknowledgedTo() > processedTo;
+        if ((position == processedTo && !asksLeader) || !mayRead.getAsBoolean()) {
+            idle(POLL_MS);
+            return;
+        }
+        PeerChunk<M> read = new PeerChunk<>(replica.number(), decoder, context.account());
+        chunk = read;
+        if (asksLeader) {
+            readLeader(read);
+        } else {
+            long from = processedTo;
+            submit(context.readers(replica), read, scratch -> replica.read(tail, from, read::add, scratch));
+        }
+    }
+
+    private void submit(Readers readers, PeerChunk<M> read, Function<ReadScratch, Long> reading) {
+        boolean isSubmitted = readers.submit(
+                context.client().replies(),
+                scratch -> {
+                    long end = read.end(reading.apply(scratch));
+                    List<M> messages = read.messages();
+                    return () -> onRead(messages, end);
+                },
+                () -> retry(RETRY_MS));
+        if (!isSubmitted) {
+            retry(RETRY_MS);
+        }
+    }
+
+    private void readLeader(PeerChunk<M> read) {
+        long version = filters.version();
+        ReadLog request = new ReadLog(processedTo, filters.names());
+        Cancellable unused = link.shard().call(context, request, new Callback<ReadLog.LogChunk>() {
+            @Override
+            public void onSuccess(ReadLog.LogChunk found) {
+                if (version != filters.version()) { // It may lack the messages of a new subscription.
+                    retry(0);
+                } else if (found.end() <= processedTo) { // The message was acknowledged before its commit.
+                    retry(POLL_MS);
+                } else {
+                    submit(context.broker().readers(), read, scratch -> {
+                        MessageRecord record = new MessageRecord();
+                        found.records().forEach(each -> read.add(record.wrap(new UnsafeBuffer(each), 0, each.length)));
+                        return found.end();
+                    });
+                }
+            }
+
+            @Override
+            public void onRejected(RejectedException rejection) {
+                retry(REMOTE_POLL_MS);
+            }
+
+            @Override
+            public void onUnknown(String detail) {
+                retry(REMOTE_POLL_MS);
+            }
+        });
+    }
+
+    private void retry(long delayMs) {
+        endRead();
+        schedulePoll(delayMs);
+    }
+
+    private void endRead() {
+        if (chunk != null) {
+            chunk.release();
+            chunk = null;
+        }
+    }
+
+    private void onRead(List<M> messages, long end) {
+        if (end == PeerShardReader.NOT_OPEN) {
+            retry(RETRY_MS);
+        } else if (messages.isEmpty()) {
+            if (end < processedTo) { // A quorum was lost permanently, and the tail of the log with it.
+                LOG.warn(
+                        "The log of shard {} was truncated; MQTT delivery continues from its new end",
+                        replica.number());
+            }
+            boolean hasAdvanced = end > processedTo;
+            processedTo = end;
+            endRead();
+            long scanMs = tail.queueCount() / QUEUES_PER_MS;
+            idle(replica.isRemote() ? REMOTE_POLL_MS : POLL_MS + scanMs);
+            if (hasAdvanced && scanMs == 0) {
+                wake();
+            }
+        } else {
+            isRouting = true;
+            // A subscriber that came between a retained message's routing and its acknowledgement would never get it.
+            link.afterRetained(() -> listener.onMessages(this, messages, () -> onRouted(end)));
+        }
+    }
+
+    private void onRouted(long end) {
+        isRouting = false;
+        processedTo = end;
+        endRead();
+        if (context.account().hasCapacity(MemoryUse.DELIVERIES, QueueReads.CONCURRENT_READS_FREE_BYTES_MIN)) {
+            poll();
+        } else {
+            schedulePoll(POLL_MS); // Gives the other shards a turn.
+        }
+    }
+
+    @Override
+    public void checkpointAfter(TailedMessage last, AtomicBatch batch) {
+        checkpoint(MessageLocation.position(last.location()) + 1, batch);
+    }
+
+    /** Adds the checkpoint to the batch, unless a routing step is about to store it. */
+    void checkpoint(AtomicBatch batch) {
+        if (!isRouting && processedTo != UNKNOWN) {
+            checkpoint(processedTo, batch);
+        }
+    }
+
+    private void checkpoint(long position, AtomicBatch batch) {
+        checkpointedTo = position;
+        batch.put(checkpointKey, Long.toString(position));
+    }
+
+    /** Returns whether the position is past the checkpoint. */
+    boolean hasAdvanced() {
+        return !isRouting && processedTo != UNKNOWN && processedTo > checkpointedTo;
+    }
+}

@@ -1,0 +1,125 @@
+package io.ternmq.node.pubsub;
+
+import io.ternmq.broker.request.MemoryLimit;
+import io.ternmq.node.Caller;
+import io.ternmq.node.LocalShard;
+import io.ternmq.node.Node;
+import io.ternmq.shard.memory.MemoryAccount;
+import java.util.List;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Supplier;
+
+/**
+ * The services of the metadata shard's leader for one publish/subscribe adapter. Confined to one event loop, unless a
+ * method says otherwise.
+ */
+public final class PubSub implements AutoCloseable {
+    private final PubSubContext context;
+    private final StateStore state;
+    private final TopicDirectory topics;
+    private final List<HomeLink> links;
+    private final Publisher publisher;
+    private final MessageLocator locator;
+    private final GroupStarts groupStarts;
+    private final MemoryLimit received;
+    private final Presence presence;
+    private final MqttAccess access;
+
+    /**
+     * Call on the event loop.
+     *
+     * @param isExposed whether other machines can connect
+     */
+    public PubSub(LocalShard metadata, ScheduledExecutorService loop, boolean isExposed) {
+        this.access = new MqttAccess(metadata.broker().authentication(), isExposed);
+        this.context = new PubSubContext(metadata, loop);
+        this.state = new StateStore(context);
+        this.topics = new TopicDirectory(context.catalog());
+        this.links = metadata.node().router().shards().stream()
+                .skip(1)
+                .map(shard -> new HomeLink(context, state, shard))
+                .toList();
+        this.publisher = new Publisher(context, links);
+        this.groupStarts = new GroupStarts(context, state);
+        this.received = new MemoryLimit(Long.MAX_VALUE, Long.MAX_VALUE, context.account());
+        this.locator = new MessageLocator(context);
+        this.presence = new Presence(metadata.broker().membership());
+    }
+
+    /** Lets the node serve the shards that it leads to the node that holds the sessions. */
+    public static void register(Node node) {
+        node.register(OpenHome.class, ReadHomeRows.class, WriteHome.class, StartGroup.class, ReadLog.class);
+        node.provide(HomeShard.class, HomeShard::new);
+    }
+
+    /** Returns whether sessions or retained messages may be stored. Thread-safe. */
+    public static boolean hasState(LocalShard metadata) {
+        return StateStore.hasRows(metadata.broker().catalog());
+    }
+
+    /** Creates the only tailer of this adapter. */
+    public <M extends TailedMessage> LogTailers<M> tail(TailedMessage.Decoder<M> decoder, TailListener<M> listener) {
+        return new LogTailers<>(context, state, groupStarts, links, decoder, listener);
+    }
+
+    public StateStore state() {
+        return state;
+    }
+
+    public TopicDirectory topics() {
+        return topics;
+    }
+
+    public Publisher publisher() {
+        return publisher;
+    }
+
+    public GroupStarts groupStarts() {
+        return groupStarts;
+    }
+
+    public MessageLocator locator() {
+        return locator;
+    }
+
+    public MqttAccess access() {
+        return access;
+    }
+
+    public Presence presence() {
+        return presence;
+    }
+
+    /** Returns the server's own caller. Whoever uses it checks the client's permissions first. */
+    public Caller caller() {
+        return context;
+    }
+
+    public ReceivingCaller newReceiver() {
+        return new ReceivingCaller(context, received.newShare());
+    }
+
+    public MemoryAccount memory() {
+        return context.account();
+    }
+
+    /** Returns the shard's time in epoch milliseconds, which all timeouts use. */
+    public long nowMs() {
+        return context.nowMs();
+    }
+
+    /** Runs the step after the delay, unless this has been closed by then. */
+    public void later(long delayMs, Runnable step) {
+        context.later(delayMs, step);
+    }
+
+    /** Runs slow work on another thread, and the step that it returns on the event loop. */
+    public void offload(Supplier<Runnable> work) {
+        context.broker().readers().offload(() -> context.callerLoop().execute(work.get()));
+    }
+
+    @Override
+    public void close() {
+        context.close();
+    }
+}

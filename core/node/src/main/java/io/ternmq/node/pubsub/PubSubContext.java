@@ -1,0 +1,121 @@
+package io.ternmq.node.pubsub;
+
+import io.ternmq.broker.account.Principal;
+import io.ternmq.broker.core.Broker;
+import io.ternmq.broker.core.ConsumerRules;
+import io.ternmq.broker.core.CreationRules;
+import io.ternmq.broker.core.PeerShardReader;
+import io.ternmq.broker.core.Readers;
+import io.ternmq.broker.core.RemoteReaders;
+import io.ternmq.broker.receive.ConsumeService;
+import io.ternmq.broker.request.Client;
+import io.ternmq.broker.request.MemoryLimit;
+import io.ternmq.node.Caller;
+import io.ternmq.node.CallerLoop;
+import io.ternmq.node.LocalShard;
+import io.ternmq.protocol.message.HostAddress;
+import io.ternmq.shard.catalog.Catalog;
+import io.ternmq.shard.memory.MemoryAccount;
+import java.util.concurrent.ScheduledExecutorService;
+
+/** The metadata shard as this package uses it, and the caller of the server's own requests. */
+final class PubSubContext implements Caller {
+    private final LocalShard shard;
+    private final CallerLoop loop;
+    private final Client client;
+    private final ConsumeService consuming;
+    private final Readers remoteReaders = new RemoteReaders();
+
+    /** Unlimited, because readers process each result before reading more. */
+    private final MemoryLimit.Share memory = new MemoryLimit(Long.MAX_VALUE, Long.MAX_VALUE).newShare();
+
+    private volatile boolean isClosed;
+
+    PubSubContext(LocalShard shard, ScheduledExecutorService eventLoop) {
+        this.shard = shard;
+        this.loop = new CallerLoop(eventLoop, () -> {});
+        this.consuming =
+                new ConsumeService(shard.broker(), new ConsumerRules(shard.broker(), new CreationRules(false, true)));
+        this.client = shard.client(this);
+    }
+
+    LocalShard shard() {
+        return shard;
+    }
+
+    Broker broker() {
+        return shard.broker();
+    }
+
+    Catalog catalog() {
+        return broker().catalog();
+    }
+
+    MemoryAccount account() {
+        return broker().memory();
+    }
+
+    /** Returns this caller, bound to the metadata shard. */
+    Client client() {
+        return client;
+    }
+
+    ConsumeService consuming() {
+        return consuming;
+    }
+
+    /** Returns the threads that read the given shard. */
+    Readers readers(PeerShardReader replica) {
+        return replica.isRemote() ? remoteReaders : broker().readers();
+    }
+
+    long nowMs() {
+        return broker().timeMs();
+    }
+
+    /** The event loop outlives this leadership, so retries and polls must end here. */
+    void later(long delayMs, Runnable step) {
+        if (!isClosed) {
+            loop.later(delayMs, () -> {
+                if (!isClosed) {
+                    step.run();
+                }
+            });
+        }
+    }
+
+    void close() {
+        isClosed = true;
+        remoteReaders.close();
+    }
+
+    @Override
+    public String id() {
+        return "mqtt";
+    }
+
+    @Override
+    public Principal principal() {
+        return Principal.OWNER;
+    }
+
+    @Override
+    public HostAddress address() {
+        return shard.identity().storeHost();
+    }
+
+    @Override
+    public boolean isOpen() {
+        return !isClosed;
+    }
+
+    @Override
+    public MemoryLimit.Share memory() {
+        return memory;
+    }
+
+    @Override
+    public CallerLoop callerLoop() {
+        return loop;
+    }
+}

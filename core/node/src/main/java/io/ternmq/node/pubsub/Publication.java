@@ -1,0 +1,26 @@
+package io.ternmq.node.pubsub;
+
+import io.ternmq.protocol.message.HostAddress;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A message to publish, with the state that is stored in the same step.
+ *
+ * @param name the MQTT topic name; messages with the same name stay in order
+ * @param topic the broker topic of that name
+ * @param payload must not be modified afterwards
+ * @param properties the record's properties; must not be modified afterwards
+ * @param retains whether the message replaces the name's retained message; an empty payload removes that
+ * @param receipt the key of a row to store with the message; null for none
+ */
+@SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
+public record Publication(
+        String name,
+        String topic,
+        byte[] payload,
+        Map<String, String> properties,
+        boolean retains,
+        @Nullable String receipt,
+        HostAddress bornHost,
+        long bornMs) {}

@@ -1,0 +1,47 @@
+package io.ternmq.node.pubsub;
+
+import io.ternmq.broker.account.Principal;
+import io.ternmq.broker.request.Client;
+import io.ternmq.broker.request.Completion;
+import io.ternmq.broker.request.LoopReplies;
+import io.ternmq.broker.request.MemoryLimit;
+import io.ternmq.protocol.message.HostAddress;
+import io.ternmq.shard.command.Command;
+
+/** The server's own client with a publisher's address, which message records store as their born host. */
+record PublishingClient(Client server, HostAddress address) implements Client {
+    @Override
+    public String id() {
+        return server.id();
+    }
+
+    @Override
+    public Principal principal() {
+        return server.principal();
+    }
+
+    @Override
+    public boolean isOpen() {
+        return server.isOpen();
+    }
+
+    @Override
+    public void later(long delayMs, Completion step) {
+        server.later(delayMs, step);
+    }
+
+    @Override
+    public boolean submit(Command command) {
+        return server.submit(command);
+    }
+
+    @Override
+    public LoopReplies replies() {
+        return server.replies();
+    }
+
+    @Override
+    public MemoryLimit.Share memory() {
+        return server.memory();
+    }
+}

@@ -1,0 +1,33 @@
+package io.ternmq.node.pubsub;
+
+/**
+ * The place of a retained message. Stored in the message's own shard, as the row {@code retained/NAME} with the value
+ * {@code POSITION TOPIC_ID}.
+ *
+ * @param location see {@link MessageLocation}
+ * @param topicId see {@link TopicDirectory}
+ */
+public record RetainedRef(long location, int topicId) {
+    /** The prefix of the row's key. */
+    public static final String PREFIX = "retained/";
+
+    /** The topic id of data stored by a version without topic ids. */
+    public static final int LEGACY_ID = -2;
+
+    public static RetainedRef parse(int shard, String text) {
+        int blank = text.indexOf(' ');
+        long position = Long.parseLong(blank < 0 ? text : text.substring(0, blank));
+        return new RetainedRef(
+                MessageLocation.of(shard, position),
+                blank < 0 ? LEGACY_ID : Integer.parseInt(text.substring(blank + 1)));
+    }
+
+    public int shard() {
+        return MessageLocation.shard(location);
+    }
+
+    String text() {
+        long position = MessageLocation.position(location);
+        return topicId == LEGACY_ID ? Long.toString(position) : position + " " + topicId;
+    }
+}

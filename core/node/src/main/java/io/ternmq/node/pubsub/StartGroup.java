@@ -1,0 +1,24 @@
+package io.ternmq.node.pubsub;
+
+import io.ternmq.broker.request.Callback;
+import io.ternmq.broker.request.Client;
+import io.ternmq.log.index.QueueIndex;
+import io.ternmq.node.LocalShard;
+import io.ternmq.node.ShardRequest;
+
+/** Creates a group in a shard, and starts it at a log position in each queue of the topic where it has no offset. */
+record StartGroup(String group, String topic, long position) implements ShardRequest<Boolean> {
+    @Override
+    public void execute(LocalShard shard, Client client, Callback<Boolean> callback) {
+        client.principal().requireOperator();
+        QueueIndex queues = shard.broker().shard().queues();
+        AtomicBatch batch = new AtomicBatch(shard.identity().storeHost());
+        batch.startGroup(group, topic, (decision, queueNo) -> queues.endBefore(queueNo, position));
+        StoreAtomicBatch.submit(shard, client, batch, callback.after(stored -> callback.onSuccess(true)));
+    }
+
+    @Override
+    public boolean isIdempotent() {
+        return true;
+    }
+}

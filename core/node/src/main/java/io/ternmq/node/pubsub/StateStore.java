@@ -1,0 +1,129 @@
+package io.ternmq.node.pubsub;
+
+import io.ternmq.broker.receive.OffsetReadResult;
+import io.ternmq.broker.receive.ResponseCollector;
+import io.ternmq.broker.request.Callback;
+import io.ternmq.log.RecordSink;
+import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.shard.catalog.Catalog;
+import io.ternmq.shard.catalog.SettingKey;
+import io.ternmq.shard.command.RejectedException;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** The state of sessions in the metadata shard: rows of text, and queues of small entries. */
+public final class StateStore {
+    private static final int READ_BYTES_MAX = 64 * 1024;
+
+    private final PubSubContext context;
+
+    /**
+     * A part of a queue.
+     *
+     * @param entries the bodies by offset, in order
+     * @param nextOffset where the next read begins
+     * @param isTruncated whether retention has deleted the entries before {@code nextOffset}
+     */
+    public record QueuePage(Map<Long, byte[]> entries, long nextOffset, boolean isTruncated) {}
+
+    StateStore(PubSubContext context) {
+        this.context = context;
+    }
+
+    static SettingKey key(String name) {
+        return new SettingKey(SettingKey.MQTT, name);
+    }
+
+    static boolean hasRows(Catalog catalog) {
+        return catalog.settings().keySet().stream()
+                .anyMatch(key -> key.namespace().equals(SettingKey.MQTT));
+    }
+
+    static Map<String, String> rows(Catalog catalog, String prefix) {
+        Map<String, String> rows = new HashMap<>();
+        catalog.settings().forEach((key, value) -> {
+            if (key.namespace().equals(SettingKey.MQTT) && key.key().startsWith(prefix)) {
+                rows.put(key.key(), value);
+            }
+        });
+        return rows;
+    }
+
+    public boolean isEmpty() {
+        return !hasRows(context.catalog());
+    }
+
+    public @Nullable String get(String key) {
+        return context.catalog().setting(key(key));
+    }
+
+    /** Visits all rows with the given key prefix, passing the rest of the key and the value. */
+    public void forEach(String prefix, BiConsumer<String, String> row) {
+        rows(context.catalog(), prefix).forEach((key, value) -> row.accept(key.substring(prefix.length()), value));
+    }
+
+    public AtomicBatch newBatch() {
+        return new AtomicBatch(context.address());
+    }
+
+    /** Stores the batch. An empty one succeeds immediately. */
+    public void store(AtomicBatch batch, Callback<AtomicBatch> callback) {
+        StoreAtomicBatch.submit(context.shard(), context.client(), batch, callback);
+    }
+
+    /** Returns the offset that the queue's next entry will get. */
+    public long endOffset(String queue) {
+        return context.consuming().offsets().range(context.client(), queue, 0).end();
+    }
+
+    public void read(String queue, long offset, int countMax, Callback<QueuePage> callback) {
+        context.consuming()
+                .read(
+                        context.client(),
+                        QueueReads.request(queue, 0, offset, countMax, READ_BYTES_MAX),
+                        new PageCollector(callback));
+    }
+
+    private static final class PageCollector implements ResponseCollector<RecordSink, OffsetReadResult> {
+        private final Callback<QueuePage> callback;
+        private final Map<Long, byte[]> entries = new LinkedHashMap<>();
+
+        PageCollector(Callback<QueuePage> callback) {
+            this.callback = callback;
+        }
+
+        @Override
+        public RecordSink begin(int bytesExpected, boolean isQuick) {
+            discard();
+            MessageRecord record = new MessageRecord();
+            return (buffer, index, length, offset) -> {
+                entries.put(offset, record.wrap(buffer, index, length).body());
+                return true;
+            };
+        }
+
+        @Override
+        public void discard() {
+            entries.clear();
+        }
+
+        @Override
+        public void onSuccess(OffsetReadResult read) {
+            callback.onSuccess(
+                    new QueuePage(entries, read.nextOffset(), read.kind() == OffsetReadResult.Kind.OUT_OF_RANGE));
+        }
+
+        @Override
+        public void onRejected(RejectedException rejection) {
+            callback.onRejected(rejection);
+        }
+
+        @Override
+        public void onUnknown(String detail) {
+            callback.onUnknown(detail);
+        }
+    }
+}

@@ -1,0 +1,73 @@
+package io.ternmq.node.pubsub;
+
+import io.ternmq.protocol.mqtt.TopicFilter;
+import io.ternmq.shard.catalog.TopicConfig;
+import io.ternmq.shard.tail.TopicSelection;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Counts filters per broker topic. Modified on the MQTT event loop and readable from any thread. */
+final class SubscriptionCounts implements TopicSelection {
+    /**
+     * With more topics than this, no names are sent to the remote node, which then returns the messages of all topics.
+     */
+    private static final int NAMES_MAX = 1_000;
+
+    private final Map<String, Integer> topics = new ConcurrentHashMap<>();
+    /** The number of filters that start with a wildcard. */
+    private final AtomicInteger all = new AtomicInteger();
+
+    private final AtomicLong version = new AtomicLong();
+
+    void add(TopicFilter filter) {
+        String topic = filter.brokerTopic();
+        if (topic == null) {
+            all.incrementAndGet();
+        } else {
+            topics.merge(shortened(topic), 1, Integer::sum);
+        }
+        version.incrementAndGet();
+    }
+
+    void remove(TopicFilter filter) {
+        String topic = filter.brokerTopic();
+        if (topic == null) {
+            all.decrementAndGet();
+        } else {
+            topics.computeIfPresent(shortened(topic), (name, count) -> count == 1 ? null : count - 1);
+        }
+        version.incrementAndGet();
+    }
+
+    @Override
+    public boolean include(String topic) {
+        return MqttRecords.isForApplications(topic) && (all.get() > 0 || topics.containsKey(topic));
+    }
+
+    /** Truncates a name that is too long to match any topic, to save memory. */
+    private static String shortened(String topic) {
+        return topic.substring(0, Math.min(topic.length(), TopicConfig.NAME_CHARS_MAX + 1));
+    }
+
+    /** Returns whether any filter starts with a wildcard. */
+    boolean includesAll() {
+        return all.get() > 0;
+    }
+
+    boolean isEmpty() {
+        return all.get() == 0 && topics.isEmpty();
+    }
+
+    @Override
+    public Set<String> names() {
+        return all.get() > 0 || topics.size() > NAMES_MAX ? Set.of() : Set.copyOf(topics.keySet());
+    }
+
+    @Override
+    public long version() {
+        return version.get();
+    }
+}

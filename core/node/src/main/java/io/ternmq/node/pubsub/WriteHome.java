@@ -1,0 +1,20 @@
+package io.ternmq.node.pubsub;
+
+import io.ternmq.broker.request.Callback;
+import io.ternmq.broker.request.Client;
+import io.ternmq.node.LocalShard;
+import io.ternmq.node.ShardRequest;
+
+/** @param sequence counts the writes of the epoch from 0 */
+record WriteHome(long epoch, long sequence, HomeChange change) implements ShardRequest<HomeChange.HomeResult> {
+    @Override
+    public void execute(LocalShard shard, Client client, Callback<HomeChange.HomeResult> callback) {
+        client.principal().requireOperator();
+        HomeShard home = shard.service(HomeShard.class);
+        if (home.admits(this)) {
+            home.apply(client, epoch, change, callback);
+        } else {
+            callback.onSuccess(HomeChange.HomeResult.FENCED);
+        }
+    }
+}
