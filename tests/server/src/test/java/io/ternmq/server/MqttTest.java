@@ -13,12 +13,17 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** MQTT with mosquitto's clients, on a server that is a process of its own, and on one with users. */
+@SuppressWarnings("try") // servers only have to be open
 class MqttTest {
+    private static final int NAMES = 12;
     private static final Duration PATIENCE = Duration.ofSeconds(90);
 
     @TempDir
@@ -48,6 +53,71 @@ class MqttTest {
                 .contains("jobs/1 job 1\n", "jobs/2 job 2\n");
         assertThat(run("mosquitto_sub", "-p", port, "-V", "5", "-t", "home/+", "-F", "%t %r %p", "-C", "1"))
                 .isEqualTo("home/light 1 on\n");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void sessionsRetainedMessagesAndGroupsSpanAllShards(int shards) throws Exception {
+        int base = NodePorts.find(1).get(0);
+        var api = new HttpApi(base - 3, "");
+        String port = Integer.toString(freePort());
+        List<String> sent = IntStream.range(0, NAMES).mapToObj(i -> "jobs/" + i + " job").toList();
+        String count = Integer.toString(NAMES);
+        try (var unused = sharded(shards, base, port)) {
+            run("mosquitto_sub", "-p", port, "-i", "away", "-c", "-q", "2", "-t", "jobs/+", "-E");
+            run("mosquitto_sub", "-p", port, "-q", "1", "-t", "$share/workers/jobs/+", "-E");
+            publishToEachName(port, "job");
+            assertThat(api.get("topics/jobs/messages?limit=100").findValuesAsText("broker").stream().distinct()).hasSize(shards);
+        }
+        try (var unused = sharded(shards, base, port)) {
+            assertThat(lines("mosquitto_sub", "-p", port, "-i", "away", "-c", "-q", "2", "-t", "none", "-v", "-C", count))
+                    .as("queued for the session")
+                    .containsExactlyInAnyOrderElementsOf(sent);
+            assertThat(lines("mosquitto_sub", "-p", port, "-t", "jobs/+", "-v", "-C", count))
+                    .as("retained")
+                    .containsExactlyInAnyOrderElementsOf(sent);
+            String[] member = {"mosquitto_sub", "-p", port, "-q", "1", "-t", "$share/workers/jobs/+", "-v"};
+            Path shared = folder.resolve("shared");
+            Process sharing = start(shared, member);
+            await().atMost(PATIENCE).untilAsserted(() -> assertThat(Files.readAllLines(shared)).containsExactlyInAnyOrderElementsOf(sent));
+            await().atMost(PATIENCE).untilAsserted(() -> assertThat(api.get("groups/workers%7Cjobs%7C%252B").path("backlog").asLong(-1)).isZero());
+            sharing.destroyForcibly();
+        }
+    }
+
+    /** Other shards copy a deletion later, and must not delete what was published after it. */
+    @Test
+    void aDeletedTopicKeepsWhatIsPublishedAfterwards() throws Exception {
+        int base = NodePorts.find(1).get(0);
+        String port = Integer.toString(freePort());
+        try (var fixture = sharded(3, base, port)) {
+            publishToEachName(port, "old");
+            new HttpApi(base - 3, "").text("DELETE", "topics/jobs", "");
+            publishToEachName(port, "new");
+            assertThat(lines("mosquitto_sub", "-p", port, "-t", "jobs/+", "-C", Integer.toString(NAMES)))
+                    .hasSize(NAMES)
+                    .containsOnly("new");
+        }
+    }
+
+    private ServerFixture sharded(int shards, int brokerPort, String mqttPort) {
+        return ServerFixture.start(
+                folder.resolve("data"),
+                "server.shards=" + shards,
+                "broker.port=" + brokerPort,
+                "grpc.enabled=false",
+                "http.port=" + (brokerPort - 3),
+                "mqtt.port=" + mqttPort);
+    }
+
+    private void publishToEachName(String port, String body) throws Exception {
+        for (int i = 0; i < NAMES; i++) {
+            assertThat(run("mosquitto_pub", "-p", port, "-i", "from", "-c", "-q", "2", "-r", "-t", "jobs/" + i, "-m", body)).isEmpty();
+        }
+    }
+
+    private List<String> lines(String... command) throws Exception {
+        return run(command).lines().toList();
     }
 
     @Test

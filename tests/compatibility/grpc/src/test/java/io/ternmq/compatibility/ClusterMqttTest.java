@@ -34,6 +34,8 @@ import org.junit.jupiter.api.parallel.Isolated;
 class ClusterMqttTest {
     private static final int NODES = 3;
     private static final int MESSAGES = 60;
+    private static final int NAMES = 16;
+    private static final int LINES = 200;
     private static final int TIMEOUT_MS = 15_000;
     private static final Duration LONGEST = Duration.ofMinutes(4);
 
@@ -41,14 +43,14 @@ class ClusterMqttTest {
     private Path folder;
 
     private final String topic = GrpcClients.unique("sensors");
-    private final List<Process> subscribers = new ArrayList<>();
+    private final List<Process> clients = new ArrayList<>();
     private final DefaultMQProducer producer = new DefaultMQProducer(GrpcClients.unique("producers"));
     private final DefaultMQAdminExt admin = new DefaultMQAdminExt();
     private List<ServerProcess> nodes = List.of();
 
     @AfterEach
     void close() {
-        subscribers.forEach(Process::destroyForcibly);
+        clients.forEach(Process::destroyForcibly);
         producer.shutdown();
         admin.shutdown();
         nodes.forEach(ServerProcess::close);
@@ -56,10 +58,7 @@ class ClusterMqttTest {
 
     @Test
     void mqttClientsGetTheMessagesOfAllShardsThoughTheirLeaderDies() throws Exception {
-        nodes = ServerProcess.startCluster(
-                NODES, Map.of("cluster.shards", "3", "cluster.election-timeout", "3s", "mqtt.port", "own"));
-        Waiting.within(LONGEST).ignoreExceptions().until(() -> leader() >= 0);
-        ServerProcess first = nodes.get(leader());
+        ServerProcess first = startCluster();
         ServerProcess other = nodes.get((leader() + 1) % NODES);
         startRocketMq(other);
 
@@ -68,7 +67,7 @@ class ClusterMqttTest {
         List<Path> sharing = List.of(
                 subscribe(other, "one", "-q", "1", "-t", "$share/workers/" + topic + "/#"),
                 subscribe(other, "two", "-q", "1", "-t", "$share/workers/" + topic + "/#"));
-        Waiting.within(LONGEST).until(() -> subscribers.stream().allMatch(Process::isAlive) && isSubscribed(live));
+        Waiting.within(LONGEST).until(() -> clients.stream().allMatch(Process::isAlive) && isSubscribed(live));
 
         Set<String> sent = new HashSet<>();
         assertThat(send("before", sent)).hasSize(NODES);
@@ -85,6 +84,120 @@ class ClusterMqttTest {
                 .containsExactlyInAnyOrderElementsOf(lines(live));
     }
 
+    /** With {@code -Dternmq.server.before=server/target of another version} that version stores the state. */
+    @Test
+    void sessionsRetainedMessagesAndGroupsSurviveARollingUpdate() throws Exception {
+        ServerProcess node = startCluster();
+        startRocketMq(node);
+        String share = "$share/workers/" + topic + "/#";
+        run(node, "away", "-c", "-i", "away", "-q", "2", "-t", topic + "/#", "-E");
+        Path member = subscribe(node, "member", "-q", "1", "-t", share);
+        Waiting.within(LONGEST).until(() -> isSubscribed(member));
+        Set<String> consumed = new HashSet<>();
+        assertThat(send("before", consumed)).hasSize(NODES);
+        await(consumed, List.of(member));
+        Waiting.within(LONGEST).until(() -> Files.readString(member).split("sending PUBACK", -1).length > lines(member).size());
+        clients.remove(0).destroy();
+        Set<String> waiting = new HashSet<>();
+        assertThat(send("after", waiting)).hasSize(NODES);
+        for (int i = 0; i < NAMES; i++) {
+            finish(publisher(node, "retains", topic + "/" + i, "-r", "-m", "after-retained-" + i));
+            waiting.add("after-retained-" + i);
+        }
+
+        for (ServerProcess each : nodes) {
+            each.stop();
+            each.upgrade();
+            each.startAgain();
+            each.awaitNobodyBehind(LONGEST);
+        }
+
+        Path later = subscribe(node, "later", "-q", "1", "-t", share);
+        await(waiting, List.of(later));
+        assertThat(lines(later)).as("the group resumes where it was").doesNotContainAnyElementsOf(consumed);
+        assertThat(run(node, "retained", "-t", topic + "/+", "-C", Integer.toString(NAMES)))
+                .doesNotHaveDuplicates()
+                .hasSize(NAMES)
+                .allMatch(line -> line.startsWith("after-retained-"));
+        waiting.addAll(consumed);
+        assertThat(run(node, "back", "-c", "-i", "away", "-q", "2", "-t", "none", "-C", Long.toString(stored())))
+                .hasSize((int) stored())
+                .containsAll(waiting);
+    }
+
+    @Test
+    void whatIsPublishedWithQos2ArrivesOnceAndInOrderWhicheverNodeDies() throws Exception {
+        ServerProcess first = startCluster();
+        ServerProcess entry = nodes.get((nodes.indexOf(first) + 1) % NODES);
+        ServerProcess third = nodes.get((nodes.indexOf(first) + 2) % NODES);
+        Path live = subscribe(entry, "live", "-c", "-i", "live", "-q", "2", "-t", topic + "/#");
+        Waiting.within(LONGEST).until(() -> isSubscribed(live));
+        List<Process> publishers = new ArrayList<>();
+        for (int i = 0; i < NAMES; i++) {
+            publishers.add(publisher(entry, "from-" + i, topic + "/" + i, "-l"));
+        }
+        int count = 0;
+        for (ServerProcess victim : List.of(third, first)) {
+            count = feed(publishers, count);
+            int earlier = NAMES * (count - LINES);
+            Waiting.within(LONGEST).until(() -> lines(live).size() > earlier + NAMES);
+            victim.kill(); // in the middle of the publishes
+            count = feed(publishers, count);
+            int all = NAMES * count;
+            Waiting.within(LONGEST).untilAsserted(() -> assertThat(lines(live)).hasSizeGreaterThanOrEqualTo(all));
+            victim.startAgain();
+            victim.awaitNobodyBehind(LONGEST);
+        }
+
+        for (int i = 0; i < NAMES; i++) {
+            String prefix = "after-" + i + "-";
+            assertThat(lines(live).stream().filter(line -> line.startsWith(prefix)))
+                    .containsExactlyElementsOf(IntStream.range(0, count).mapToObj(n -> prefix + n).toList());
+        }
+        startAdmin(entry);
+        assertThat(stored()).isEqualTo((long) NAMES * count);
+        assertThat(admin.examineTopicStats(topic).getOffsetTable().entrySet().stream()
+                        .filter(queue -> queue.getValue().getMaxOffset() > 0)
+                        .map(queue -> shard(queue.getKey().getBrokerName()))
+                        .distinct())
+                .hasSize(NODES);
+    }
+
+    /** Returns the node that leads the first shard. */
+    private ServerProcess startCluster() throws IOException {
+        nodes = ServerProcess.startCluster(
+                NODES, Map.of("cluster.shards", "3", "cluster.election-timeout", "3s", "mqtt.port", "own"));
+        Waiting.within(LONGEST).ignoreExceptions().until(() -> leader() >= 0);
+        return nodes.get(leader());
+    }
+
+    /** Has each publisher publish its next lines, and returns how many each has got in all. */
+    private static int feed(List<Process> publishers, int count) throws IOException {
+        for (int i = 0; i < publishers.size(); i++) {
+            for (int n = count; n < count + LINES; n++) {
+                publishers.get(i).getOutputStream().write(("after-" + i + "-" + n + "\n").getBytes(UTF_8));
+            }
+            publishers.get(i).getOutputStream().flush();
+        }
+        return count + LINES;
+    }
+
+    private Process publisher(ServerProcess node, String clientId, String name, String... options) throws IOException {
+        List<String> command = new ArrayList<>(List.of("mosquitto_pub", "-p", Integer.toString(node.mqttPort()), "-c", "-i", clientId, "-q", "2", "-t", name));
+        command.addAll(List.of(options));
+        Process publisher = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(folder.resolve(clientId).toFile())
+                .start();
+        clients.add(publisher);
+        return publisher;
+    }
+
+    private static void finish(Process client) {
+        Waiting.within(LONGEST).until(() -> !client.isAlive());
+        assertThat(client.exitValue()).isZero();
+    }
+
     /** @return which node leads the first shard; -1 while none does */
     private int leader() throws IOException {
         for (String line : nodes.get(0).cluster("status").split("\n", -1)) {
@@ -99,12 +212,16 @@ class ClusterMqttTest {
         return -1;
     }
 
-    private void startRocketMq(ServerProcess survivor) throws MQClientException {
+    private void startAdmin(ServerProcess survivor) throws MQClientException {
         admin.setNamesrvAddr(survivor.address());
         admin.setVipChannelEnabled(false);
         admin.setInstanceName(GrpcClients.unique("admin"));
         admin.setMqClientApiTimeout(TIMEOUT_MS);
         admin.start();
+    }
+
+    private void startRocketMq(ServerProcess survivor) throws MQClientException {
+        startAdmin(survivor);
         Waiting.within(LONGEST).ignoreExceptions().until(() -> {
             admin.createAndUpdateTopicConfig(survivor.address(), new TopicConfig(topic, 2, 2));
             return admin.examineTopicRouteInfo(topic).getQueueDatas().stream()
@@ -161,7 +278,7 @@ class ClusterMqttTest {
 
     private Path subscribe(ServerProcess node, String name, String... options) throws IOException {
         Path out = folder.resolve(name);
-        subscribers.add(start(node, out, options));
+        clients.add(start(node, out, options));
         return out;
     }
 
@@ -169,9 +286,9 @@ class ClusterMqttTest {
     private List<String> run(ServerProcess node, String name, String... options) throws Exception {
         Path out = folder.resolve(name);
         Process subscriber = start(node, out, options);
-        subscribers.add(subscriber);
+        clients.add(subscriber);
         Waiting.within(LONGEST).until(() -> !subscriber.isAlive());
-        subscribers.remove(subscriber);
+        clients.remove(subscriber);
         return lines(out);
     }
 
