@@ -61,16 +61,33 @@ class MqttTest {
         int base = NodePorts.find(1).get(0);
         var api = new HttpApi(base - 3, "");
         String port = Integer.toString(freePort());
-        List<String> sent = IntStream.range(0, NAMES).mapToObj(i -> "jobs/" + i + " job").toList();
+        List<String> sent =
+                IntStream.range(0, NAMES).mapToObj(i -> "jobs/" + i + " job").toList();
         String count = Integer.toString(NAMES);
         try (var unused = sharded(shards, base, port)) {
             run("mosquitto_sub", "-p", port, "-i", "away", "-c", "-q", "2", "-t", "jobs/+", "-E");
             run("mosquitto_sub", "-p", port, "-q", "1", "-t", "$share/workers/jobs/+", "-E");
             publishToEachName(port, "job");
-            assertThat(api.get("topics/jobs/messages?limit=100").findValuesAsText("broker").stream().distinct()).hasSize(shards);
+            assertThat(api.get("topics/jobs/messages?limit=100").findValuesAsText("broker").stream()
+                            .distinct())
+                    .as("named only if there are several")
+                    .hasSize(shards == 1 ? 0 : shards);
         }
         try (var unused = sharded(shards, base, port)) {
-            assertThat(lines("mosquitto_sub", "-p", port, "-i", "away", "-c", "-q", "2", "-t", "none", "-v", "-C", count))
+            assertThat(lines(
+                            "mosquitto_sub",
+                            "-p",
+                            port,
+                            "-i",
+                            "away",
+                            "-c",
+                            "-q",
+                            "2",
+                            "-t",
+                            "none",
+                            "-v",
+                            "-C",
+                            count))
                     .as("queued for the session")
                     .containsExactlyInAnyOrderElementsOf(sent);
             assertThat(lines("mosquitto_sub", "-p", port, "-t", "jobs/+", "-v", "-C", count))
@@ -79,8 +96,14 @@ class MqttTest {
             String[] member = {"mosquitto_sub", "-p", port, "-q", "1", "-t", "$share/workers/jobs/+", "-v"};
             Path shared = folder.resolve("shared");
             Process sharing = start(shared, member);
-            await().atMost(PATIENCE).untilAsserted(() -> assertThat(Files.readAllLines(shared)).containsExactlyInAnyOrderElementsOf(sent));
-            await().atMost(PATIENCE).untilAsserted(() -> assertThat(api.get("groups/workers%7Cjobs%7C%252B").path("backlog").asLong(-1)).isZero());
+            await().atMost(PATIENCE)
+                    .untilAsserted(
+                            () -> assertThat(Files.readAllLines(shared)).containsExactlyInAnyOrderElementsOf(sent));
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(api.get("groups/workers%7Cjobs%7C%252B")
+                                    .path("lagMessages")
+                                    .asLong(-1))
+                            .isZero());
             sharing.destroyForcibly();
         }
     }
@@ -112,7 +135,21 @@ class MqttTest {
 
     private void publishToEachName(String port, String body) throws Exception {
         for (int i = 0; i < NAMES; i++) {
-            assertThat(run("mosquitto_pub", "-p", port, "-i", "from", "-c", "-q", "2", "-r", "-t", "jobs/" + i, "-m", body)).isEmpty();
+            assertThat(run(
+                            "mosquitto_pub",
+                            "-p",
+                            port,
+                            "-i",
+                            "from",
+                            "-c",
+                            "-q",
+                            "2",
+                            "-r",
+                            "-t",
+                            "jobs/" + i,
+                            "-m",
+                            body))
+                    .isEmpty();
         }
     }
 

@@ -39,6 +39,8 @@ final class HomeLink {
     private static final int ATTEMPTS_MAX = 50;
     private static final long FENCED_RETRY_MS = 100;
     private static final long FAILED_RETRY_MS = 1_000;
+    private static final long LEADER_WAIT_MS = 25;
+    private static final int LEADER_WAITS_MAX = 200;
 
     private final PubSubContext context;
     private final StateStore store;
@@ -53,6 +55,8 @@ final class HomeLink {
     private Publisher.RowListener listener = (number, rows) -> {};
     private Runnable onAcknowledged = () -> {};
     private State state = State.UNUSED;
+    private boolean wasLoaded;
+    private boolean hasFailed;
     private long epoch;
     private long sentCount;
     private long completedCount;
@@ -80,13 +84,12 @@ final class HomeLink {
         this.warnings = new RateLimitedLog(LOG, context::nowMs);
     }
 
-    /** Reports the rows of this node's replica, which serve until the leader's have been loaded. */
     void start(Publisher.RowListener rowListener) {
         listener = rowListener;
         String stored = store.get(EPOCH_PREFIX + shard.number());
         if (stored != null) {
             epoch = Long.parseLong(stored);
-            listener.onRows(shard.number(), StateStore.rows(shard.catalog(), RetainedRef.PREFIX));
+
             open();
         }
     }
@@ -100,8 +103,9 @@ final class HomeLink {
         return state == State.UNUSED || state == State.OPEN;
     }
 
+    /** Returns whether the rows are worth waiting for, which they are not once an attempt has failed. */
     boolean isLoading() {
-        return state == State.OPENING || state == State.DRAINING;
+        return !hasFailed && (state == State.OPENING || state == State.DRAINING);
     }
 
     /** Returns a position that is past every message acknowledged through this link. */
@@ -147,6 +151,22 @@ final class HomeLink {
 
     private void open() {
         state = State.OPENING;
+        awaitLeader(LEADER_WAITS_MAX);
+    }
+
+    /** The shards of one server start one after the other, and an election takes a while. */
+    private void awaitLeader(int waitsLeft) {
+        if (shard.state() != ShardHandle.State.LEADERLESS) {
+            fence();
+        } else if (waitsLeft > 0) {
+            context.later(LEADER_WAIT_MS, () -> awaitLeader(waitsLeft - 1));
+        } else {
+            epoch++;
+            new Opening().onUnknown(shard.brokerName() + " has no leader");
+        }
+    }
+
+    private void fence() {
         epoch++;
         AtomicBatch batch = store.newBatch();
         batch.put(EPOCH_PREFIX + shard.number(), Long.toString(epoch));
@@ -176,6 +196,8 @@ final class HomeLink {
                 listener.onRows(shard.number(), rows);
                 epochFirstCount = sentCount;
                 state = State.OPEN;
+                wasLoaded = true;
+                hasFailed = false;
                 sendHeld();
             } else {
                 rows.putAll(page.rows());
@@ -194,7 +216,11 @@ final class HomeLink {
             if (context.isOpen()) {
                 warnings.warn("open", "MQTT clients cannot publish to " + shard.brokerName() + " for now: " + detail);
             }
+            if (!wasLoaded) { // Subscribers get the retained messages that this node's replica knows.
+                listener.onRows(shard.number(), StateStore.rows(shard.catalog(), RetainedRef.PREFIX));
+            }
             state = State.FAILED;
+            hasFailed = true;
             List<Write> failed = List.copyOf(held);
             held.clear();
             failed.forEach(write -> write.callback.onUnknown(detail));

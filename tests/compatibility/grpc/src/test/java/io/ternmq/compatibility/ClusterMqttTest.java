@@ -96,7 +96,9 @@ class ClusterMqttTest {
         Set<String> consumed = new HashSet<>();
         assertThat(send("before", consumed)).hasSize(NODES);
         await(consumed, List.of(member));
-        Waiting.within(LONGEST).until(() -> Files.readString(member).split("sending PUBACK", -1).length > lines(member).size());
+        Waiting.within(LONGEST)
+                .until(() -> Files.readString(member).split("sending PUBACK", -1).length
+                        > lines(member).size());
         clients.remove(0).destroy();
         Set<String> waiting = new HashSet<>();
         assertThat(send("after", waiting)).hasSize(NODES);
@@ -152,7 +154,8 @@ class ClusterMqttTest {
         for (int i = 0; i < NAMES; i++) {
             String prefix = "after-" + i + "-";
             assertThat(lines(live).stream().filter(line -> line.startsWith(prefix)))
-                    .containsExactlyElementsOf(IntStream.range(0, count).mapToObj(n -> prefix + n).toList());
+                    .containsExactlyElementsOf(
+                            IntStream.range(0, count).mapToObj(n -> prefix + n).toList());
         }
         startAdmin(entry);
         assertThat(stored()).isEqualTo((long) NAMES * count);
@@ -183,7 +186,8 @@ class ClusterMqttTest {
     }
 
     private Process publisher(ServerProcess node, String clientId, String name, String... options) throws IOException {
-        List<String> command = new ArrayList<>(List.of("mosquitto_pub", "-p", Integer.toString(node.mqttPort()), "-c", "-i", clientId, "-q", "2", "-t", name));
+        List<String> command = new ArrayList<>(List.of(
+                "mosquitto_pub", "-p", Integer.toString(node.mqttPort()), "-c", "-i", clientId, "-q", "2", "-t", name));
         command.addAll(List.of(options));
         Process publisher = new ProcessBuilder(command)
                 .redirectErrorStream(true)
