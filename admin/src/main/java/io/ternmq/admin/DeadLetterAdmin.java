@@ -12,21 +12,25 @@ public interface DeadLetterAdmin {
     /** The maximum number of offsets in one {@link Batch}. */
     int OFFSETS_MAX = 100;
 
-    /** Returns the groups that have dead letters, sorted by name. */
+    /** Returns the groups with dead letters that the caller may read, sorted by name. */
+    @Requires(Role.APPLICATION)
     List<Summary> summaries();
 
     /** Returns a page of the group's dead letters, with bodies truncated to {@code bodyBytesMax}. */
+    @Requires(Role.APPLICATION)
     Page<DeadLetter> list(
             String group, boolean newestFirst, MessageQuery.Filter filter, Page.Request page, int bodyBytesMax);
 
     /**
      * Searches dead letters, newest first. With a filter, a page may be empty and still have a next page.
      *
-     * @param group null for all groups
+     * @param group null for all groups, which requires the reader role
      */
+    @Requires(Role.APPLICATION)
     Page<DeadLetter> search(@Nullable String group, MessageQuery.Filter filter, Page.Request page);
 
     /** @param id the producer's message id or the offset id */
+    @Requires(Role.APPLICATION)
     DeadLetter get(String group, String id);
 
     /** Sends a dead letter to its original topic again, marks it as redriven, and returns it as it was before. */

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 /** Consumer groups. An operation on a group that does not exist throws, unless it says otherwise. */
 public interface GroupAdmin {
     /** @param text a case-insensitive substring of the name; empty for all */
+    @Requires(Role.APPLICATION)
     Page<GroupView> list(String text, Sort sort, Page.Request page);
 
     /** Returns the group with its offsets per partition. */

@@ -10,6 +10,7 @@ public interface MessageAdmin {
      * Browses a topic in store-time order. The scan per page is limited, so a filtered page may be empty and still have
      * a next page. With several shards, a query with an offset needs one shard.
      */
+    @Requires(Role.APPLICATION)
     Page<MessageView> browse(MessageQuery query, Page.Request page);
 
     /**
@@ -20,9 +21,11 @@ public interface MessageAdmin {
     Tail tail(MessageQuery query, String cursor, int limit);
 
     /** Returns the whole message, or throws if the topic does not have it. */
+    @Requires(Role.APPLICATION)
     MessageView get(String topic, String id);
 
     /** Returns the topic's messages with this key, newest first. */
+    @Requires(Role.APPLICATION)
     List<MessageView> byKey(String topic, String key, int countMax, int bodyBytesMax);
 
     /** Finds an id or a key in all topics, newest first. Throws if there are too many topics. */

@@ -6,7 +6,7 @@ import { route, to } from './core/route.js';
 import { hasRole, session } from './core/session.js';
 import { language, number, setLanguage, t } from './core/text.js';
 import { problemBox } from './parts/basics.js';
-import { Dialog, Notice } from './parts/dialog.js';
+import { Dialog, dismiss, Notice } from './parts/dialog.js';
 import { Login } from './parts/login.js';
 import { Search } from './parts/search.js';
 import { allowedPages, pageOf, shown } from './pages/all.js';
@@ -48,6 +48,7 @@ const Frame = defineComponent(() => {
   }, { every: 5000 });
   const theme = ref(document.documentElement.dataset.theme);
   if (isReader) onUnmounted(listen());
+  onUnmounted(dismiss);
 
   watch(() => route.parts.join('/'), async () => {
     await nextTick();

@@ -109,6 +109,10 @@ public final class Principal {
         return role;
     }
 
+    public List<Grant> grants() {
+        return grants;
+    }
+
     /** Returns whether the caller is authenticated, or authentication is not required. */
     public boolean isAuthenticated() {
         return this != UNAUTHENTICATED;
@@ -191,16 +195,38 @@ public final class Principal {
 
     /** Requires any right on the topic, or the reader role. */
     public void requireViewTopic(String topic) {
-        if (!mayRead() && !mayUse(Right.SEND, topic) && !mayUse(Right.RECEIVE, topic) && !mayUse(Right.MANAGE, topic)) {
+        if (!mayViewTopic(topic)) {
             throw denied("view the topic", topic);
+        }
+    }
+
+    public boolean mayViewTopic(String topic) {
+        return mayRead() || mayUse(Right.SEND, topic) || mayUse(Right.RECEIVE, topic) || mayUse(Right.MANAGE, topic);
+    }
+
+    /** Requires permission to read the topic's messages without consuming them. */
+    public void requireBrowse(String topic) {
+        if (!mayReceiveWithoutGroup(topic)) {
+            throw denied("read the messages of the topic", topic);
+        }
+    }
+
+    /** Requires any grant, or the reader role. A list must then be reduced to what the caller may view. */
+    public void requireList() {
+        if (grants.isEmpty()) {
+            requireRead();
         }
     }
 
     /** Requires any right on the group, or the reader role. */
     public void requireViewGroup(String group) {
-        if (!mayRead() && groupRights(group) == 0) {
+        if (!mayViewGroup(group)) {
             throw denied("view the group", group);
         }
+    }
+
+    public boolean mayViewGroup(String group) {
+        return mayRead() || groupRights(group) != 0;
     }
 
     /** Requires permission to create, update or delete the topic. */

@@ -1,5 +1,6 @@
 package io.ternmq.broker.admin;
 
+import io.ternmq.admin.MessageAdmin;
 import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.core.ConsumerRules;
 import io.ternmq.broker.request.Client;
@@ -84,8 +85,14 @@ public final class AdminService {
         return new Consumption(readAccess());
     }
 
+    /** Includes raw reads of any topic, so it requires the reader role. */
     public Messages messages() {
         return new Messages(readAccess());
+    }
+
+    /** Returns the operations that check the caller's permissions on each topic. */
+    public MessageAdmin messageAdmin() {
+        return new Messages(shard);
     }
 
     public Members members() {
@@ -106,7 +113,7 @@ public final class AdminService {
     }
 
     public DeadLetters deadLetters() {
-        return new DeadLetters(readAccess(), shared.jobs, shared.redriveLock);
+        return new DeadLetters(shard, shared.jobs, shared.redriveLock);
     }
 
     public TimedMessages timers() {

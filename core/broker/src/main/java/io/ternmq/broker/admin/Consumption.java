@@ -29,7 +29,7 @@ public final class Consumption {
     public List<PartitionOffsets> of(String group, Collection<String> topics) {
         List<Topic> known = topics.stream()
                 .sorted()
-                .flatMap(name -> Stream.ofNullable(shard.catalog().topic(name)))
+                .flatMap(name -> Stream.ofNullable(shard.find(name)))
                 .toList();
         return shard.execute(outcome -> StateCommands.readProgress(progress -> read(progress, group, known), outcome));
     }

@@ -61,7 +61,7 @@ public final class DeadLetters implements DeadLetterAdmin {
 
     @Override
     public List<Summary> summaries() {
-        return shard.catalog().topics().stream()
+        return shard.visibleTopics()
                 .map(Topic::name)
                 .filter(name -> name.startsWith(Names.DEAD_LETTER_PREFIX))
                 .map(name -> summary(name.substring(Names.DEAD_LETTER_PREFIX.length())))
@@ -72,7 +72,7 @@ public final class DeadLetters implements DeadLetterAdmin {
 
     /** Returns the group's dead-letter counts, which are zero if it never had any. */
     public Summary summary(String group) {
-        Topic topic = shard.catalog().topic(Names.deadLetterTopic(group));
+        Topic topic = shard.find(Names.deadLetterTopic(group));
         if (topic == null) {
             return new Summary(group, 0, 0);
         }
@@ -402,7 +402,7 @@ public final class DeadLetters implements DeadLetterAdmin {
     }
 
     private Topic topic(String group) {
-        Topic topic = shard.catalog().topic(Names.deadLetterTopic(group));
+        Topic topic = shard.find(Names.deadLetterTopic(group));
         if (topic == null) {
             throw new RejectedException(
                     ErrorCode.UNKNOWN_GROUP, "group: " + group + " (expected: one that has dead letters)");
@@ -421,7 +421,7 @@ public final class DeadLetters implements DeadLetterAdmin {
 
     /** Loads the redrive marks, discarding a floor that belongs to an earlier queue of the same name. */
     private RedriveMarks marks(Topic topic) {
-        String stored = shard.catalog().setting(key(topic));
+        String stored = shard.shard().catalog().setting(key(topic));
         RedriveMarks marks = RedriveMarks.parse(stored == null ? "" : stored);
         boolean isStale = marks.fenceOffset() >= 0 && !isFenceIntact(topic.queueNo(0), marks);
         if (marks.floor() > shard.shard().queues().minOffset(topic.queueNo(0)) && isStale) {

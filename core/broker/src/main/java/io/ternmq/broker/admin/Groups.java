@@ -51,7 +51,7 @@ public final class Groups implements GroupAdmin {
     @Override
     public Page<GroupView> list(String text, Sort sort, Page.Request page) {
         String part = text.toLowerCase(Locale.ROOT);
-        Collection<GroupConfig> groups = shard.catalog().groups().stream()
+        Collection<GroupConfig> groups = shard.visibleGroups()
                 .filter(group -> group.name().toLowerCase(Locale.ROOT).contains(part))
                 .toList();
         Page<GroupConfig> found = switch (sort) {
@@ -203,7 +203,11 @@ public final class Groups implements GroupAdmin {
             members.subscriptions().forEach(subscription -> filters.put(subscription.topic(), filter(subscription)));
         }
         Map<String, TopicProgress> topics = new TreeMap<>();
-        consumption.of(group.name(), consumption.topics(group.name())).stream()
+        filters.keySet().removeIf(topic -> !shard.principal().mayViewTopic(topic));
+        List<String> visible = consumption.topics(group.name()).stream()
+                .filter(shard.principal()::mayViewTopic)
+                .toList();
+        consumption.of(group.name(), visible).stream()
                 .collect(Collectors.groupingBy(PartitionOffsets::topic))
                 .forEach((topic, partitionOffsets) -> topics.put(
                         topic, progress(group.name(), topic, partitionOffsets, filters.get(topic), withPartitions)));

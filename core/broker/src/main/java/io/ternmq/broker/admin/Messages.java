@@ -61,13 +61,13 @@ public final class Messages implements MessageAdmin {
 
     @Override
     public Page<MessageView> browse(MessageQuery query, Page.Request page) {
-        return scan(List.of(shard.topic(query.topic())), query, page.after()).page(page.limit());
+        return scan(List.of(browsable(query.topic())), query, page.after()).page(page.limit());
     }
 
     @Override
     public Tail tail(MessageQuery query, String cursor, int limit) {
         AdminErrors.checkCount(limit);
-        Topic topic = shard.topic(query.topic());
+        Topic topic = browsable(query.topic());
         if (!cursor.isEmpty()) {
             MergedScan scan = scan(List.of(topic), query, cursor);
             return new Tail(scan.take(limit), scan.cursor());
@@ -77,6 +77,12 @@ public final class Messages implements MessageAdmin {
                 .mapToObj(queueNo -> queueNo + "-" + shard.shard().queues().maxOffset(queueNo))
                 .collect(Collectors.joining("."));
         return new Tail(List.of(), ends);
+    }
+
+    /** Returns the topic; throws if it does not exist or the caller may not read its messages. */
+    private Topic browsable(String name) {
+        shard.principal().requireBrowse(name);
+        return shard.topic(name);
     }
 
     /** @param topics scanned together; the query's topic is ignored */
@@ -143,7 +149,7 @@ public final class Messages implements MessageAdmin {
     }
 
     private Optional<MessageView> find(String topic, String id) {
-        String name = shard.topic(topic).name();
+        String name = browsable(topic).name();
         List<MessageView> found =
                 withKey(name, id, 1, Integer.MAX_VALUE, message -> message.id().equals(id));
         return found.isEmpty()
@@ -164,7 +170,7 @@ public final class Messages implements MessageAdmin {
     public List<MessageView> byKey(String topic, String key, int countMax, int bodyBytesMax) {
         AdminErrors.checkCount(countMax);
         return withKey(
-                shard.topic(topic).name(),
+                browsable(topic).name(),
                 key,
                 countMax,
                 bodyBytesMax,
@@ -337,6 +343,7 @@ public final class Messages implements MessageAdmin {
 
     @Override
     public MessageTrace trace(String topic, String id) {
+        shard.principal().requireRead(); // a trace names all groups of the topic
         return new Traces(shard).trace(topic, id);
     }
 

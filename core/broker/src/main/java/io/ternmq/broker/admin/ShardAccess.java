@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Blocking, permission-checked access to the shard. Only admin threads may block on the shard like this. */
@@ -90,6 +91,18 @@ public final class ShardAccess {
     public Catalog catalog() {
         who.requireRead();
         return broker.shard().catalog();
+    }
+
+    /** Returns the topics that the caller may view. */
+    Stream<Topic> visibleTopics() {
+        who.requireList();
+        return broker.shard().catalog().topics().stream().filter(topic -> who.mayViewTopic(topic.name()));
+    }
+
+    /** Returns the groups that the caller may view. */
+    Stream<GroupConfig> visibleGroups() {
+        who.requireList();
+        return broker.shard().catalog().groups().stream().filter(group -> who.mayViewGroup(group.name()));
     }
 
     /** Returns the calling thread's read buffers. */

@@ -55,7 +55,7 @@ public final class Topics implements TopicAdmin {
     @Override
     public Page<TopicView> list(Selection selection, Sort sort, Page.Request page) {
         String text = selection.text().toLowerCase(Locale.ROOT);
-        Collection<Topic> topics = shard.catalog().topics().stream()
+        Collection<Topic> topics = shard.visibleTopics()
                 .filter(topic -> selection.all() || purpose(topic.name()) == Purpose.NORMAL)
                 .filter(topic -> topic.name().toLowerCase(Locale.ROOT).contains(text))
                 .toList();

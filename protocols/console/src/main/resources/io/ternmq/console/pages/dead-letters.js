@@ -104,7 +104,7 @@ function columns(chosen, withGroup) {
     withGroup && { title: t('Group'), class: 'name', cell: (dead) => dead.group },
     { title: t('Key'), class: 'name', cell: (dead) => mono(dead.message.key || dead.message.id) },
     { title: t('Error message'), class: 'text', cell: (dead) => reasonOf(dead) || h('span', { class: 'muted' }, t('not reported')) },
-    { title: t('Attempts'), num: true, cell: (dead) => (dead.message.attempts > 0 ? number(dead.message.attempts) : '–') },
+    { title: t('Retries'), num: true, cell: (dead) => (dead.message.attempts > 0 ? number(dead.message.attempts) : '–') },
     { title: h('span', { class: 'unseen' }, t('Redriven')), class: 'keep', cell: (dead) => dead.redriven && tag(t('redriven'), 'good') },
   ].filter(Boolean);
 }

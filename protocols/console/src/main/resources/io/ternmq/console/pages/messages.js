@@ -187,7 +187,7 @@ export function messageView(message, topic, { actions, more = [] } = {}) {
       [t('Message ID'), message.key && mono(message.id)],
       [t('Key'), message.key && mono(message.key)],
       [t('Tag'), message.tag && tag(message.tag)],
-      [t('Failed attempts'), message.attempts > 0 && number(message.attempts)],
+      [t('Retries'), message.attempts > 0 && number(message.attempts)],
       ...own.map(([name, value]) => [mono(name), mono(value)]),
     ]),
     h(Body, { message, loadAll: () => loadWhole(topic, message) }),

@@ -31,6 +31,12 @@ export function say(text) {
   said = setTimeout(() => (notice.value = null), 6000);
 }
 
+/** Closes the dialog and the notification, which the next user must not see. */
+export function dismiss() {
+  open.value = null;
+  notice.value = null;
+}
+
 export const Notice = () => h('div', { class: 'notice', role: 'status' }, notice.value ? h('span', notice.value) : null);
 
 export const Dialog = defineComponent(() => {

@@ -36,6 +36,7 @@ function grantRow(grant, at, remove) {
       Object.entries(KINDS).map(([kind, label]) => h('option', { value: kind }, t(label))))]),
     h('label', [t('Resource name'), h('input', {
       value: grant.pattern, required: true, placeholder: grant.kind === 'topic' ? 'orders*' : 'billing', autocomplete: 'off', spellcheck: 'false',
+      onVnodeMounted: ({ el }) => grant.pattern === '' && el.focus(), // a row that was just added
       onInput: (event) => (grant.pattern = event.target.value.trim()),
     })]),
     h('div', { class: 'rights' }, [

@@ -269,7 +269,7 @@ export default {
   'Dead-lettered at': '进入死信时间',
   'Error message': '错误信息',
   'not reported': '未上报',
-  'Attempts': '尝试次数',
+  'Retries': '重试次数',
   'Redriven': '已重投',
   'Edit and redrive': '编辑并重投',
   'Exception': '异常',
@@ -305,6 +305,7 @@ export default {
   'Assigned': '已分配',
   'Start a consumer: the group has a lag of {n} message{n:s}.': '请启动消费者：该消费组堆积了 {n} 条消息。',
   'In flight': '处理中',
+  'Attempts': '尝试次数',
   'Lease expires': '租约到期',
   'Skip': '跳过',
   'Lanes': '泳道',
@@ -421,7 +422,6 @@ export default {
   'The message was deleted by retention.': '消息已超过保留期并被删除。',
   'Sent at': '发送时间',
   'Original message': '原消息',
-  'Failed attempts': '失败次数',
   '{n} system propert{n:y|ies}': '{n} 个系统属性',
 
   // pages/overview.js

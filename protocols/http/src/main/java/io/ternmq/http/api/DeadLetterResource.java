@@ -11,6 +11,7 @@ import io.ternmq.http.call.MessageJson;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
 import io.ternmq.http.call.RawJson;
+import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.call.ResponseSchema;
 import io.ternmq.protocol.message.PropertyNames;
 import java.util.List;
@@ -90,6 +91,7 @@ public final class DeadLetterResource {
     public static List<Operation> operations() {
         return List.of(
                 Operation.get(HttpCall.BASE + "/dead-letters", "Lists the groups that have dead letters, with counts.")
+                        .requires(RequiredRole.LOGIN)
                         .responds(
                                 ResponseSchema.list(DeadLetterAdmin.Summary.class),
                                 httpCall -> httpCall.respondList(
@@ -98,11 +100,13 @@ public final class DeadLetterResource {
                                 HttpCall.BASE + "/dead-letters/messages",
                                 "Browses the dead letters of all groups, newest first.")
                         .with(GROUP, TAG, SQL, TEXT, MessageResource.ENCODING, HttpCall.CURSOR, HttpCall.LIMIT)
+                        .requires(RequiredRole.LOGIN)
                         .responds(ResponseSchema.page(DeadLetterJson.class), DeadLetterResource::search),
                 Operation.get(
                                 HttpCall.BASE + "/dead-letters/export",
                                 "Exports the dead letters of all groups or of one group to a file, newest first.")
                         .with(GROUP, TAG, SQL, TEXT, MessageExport.FORMAT, MessageExport.COUNT_MAX)
+                        .requires(RequiredRole.LOGIN)
                         .responds(MessageExport.SHAPE, httpCall -> {
                             String group = httpCall.get(GROUP);
                             MessageQuery.Filter filter = filter(httpCall);
@@ -123,9 +127,11 @@ public final class DeadLetterResource {
                                 MessageResource.ENCODING,
                                 HttpCall.CURSOR,
                                 HttpCall.LIMIT)
+                        .requires(RequiredRole.LOGIN)
                         .responds(ResponseSchema.page(DeadLetterJson.class), DeadLetterResource::list),
                 Operation.get(OF_GROUP + "/{id}", "Shows a dead letter.")
                         .with(MessageResource.ENCODING)
+                        .requires(RequiredRole.LOGIN)
                         .responds(ResponseSchema.of(DeadLetterJson.class), DeadLetterResource::get),
                 Operation.post(
                                 OF_GROUP + "/{id}/redrive",

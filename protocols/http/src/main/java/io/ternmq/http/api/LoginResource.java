@@ -1,5 +1,6 @@
 package io.ternmq.http.api;
 
+import io.ternmq.admin.Grant;
 import io.ternmq.admin.Role;
 import io.ternmq.broker.account.Authentication;
 import io.ternmq.broker.account.Principal;
@@ -46,13 +47,15 @@ public final class LoginResource {
      * @param needsToken whether login with the server token is available
      * @param name the user name or self-declared name; null if there is none
      * @param role the caller's global role; null if login is required
+     * @param grants the caller's own grants
      */
     public record Session(
             boolean mayAsk,
             boolean hasUsers,
             boolean needsToken,
             @Nullable String name,
-            @Nullable Role role) {}
+            @Nullable Role role,
+            List<Grant> grants) {}
 
     /**
      * Login credentials: a user and password, or the server token.
@@ -102,7 +105,8 @@ public final class LoginResource {
                 authentication.isRequired(),
                 serverToken != null,
                 name.isEmpty() ? null : name,
-                principal.isAuthenticated() ? principal.role() : null);
+                principal.isAuthenticated() ? principal.role() : null,
+                principal.grants());
     }
 
     private void login(HttpCall httpCall) {

@@ -10,6 +10,7 @@ import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.MessageJson;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
+import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.call.ResponseSchema;
 import java.time.Instant;
 import java.util.List;
@@ -76,6 +77,7 @@ public final class MessageResource {
                                 ENCODING,
                                 HttpCall.CURSOR,
                                 HttpCall.LIMIT)
+                        .requires(RequiredRole.LOGIN)
                         .responds(ResponseSchema.page(MessageJson.class), MessageResource::browse),
                 Operation.get(MESSAGES + "/export", "Exports the matching messages of a topic to a file, in order.")
                         .with(
@@ -90,6 +92,7 @@ public final class MessageResource {
                                 TEXT,
                                 MessageExport.FORMAT,
                                 MessageExport.COUNT_MAX)
+                        .requires(RequiredRole.LOGIN)
                         .responds(MessageExport.SHAPE, httpCall -> {
                             MessageQuery query = query(httpCall, BODY_BYTES_MAX);
                             new MessageExport(
@@ -113,6 +116,7 @@ public final class MessageResource {
                         }),
                 Operation.get(MESSAGES + "/{id}", "Shows a message by its message id or offset id.")
                         .with(ENCODING)
+                        .requires(RequiredRole.LOGIN)
                         .responds(ResponseSchema.of(MessageJson.class), MessageResource::get));
     }
 

@@ -285,6 +285,63 @@ class ConsoleTest {
     }
 
     @Test
+    void aUserWithGrantsBrowsesOnlyItsTopicAndDeadLetters(@TempDir Path other) throws Exception {
+        try (Console own = Console.start(other)) {
+            try (Shop programs = new Shop(own.address())) {
+                programs.sell(2);
+                programs.failToMail();
+            }
+            page.go(own.page("users"));
+            page.click("Create administrator");
+            page.fill("Name", "ada");
+            page.fill("Password", "lovelace");
+            page.click("Create");
+            signIn("ada", "lovelace");
+            page.click("Create user");
+            page.fill("Name", "postman");
+            page.fill("Password", "rings twice");
+            page.click("Add grant");
+            page.choose("Resource type", "Group");
+            page.fill("Resource name", "mailer");
+            page.click("Add grant");
+            page.type("mail");
+            page.click("Create");
+            page.sees("Topic mail Receive");
+            page.click("Sign out");
+            page.sees("Sign in to TernMQ");
+            page.complaints().clear(); // the requests that found the session ended
+
+            signIn("postman", "rings twice");
+            page.sees("Partitions");
+            assertThat(page.eval("document.querySelector('.menu').innerText")
+                            .asText()
+                            .split("\n+"))
+                    .containsExactly("Topics", "Groups", "Dead letters");
+            assertThat(page.text()).doesNotContain("orders", "payments", "Create topic");
+            page.click("mail");
+            page.clickInRow("order-88105");
+            page.sees("order-paid");
+            page.click("Groups");
+            page.click("mailer");
+            page.click("7 dead letters");
+            page.clickInRow("order-88105");
+            page.sees("Last consumer");
+            assertThat(page.text())
+                    .contains("no address: customer 5512")
+                    .doesNotContain("Edit and redrive", "Redrive all", "Purge", "Created postman");
+            assertThat(page.complaints()).as("no request was denied").isEmpty();
+            page.leave();
+        }
+    }
+
+    private void signIn(String user, String password) {
+        page.sees("Sign in to TernMQ");
+        page.fill("User", user);
+        page.fill("Password", password);
+        page.click("Sign in");
+    }
+
+    @Test
     void whatWaitsIsCancelledOrDecided() {
         page.go(console.page("timed"));
         page.sees("3 messages scheduled");

@@ -196,6 +196,11 @@ final class Page {
                                 + "; if (!field) return false; field.focus(); if (field.select) field.select(); return"
                                 + " document.activeElement === field; })()")
                         .asBoolean());
+        type(text);
+    }
+
+    /** Types into the field that has the focus. */
+    void type(String text) {
         ask("Input.insertText", Map.of("text", text));
     }
 

@@ -60,7 +60,7 @@ public final class LocalAdmin implements AdminAreas {
 
     @Override
     public MessageAdmin messages() {
-        return service.messages();
+        return service.messageAdmin();
     }
 
     @Override
@@ -105,7 +105,7 @@ public final class LocalAdmin implements AdminAreas {
 
     @Override
     public AuditAdmin audit() {
-        return new AuditReader(messages());
+        return new AuditReader(service.messages());
     }
 
     @Override
