@@ -37,6 +37,13 @@
       <version>${rocketmq5.version}</version>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <!-- The contract suite's MQTT client. -->
+      <groupId>org.eclipse.paho</groupId>
+      <artifactId>org.eclipse.paho.mqttv5.client</artifactId>
+      <version>1.2.5</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -46,6 +46,10 @@ final class ServerProcess implements AutoCloseable {
     private static final String LOOPBACK = "127.0.0.1";
     private static final int NODE_PORT = 10_911;
     private static final String MQTT_PORT = "mqtt.port";
+    private static final String HTTP_PORT = "http.port";
+
+    /** As the value of an MQTT or HTTP port setting: each server gets a free port. */
+    static final String OWN_PORT = "own";
 
     private final List<String> command;
     private final Path folder;
@@ -67,8 +71,8 @@ final class ServerProcess implements AutoCloseable {
         Assumptions.assumeFalse(SharedBroker.isOutside(), "needs a server of its own");
         try {
             Path folder = newFolder("server");
-            int port = ReservedPorts.take();
-            List<String> command = command(folder, port, settings);
+            int port = ReservedPorts.take(shards(settings));
+            List<String> command = command(folder, port, ownPorts(settings));
             var server = new ServerProcess(command, folder, LOOPBACK, port);
             server.awaitReady();
             return server;
@@ -77,14 +81,13 @@ final class ServerProcess implements AutoCloseable {
         }
     }
 
-    /** So many servers that are one cluster, each ready to take connections. One that is to serve MQTT gets a port of its own for it. */
+    /** So many servers that are one cluster, each ready to take connections. */
     static List<ServerProcess> startCluster(int count, Map<String, String> settings) {
         Assumptions.assumeFalse(SharedBroker.isOutside(), "needs servers of its own");
         try {
             var ports = new ArrayList<Integer>();
-            int shards = Integer.parseInt(settings.getOrDefault("cluster.shards", "1"));
             for (int i = 0; i < count; i++) {
-                ports.add(ReservedPorts.take(shards));
+                ports.add(ReservedPorts.take(shards(settings)));
             }
             String nodes = ports.stream().map(port -> LOOPBACK + ":" + port).collect(Collectors.joining(","));
             var certificates = NodeCertificates.make(newFolder("certificates"), List.of(LOOPBACK));
@@ -92,7 +95,7 @@ final class ServerProcess implements AutoCloseable {
             for (int port : ports) {
                 Path folder = newFolder("node");
                 List<String> command =
-                        command(folder, port, inCluster(nodes, certificates.settings(LOOPBACK), ownPort(settings)));
+                        command(folder, port, inCluster(nodes, certificates.settings(LOOPBACK), ownPorts(settings)));
                 servers.add(new ServerProcess(command, folder, LOOPBACK, port));
             }
             return whenReady(servers);
@@ -131,10 +134,16 @@ final class ServerProcess implements AutoCloseable {
         }
     }
 
-    private static Map<String, String> ownPort(Map<String, String> settings) throws IOException {
+    private static int shards(Map<String, String> settings) {
+        return Integer.parseInt(settings.getOrDefault("cluster.shards", settings.getOrDefault("server.shards", "1")));
+    }
+
+    private static Map<String, String> ownPorts(Map<String, String> settings) throws IOException {
         var own = new HashMap<>(settings);
-        if (settings.containsKey(MQTT_PORT)) {
-            own.put(MQTT_PORT, Integer.toString(ReservedPorts.take()));
+        for (String setting : List.of(MQTT_PORT, HTTP_PORT)) {
+            if (OWN_PORT.equals(settings.get(setting))) {
+                own.put(setting, Integer.toString(ReservedPorts.take(shards(settings))));
+            }
         }
         return own;
     }
@@ -154,7 +163,7 @@ final class ServerProcess implements AutoCloseable {
         var all = new HashMap<>(settings);
         all.putAll(certificates);
         all.put("cluster.nodes", nodes);
-        all.put("http.enabled", "false");
+        all.put("http.enabled", Boolean.toString(settings.containsKey(HTTP_PORT)));
         return all;
     }
 
@@ -168,9 +177,17 @@ final class ServerProcess implements AutoCloseable {
 
     /** Where MQTT clients connect, if that was set. */
     int mqttPort() {
+        return configuredPort(MQTT_PORT);
+    }
+
+    int httpPort() {
+        return configuredPort(HTTP_PORT);
+    }
+
+    private int configuredPort(String setting) {
         return command.stream()
-                .filter(part -> part.startsWith(MQTT_PORT + "="))
-                .mapToInt(part -> Integer.parseInt(part.substring(MQTT_PORT.length() + 1)))
+                .filter(part -> part.startsWith(setting + "="))
+                .mapToInt(part -> Integer.parseInt(part.substring(setting.length() + 1)))
                 .findFirst()
                 .orElseThrow();
     }
@@ -297,7 +314,7 @@ final class ServerProcess implements AutoCloseable {
         Files.write(
                 settings,
                 command.stream().filter(part -> part.startsWith("cluster.tls-")).toList());
-        var whole = new ArrayList<>(command.subList(0, command.indexOf("server")));
+        var whole = new ArrayList<>(launcher());
         whole.add("cluster");
         whole.addAll(List.of(arguments));
         whole.addAll(List.of("--node", address(), "--config", settings.toString()));
@@ -309,6 +326,11 @@ final class ServerProcess implements AutoCloseable {
             throw new IOException("tern cluster " + String.join(" ", arguments) + ": " + said.strip());
         }
         return said;
+    }
+
+    /** The words that run {@code tern}. */
+    List<String> launcher() {
+        return command.subList(0, command.indexOf("server"));
     }
 
     /** From its next start on it is the version under test, where another one was started by {@code -Dternmq.server.before}. */
