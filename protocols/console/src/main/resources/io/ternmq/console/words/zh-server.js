@@ -18,7 +18,7 @@ export default {
   'The server is temporarily read-only': '服务器暂时只读',
   'The server is temporarily unavailable': '服务器暂时不可用',
   'Internal server error': '服务器内部错误',
-  'A shard of the cluster failed': '集群的一个分片出错',
+  'The request may or may not have taken effect': '无法确定请求是否已生效',
   'Part of the cluster is unreachable': '集群的一部分无法连接',
 
   // problem details
