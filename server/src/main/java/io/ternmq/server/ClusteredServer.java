@@ -1,5 +1,6 @@
 package io.ternmq.server;
 
+import java.util.concurrent.locks.LockSupport;
 import io.ternmq.cluster.ClusterNode;
 import io.ternmq.cluster.config.ClusterLayout;
 import io.ternmq.cluster.config.ShardSpec;
@@ -33,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClusteredServer implements AutoCloseable {
     private static final long LEADERS_NS_MAX = TimeUnit.SECONDS.toNanos(5);
+    private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final Catalog NO_TOPICS = new Catalog();
 
     private final ShardRouter router = new ShardRouter(List.of());
@@ -43,6 +45,7 @@ public final class ClusteredServer implements AutoCloseable {
     private final BooleanSupplier stopped;
     private final List<NodeShard> shards = new CopyOnWriteArrayList<>();
     private final CompletableFuture<String> failure = new CompletableFuture<>();
+    private volatile @Nullable NodeHttp http;
     private volatile @Nullable RegistryRegistration registryRegistration;
 
     private ClusteredServer(NodeConfig config, BooleanSupplier stopped) {
@@ -106,16 +109,19 @@ public final class ClusteredServer implements AutoCloseable {
         var server = new ClusteredServer(config, stopped);
         boolean started = false;
         try {
+            var http = new NodeHttp(server.runtime, config.settings());
+            server.http = http;
             ClusterLayout layout = server.add(config).layout();
             int count = layout.shards();
             SettingsByShard.check(serverConfig, count);
             SettingsByShard.checkDirectory(config.settings(), count);
             server.router.resize(count, server::newHandle);
+            http.start(server.shard(0).ports());
             for (int number = 1; number < count; number++) {
                 ServerConfig shardSettings = SettingsByShard.of(config.settings(), number);
                 NodeShard unused = server.add(NodeConfig.of(shardSettings, shard(serverConfig, number, layout)));
             }
-            server.awaitLeaders();
+            server.awaitLeaders(http);
             server.registryRegistration =
                     registry.map(found -> found.add(server)).orElse(null);
             started = true;
@@ -128,10 +134,17 @@ public final class ClusteredServer implements AutoCloseable {
     }
 
     /** Waits for the shard leaders, so that clients are served as soon as this node reports ready. */
-    private void awaitLeaders() {
+    private void awaitLeaders(NodeHttp nodeHttp) {
         NanoClock clock = SystemNanoClock.INSTANCE;
         long endNs = clock.nanoTime() + LEADERS_NS_MAX;
         shards.forEach(shard -> shard.awaitLeader(endNs - clock.nanoTime()));
+        while (clock.nanoTime() < endNs && !(nodeHttp.isAvailable() && router.shards().stream().allMatch(ClusteredServer::isLinked))) {
+            LockSupport.parkNanos(POLL_NS);
+        }
+    }
+
+    private static boolean isLinked(ShardHandle shard) {
+        return shard.state() != ShardHandle.State.LEADERLESS || shard.isLeaderOutdated();
     }
 
     private static ShardSpec shard(ServerConfig serverConfig, int number, ClusterLayout layout) {
@@ -212,7 +225,13 @@ public final class ClusteredServer implements AutoCloseable {
             registered.close();
         }
         for (int i = shards.size() - 1; i >= 0; i--) {
-            shards.get(i).close();
+            shards.get(i).handOver();
+        }
+        try (NodeHttp nodeHttp = http) { // closed last, because its threads carry the relayed connections
+            if (nodeHttp != null) {
+                nodeHttp.drain();
+            }
+            shards.forEach(NodeShard::close);
         }
         runtime.close();
     }

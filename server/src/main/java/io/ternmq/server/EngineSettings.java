@@ -131,7 +131,7 @@ final class EngineSettings {
      * @param brokerPort the advertised broker port
      * @param startedMs when the server started serving, in epoch milliseconds
      */
-    static HttpSettings http(ServerConfig serverConfig, ServerTls tls, int brokerPort, long startedMs) {
+    static HttpSettings http(ServerConfig serverConfig, ServerTls tls, int brokerPort, long startedMs, boolean mayFallBack) {
         InetAddress listen = ListenAddress.of(serverConfig.get(ServerSetting.HOST));
         String advertise = serverConfig.get(ServerSetting.ADVERTISE);
         String advertised = advertise.isEmpty() ? ListenAddress.advertised(listen) : advertise;
@@ -146,12 +146,11 @@ final class EngineSettings {
         return new HttpSettings(
                 listen.getHostAddress(),
                 ports.ports(),
-                ports.allowsFallback(),
+                mayFallBack && ports.allowsFallback(),
                 names,
                 TrustedProxies.parse(serverConfig.get(ServerSetting.HTTP_TRUSTED_PROXIES)),
                 tls,
                 Path.of(serverConfig.get(ServerSetting.DATA_DIR)),
-                SettingsByShard.nodeDirectory(serverConfig),
                 new ServerResource.Identity(
                         "TernMQ",
                         Version.current(),

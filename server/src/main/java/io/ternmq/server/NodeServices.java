@@ -1,5 +1,9 @@
 package io.ternmq.server;
 
+import io.ternmq.http.HttpGate;
+import io.ternmq.http.HttpSettings;
+import io.ternmq.tls.ServerTls;
+import io.ternmq.http.HttpServer;
 import io.ternmq.alert.AlertOperations;
 import io.ternmq.alert.Alerts;
 import io.ternmq.broker.admin.AdminExecutor;
@@ -56,6 +60,13 @@ final class NodeServices implements AutoCloseable {
         Alerts alerts = metadata.service(Alerts.class);
         metadata.service(AdminExecutor.class)
                 .schedulePeriodic(Alerts.EVERY_MS, unused -> alerts.evaluate(admin.as(AdminCaller.OWNER)));
+    }
+
+    /** @param brokerPort the advertised port of the metadata shard */
+    HttpServer startHttp(ServerConfig config, ServerTls tls, int brokerPort, HttpGate gate) {
+        boolean mayFallBack = gate == HttpGate.OPEN; // cluster nodes tell each other their configured ports
+        HttpSettings settings = EngineSettings.http(config, tls, brokerPort, node.clock().time(), mayFallBack);
+        return HttpServer.start(settings, node, messaging, admin, gate);
     }
 
     Node node() {

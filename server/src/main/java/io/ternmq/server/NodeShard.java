@@ -92,16 +92,11 @@ final class NodeShard implements ShardHost, MetadataShardView, AutoCloseable {
         this.keys = keys;
         this.operations = new LeaderClusterAdmin(config.cluster());
         this.link = new LeaderLink(runtime, config.cluster(), this::position);
-        this.ports = new RelayedPorts(config, this::fallback, runtime);
+        this.ports = new RelayedPorts(config, runtime);
     }
 
-    /** Returns the ports of another shard that has a leader, or null. */
-    private @Nullable RelayedPorts fallback() {
-        return all.stream()
-                .filter(shard -> shard.number() > 0 && (shard.serving != null || shard.ports.leader() != null))
-                .findFirst()
-                .map(shard -> shard.ports)
-                .orElse(null);
+    RelayedPorts ports() {
+        return ports;
     }
 
     /** Bootstraps, joins or rejoins a cluster; see {@link ClusteredServer#start}. */
@@ -411,19 +406,23 @@ final class NodeShard implements ShardHost, MetadataShardView, AutoCloseable {
         return runtime.rpc().accept(number(), stream);
     }
 
-    /** Transfers leadership, flushes the log, and releases ports and directories. */
-    @Override
-    public void close() {
+    /** Stops replicating, after transferring leadership. Requests are still forwarded to the leader. */
+    void handOver() {
         closing = true;
         if (number() == 0) {
             keys.close();
         }
         ClusterNode current = node;
+        if (current != null && current.transferLeadership()) {
+            ports.awaitLeader(SUCCESSOR_NS_MAX); // so that clients are proxied to the new leader before this node stops
+        }
+    }
+
+    /** Releases ports and directories. Call {@link #handOver} first. */
+    @Override
+    public void close() {
+        ClusterNode current = node;
         if (current != null) {
-            if (current.transferLeadership()) {
-                ports.awaitLeader(
-                        SUCCESSOR_NS_MAX); // so that clients are proxied to the new leader before this node stops
-            }
             current.close();
         }
         ports.close();

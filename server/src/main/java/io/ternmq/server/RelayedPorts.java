@@ -1,8 +1,9 @@
 package io.ternmq.server;
 
+import io.netty.channel.EventLoop;
+import io.netty.channel.Channel;
 import io.ternmq.cluster.proxy.LeaderProxy;
 import io.ternmq.cluster.proxy.LeaderProxy.ServingNode;
-import io.ternmq.http.LeaderlessHttp;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -24,29 +25,20 @@ import org.slf4j.LoggerFactory;
  * A shard's ports on this node while it is not the leader: clients are proxied to the leader. During a leader change
  * or election, clients are kept waiting instead of being rejected, because the official clients give up on a message
  * after two or three refused connections, which takes only milliseconds. A node that has no leader for longer has just
- * started or is partitioned: it refuses connections, so that clients fail over at once. Even then the metadata shard's
- * HTTP ports stay open, for health probes. Thread-safe.
+ * started or is partitioned: it refuses connections, so that clients fail over at once. HTTP ports belong to
+ * {@link NodeHttp}. Thread-safe.
  */
 final class RelayedPorts implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RelayedPorts.class);
     private static final int HTTP_PORT_INDEX = 4;
-    /** Longer than a leader election takes. */
-    private static final long FALLBACK_AFTER_NS = TimeUnit.SECONDS.toNanos(2);
 
     private static final long LEADERLESS_NS_MAX = TimeUnit.SECONDS.toNanos(3);
     private static final long RETRY_MS = 1_000;
 
-    /** For this long after stepping down, other nodes may still forward clients here. */
-    private static final long STEP_DOWN_NS = TimeUnit.SECONDS.toNanos(1);
-
     private final NodeConfig config;
     private final NodeRuntime runtime;
-    private final Supplier<@Nullable RelayedPorts> fallback;
     private final NanoClock nanoClock;
     private final LeaderProxy leaderProxy;
-
-    /** Null for all but the metadata shard, and if HTTP is disabled. */
-    private final @Nullable LeaderProxy httpRelay;
 
     private volatile State state = State.STARTING;
     /** Released once a leader is known; reset when this node steps down. */
@@ -68,54 +60,22 @@ final class RelayedPorts implements AutoCloseable {
         SERVED_HERE
     }
 
-    /**
-     * @param fallback supplies another shard that has a leader, used while this one has none; supplies null if there is
-     *     no such shard
-     */
-    RelayedPorts(NodeConfig config, Supplier<@Nullable RelayedPorts> fallback, NodeRuntime runtime) {
-        this.runtime = runtime;
+    RelayedPorts(NodeConfig config, NodeRuntime runtime) {
         this.config = config;
-        this.fallback = fallback;
+        this.runtime = runtime;
         this.nanoClock = runtime.nanoClock();
         this.leaderLostNs = nanoClock.nanoTime();
-        ServerConfig serverConfig = config.settings();
-        int httpCount = config.cluster().shard().number() == 0 && serverConfig.get(ServerSetting.HTTP_ENABLED)
-                ? serverConfig.get(ServerSetting.HTTP_PORTS).ports().size()
-                : 0;
-        IntPredicate isHttp = index -> index >= HTTP_PORT_INDEX && index < HTTP_PORT_INDEX + httpCount;
-        this.leaderProxy = new LeaderProxy(
-                runtime.loops(),
-                config.listenHost(),
-                ports(config, isHttp.negate()),
-                this::target,
-                this::expectsLeader);
-        this.httpRelay = httpCount == 0
-                ? null
-                : new LeaderProxy(
-                        runtime.loops(),
-                        config.listenHost(),
-                        ports(config, isHttp),
-                        this::target,
-                        this::expectsLeader,
-                        new LeaderProxy.Fallback(
-                                LeaderlessHttp::isLivenessProbe,
-                                new LeaderlessHttp(
-                                        EngineSettings.remoting(serverConfig).tls(), runtime.clock()::time)::serve));
-    }
-
-    /** Returns all ports in order, with 0 for those not selected. */
-    private static List<Integer> ports(NodeConfig config, IntPredicate isSelected) {
-        List<Integer> all = config.cluster().ports();
-        return IntStream.range(0, all.size())
-                .mapToObj(index -> isSelected.test(index) ? all.get(index) : 0)
-                .toList();
-    }
-
-    private void forEachRelay(Consumer<LeaderProxy> action) {
-        action.accept(leaderProxy);
-        if (httpRelay != null) {
-            action.accept(httpRelay);
+        List<Integer> ports = new ArrayList<>(config.cluster().ports());
+        if (config.settings().get(ServerSetting.HTTP_ENABLED)) {
+            int httpCount = config.settings().get(ServerSetting.HTTP_PORTS).ports().size();
+            Collections.fill(ports.subList(HTTP_PORT_INDEX, HTTP_PORT_INDEX + httpCount), 0);
         }
+        this.leaderProxy = new LeaderProxy(runtime.loops(), config.listenHost(), ports, this::target, this::expectsLeader);
+    }
+
+    /** Proxies an HTTP connection to the leader. */
+    void relayHttp(Channel connection, EventLoop loop) {
+        leaderProxy.adopt(connection, loop, HTTP_PORT_INDEX);
     }
 
     /**
@@ -130,9 +90,6 @@ final class RelayedPorts implements AutoCloseable {
             leaderProxy.listen();
         } else {
             leaderProxy.reserve();
-        }
-        if (httpRelay != null) {
-            httpRelay.listen();
         }
     }
 
@@ -163,14 +120,11 @@ final class RelayedPorts implements AutoCloseable {
             return;
         }
         try {
-            boolean shouldListen = leader != null || (hasSeenLeader() && expectsLeader()) || fallback.get() != null;
+            boolean shouldListen = leader != null || (hasSeenLeader() && expectsLeader());
             if (shouldListen) {
                 leaderProxy.listen();
             } else {
                 leaderProxy.reserve();
-            }
-            if (httpRelay != null && (shouldListen || nanoClock.nanoTime() - leaderLostNs >= STEP_DOWN_NS)) {
-                httpRelay.listen();
             }
         } catch (IOException e) {
             LOG.error("Failed to bind the client ports, retrying: {}", e.getMessage());
@@ -188,7 +142,7 @@ final class RelayedPorts implements AutoCloseable {
     /** Releases the ports for the local server, which is about to bind them. */
     synchronized void release() {
         state = State.SERVED_HERE;
-        forEachRelay(LeaderProxy::stopListening);
+        leaderProxy.stopListening();
     }
 
     /** Signals that the local server has bound the ports. */
@@ -205,7 +159,7 @@ final class RelayedPorts implements AutoCloseable {
         leader = node;
         resolvedLeader = node == null ? null : resolve(node);
         if (before != null) {
-            forEachRelay(LeaderProxy::closeProxiedConnections); // clients reconnect and reach the new leader
+            leaderProxy.closeProxiedConnections(); // clients reconnect and reach the new leader
         }
         update();
         if (node != null) {
@@ -237,37 +191,16 @@ final class RelayedPorts implements AutoCloseable {
         }
     }
 
-    /**
-     * Returns the node to proxy to. While the metadata shard has no leader, another shard serves HTTP on its ports,
-     * because those are the well-known ones.
-     */
     private @Nullable ServingNode target() {
         if (state == State.SERVED_HERE) {
             return localNode(config.cluster().ports());
         }
-        if (state == State.STARTING) {
-            return null; // otherwise the node would report ready while still joining
-        }
-        ServingNode current = resolvedLeader;
-        if (current != null
-                || config.cluster().shard().number() > 0
-                || nanoClock.nanoTime() - leaderLostNs < FALLBACK_AFTER_NS) {
-            return current;
-        }
-        RelayedPorts other = fallback.get();
-        return other == null ? null : other.localHttp();
+        return state == State.STARTING ? null : resolvedLeader;
     }
 
     /** A partitioned node finds no leader even if one was elected long ago, so the wait is limited. */
     private boolean expectsLeader() {
         return state == State.SERVED_HERE || leader != null || nanoClock.nanoTime() - leaderLostNs < LEADERLESS_NS_MAX;
-    }
-
-    private ServingNode localHttp() {
-        List<Integer> all = config.cluster().ports();
-        List<Integer> ports = new ArrayList<>(Collections.nCopies(HTTP_PORT_INDEX, 0));
-        ports.addAll(all.subList(HTTP_PORT_INDEX, all.size()));
-        return localNode(ports);
     }
 
     private ServingNode localNode(List<Integer> ports) {
@@ -283,6 +216,6 @@ final class RelayedPorts implements AutoCloseable {
         synchronized (this) {
             closed = true; // a late leader change must not bind the ports again
         }
-        forEachRelay(LeaderProxy::close);
+        leaderProxy.close();
     }
 }

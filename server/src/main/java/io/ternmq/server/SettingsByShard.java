@@ -18,10 +18,6 @@ import java.util.stream.IntStream;
 final class SettingsByShard {
     private static final int PORT_MAX = 65_535;
 
-    /** Internal, set only in derived shard settings: the node's data directory, which contains all shards. */
-    private static final Setting<String> NODE_DIR =
-            new Setting<>("node.dir", Text.path().orEmpty(), "", "");
-
     private SettingsByShard() {}
 
     /** @throws SettingException if the shards' ports would exceed the port range */
@@ -85,7 +81,6 @@ final class SettingsByShard {
         PortList http = serverConfig.get(ServerSetting.HTTP_PORTS);
         String keyFile = serverConfig.get(ServerSetting.ACCESS_KEY_FILE);
         return serverConfig
-                .with(NODE_DIR, node.toString())
                 .with(
                         ServerSetting.DATA_DIR,
                         DataDirectory.ofShard(node, number).toString())
@@ -113,12 +108,6 @@ final class SettingsByShard {
 
     static String brokerName(String baseName, int number) {
         return number == 0 ? baseName : baseName + "-shard-" + number;
-    }
-
-    /** Returns the node's data directory, which holds the files that all shards share. */
-    static Path nodeDirectory(ServerConfig serverConfig) {
-        String node = serverConfig.get(NODE_DIR);
-        return Path.of(node.isEmpty() ? serverConfig.get(ServerSetting.DATA_DIR) : node);
     }
 
     private static int shiftPort(int port, int portOffset) {

@@ -41,7 +41,6 @@ final class ShardServer implements AutoCloseable {
     private final LocalShard local;
     private final RemotingServer remoting;
     private final @Nullable GrpcServer grpc;
-    private final @Nullable HttpServer http;
     private final @Nullable MqttServer mqtt;
     /** Closes what was opened, last first. */
     private final Deque<Runnable> closers;
@@ -97,9 +96,6 @@ final class ShardServer implements AutoCloseable {
         closers.push(remoting::close);
         NodeAdmin admin = runtime.services().admin();
         AdminExecutor adminExecutor = local.service(AdminExecutor.class);
-        FutureTask<@Nullable HttpServer> openingHttp =
-                openHttp(serverConfig, tls, runtime.services(), remoting.brokerPort());
-        closers.push(() -> closeHttp(openingHttp));
         initializeMetadata(serverConfig, adminExecutor, admin, cluster);
         grpc = serverConfig.get(ServerSetting.GRPC_ENABLED) ? openGrpc(plan.grpc(), local, runtime.loops()) : null;
         if (grpc != null) {
@@ -114,7 +110,6 @@ final class ShardServer implements AutoCloseable {
         if (mqtt != null) {
             closers.push(mqtt::close);
         }
-        http = awaitHttp(openingHttp);
         if (cluster.first() == null) {
             runtime.services().startBackgroundWork(local);
         }
@@ -164,52 +159,6 @@ final class ShardServer implements AutoCloseable {
         }
     }
 
-    /**
-     * Starts HTTP in parallel on a separate thread, because it loads as many classes as all other listeners together.
-     */
-    private static FutureTask<@Nullable HttpServer> openHttp(
-            ServerConfig serverConfig, ServerTls tls, NodeServices services, int brokerPort) {
-        FutureTask<@Nullable HttpServer> opening = new FutureTask<>(() -> serverConfig.get(ServerSetting.HTTP_ENABLED)
-                ? HttpServer.start(
-                        EngineSettings.http(
-                                serverConfig,
-                                tls,
-                                brokerPort,
-                                services.node().clock().time()),
-                        services.node(),
-                        services.messaging(),
-                        services.admin())
-                : null);
-        new Thread(opening, "tern-http-start").start();
-        return opening;
-    }
-
-    private static @Nullable HttpServer awaitHttp(FutureTask<@Nullable HttpServer> opening) {
-        try {
-            return opening.get();
-        } catch (ExecutionException e) {
-            if (e.getCause() instanceof RuntimeException startFailure) {
-                throw startFailure;
-            }
-            throw new IllegalStateException("Failed to start the HTTP server", e.getCause());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while starting the HTTP server", e);
-        }
-    }
-
-    /** If another listener failed to start, that failure is the one reported. */
-    private static void closeHttp(FutureTask<@Nullable HttpServer> opening) {
-        try {
-            HttpServer http = awaitHttp(opening);
-            if (http != null) {
-                http.close();
-            }
-        } catch (RuntimeException alsoFailed) {
-            LOG.debug("The HTTP server also failed to start", alsoFailed);
-        }
-    }
-
     private static GrpcServer openGrpc(GrpcSettings settings, LocalShard shard, EventLoops loops) {
         try {
             return GrpcServer.start(settings, shard, loops);
@@ -236,11 +185,6 @@ final class ShardServer implements AutoCloseable {
         return grpc == null ? 0 : grpc.port();
     }
 
-    /** Returns the HTTP ports in the configured order; empty if HTTP is disabled. */
-    List<Integer> httpPorts() {
-        return http == null ? List.of() : http.ports();
-    }
-
     /** Returns the MQTT ports in the configured order; empty if MQTT is disabled. */
     List<Integer> mqttPorts() {
         return mqtt == null ? List.of() : mqtt.ports();
@@ -252,7 +196,7 @@ final class ShardServer implements AutoCloseable {
         if (grpc != null) {
             addresses.add(new InetSocketAddress(addresses.get(0).getAddress(), grpc.port()));
         }
-        Stream.concat(httpPorts().stream(), mqttPorts().stream())
+        mqttPorts()
                 .forEach(port ->
                         addresses.add(new InetSocketAddress(addresses.get(0).getAddress(), port)));
         return addresses;

@@ -1,5 +1,7 @@
 package io.ternmq.server;
 
+import io.ternmq.http.HttpGate;
+import io.ternmq.http.HttpServer;
 import io.ternmq.log.RecoveryReport;
 import io.ternmq.node.ShardHandle;
 import io.ternmq.node.ShardRouter;
@@ -25,10 +27,12 @@ public final class TernServer implements AutoCloseable {
     private final NodeRuntime runtime;
     private final List<ShardServer> shards;
     private final ShardServer first;
+    private final @Nullable HttpServer http;
     private final AtomicBoolean isClosed = new AtomicBoolean();
     private volatile @Nullable RegistryRegistration registryRegistration;
 
-    private TernServer(ServerConfig serverConfig, NodeRuntime runtime, List<ShardServer> shards) {
+    private TernServer(ServerConfig serverConfig, NodeRuntime runtime, List<ShardServer> shards, @Nullable HttpServer http) {
+        this.http = http;
         this.serverConfig = serverConfig;
         this.runtime = runtime;
         this.shards = List.copyOf(shards);
@@ -60,6 +64,14 @@ public final class TernServer implements AutoCloseable {
                         ShardHandle.unreplicated(plan.number(), plan.remoting().brokerName()))
                 .toList());
         var runtime = new NodeRuntime(serverConfig, router, EngineSettings.secretKeys(serverConfig), clock, elapsed);
+        var httpStart = new HttpStart();
+        runtime.node().onLead(shard -> {
+            if (shard.number() == plans.size() - 1 && serverConfig.get(ServerSetting.HTTP_ENABLED)) {
+                int brokerPort = plans.size() == 1 ? shard.identity().storeHost().port() : serverConfig.get(ServerSetting.BROKER_PORT);
+                httpStart.begin(() -> runtime.services().startHttp(serverConfig, plans.get(0).remoting().tls(), brokerPort, HttpGate.OPEN));
+            }
+        });
+        HttpServer http;
         List<StandaloneShard> opened = new ArrayList<>();
         List<ShardServer> serving = new ArrayList<>();
         try {
@@ -67,13 +79,15 @@ public final class TernServer implements AutoCloseable {
                 opened.add(new StandaloneShard(runtime, plan));
             }
             opened.forEach(shard -> serving.add(shard.serve(runtime, opened))); // the users' shard first
+            http = httpStart.await();
         } catch (IOException | RuntimeException | Error startFailure) {
+            httpStart.abort();
             serving.forEach(ShardServer::close);
             opened.forEach(StandaloneShard::close);
             runtime.close();
             throw startFailure;
         }
-        var server = new TernServer(serverConfig, runtime, serving);
+        var server = new TernServer(serverConfig, runtime, serving, http);
         server.registryRegistration = registry.map(found -> found.add(server)).orElse(null);
         return server;
     }
@@ -97,7 +111,7 @@ public final class TernServer implements AutoCloseable {
 
     /** Returns the HTTP ports in the configured order; empty if HTTP is disabled. */
     public List<Integer> httpPorts() {
-        return first.httpPorts();
+        return http == null ? List.of() : http.ports();
     }
 
     /** Returns the MQTT ports in the configured order; empty if MQTT is disabled. */
@@ -107,7 +121,10 @@ public final class TernServer implements AutoCloseable {
 
     /** Returns all addresses that the server listens on. */
     public List<InetSocketAddress> addresses() {
-        return shards.stream().flatMap(shard -> shard.addresses().stream()).toList();
+        List<InetSocketAddress> addresses = new ArrayList<>();
+        shards.forEach(shard -> addresses.addAll(shard.addresses()));
+        httpPorts().forEach(port -> addresses.add(new InetSocketAddress(addresses.get(0).getAddress(), port)));
+        return addresses;
     }
 
     public boolean requiresLogin() {
@@ -132,6 +149,10 @@ public final class TernServer implements AutoCloseable {
         RegistryRegistration registered = registryRegistration;
         if (registered != null) {
             registered.close();
+        }
+        if (http != null) {
+            shards.forEach(shard -> shard.broker().stopDelivery());
+            http.close();
         }
         closeFrom(0);
     }

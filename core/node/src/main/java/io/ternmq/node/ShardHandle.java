@@ -63,6 +63,12 @@ public final class ShardHandle {
         return replicaCatalog != null;
     }
 
+    /** Returns whether {@link #catalog} is known to lag by at most about two seconds. */
+    public boolean isCatalogCurrent() {
+        ShardLeader leader = leader();
+        return leader != null && leader.isReplicaCurrent();
+    }
+
     public State state() {
         if (local.get() != null) {
             return State.LOCAL;

@@ -17,6 +17,11 @@ public interface ShardLeader {
         return true;
     }
 
+    /** Returns whether this node's view of the shard has all that the leader had two seconds ago. */
+    default boolean isReplicaCurrent() {
+        return true;
+    }
+
     /** Returns whether the leader runs a version that accepts no requests from other nodes. */
     default boolean isOutdated() {
         return false;

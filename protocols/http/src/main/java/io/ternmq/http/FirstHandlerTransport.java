@@ -21,11 +21,12 @@ final class FirstHandlerTransport extends NioTransport implements Transport {
     private final Acceptor acceptor;
 
     /**
+     * @param gate may take a connection away first
      * @param admission decides whether a new connection is accepted; rejected ones are closed immediately
      * @param handlers creates the first handler of a connection
      */
-    FirstHandlerTransport(Predicate<Channel> admission, Function<Channel, ChannelHandler> handlers) {
-        this.acceptor = new Acceptor(admission, handlers);
+    FirstHandlerTransport(HttpGate gate, Predicate<Channel> admission, Function<Channel, ChannelHandler> handlers) {
+        this.acceptor = new Acceptor(gate, admission, handlers);
     }
 
     @Override
@@ -57,10 +58,12 @@ final class FirstHandlerTransport extends NioTransport implements Transport {
     /** Intercepts new connections before Vert.x sees them. */
     @Sharable
     private static final class Acceptor extends ChannelInboundHandlerAdapter {
+        private final HttpGate gate;
         private final Predicate<Channel> admission;
         private final Function<Channel, ChannelHandler> handlers;
 
-        Acceptor(Predicate<Channel> admission, Function<Channel, ChannelHandler> handlers) {
+        Acceptor(HttpGate gate, Predicate<Channel> admission, Function<Channel, ChannelHandler> handlers) {
+            this.gate = gate;
             this.admission = admission;
             this.handlers = handlers;
         }
@@ -68,6 +71,9 @@ final class FirstHandlerTransport extends NioTransport implements Transport {
         @Override
         public void channelRead(ChannelHandlerContext ctx, Object message) {
             Channel connection = (Channel) message;
+            if (gate.divert(connection, ctx.channel().eventLoop())) {
+                return;
+            }
             if (!admission.test(connection)) {
                 connection.unsafe().closeForcibly(); // the channel has no event loop yet
                 return;

@@ -1,5 +1,8 @@
 package io.ternmq.http;
 
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.Set;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.ternmq.broker.core.CannotListenException;
@@ -84,6 +87,7 @@ public final class HttpServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
     private static final int LOOPS_MAX = 2;
     private static final long BIND_S_MAX = 10;
+    private static final long DRAIN_S_MAX = 1;
     /**
      * Generous, because class loading can block an event loop for a long time on a busy machine, and an abandoned
      * close leaves the ports bound.
@@ -103,6 +107,10 @@ public final class HttpServer implements AutoCloseable {
     private final Messaging messaging;
     private final NodeAdmin admin;
     private final TlsDetector tls;
+    private final String host;
+    private final Handler<HttpServerRequest> requests;
+    private final List<io.vertx.core.http.HttpServer> listeners = new CopyOnWriteArrayList<>();
+    private final Set<Channel> connections = ConcurrentHashMap.newKeySet();
 
     private final List<Integer> ports = new ArrayList<>();
     /** Null until the first request. */
@@ -111,7 +119,8 @@ public final class HttpServer implements AutoCloseable {
     /** The operations for the OpenAPI document; in a multi-shard cluster they have additional parameters. */
     private volatile List<Operation> documentedOperations = List.of();
 
-    private HttpServer(VertxOptions options, HttpSettings settings, Node node, Messaging messaging, NodeAdmin admin) {
+    private HttpServer(VertxOptions options, HttpSettings settings, Node node, Messaging messaging, NodeAdmin admin, HttpGate gate) {
+        ServerToken serverToken = isRemotelyReachable(settings.host()) ? token(settings.dataDirectory()) : null;
         RateLimitedLog warnings = new RateLimitedLog(LOG, node::timeMs);
         this.tls = new TlsDetector(
                 settings.tls(),
@@ -121,11 +130,20 @@ public final class HttpServer implements AutoCloseable {
                 line -> warnings.warn("plain text", line));
         this.vertx = Vertx.builder()
                 .with(options)
-                .withTransport(new FirstHandlerTransport(this::tryAccept, this::firstHandler))
+                .withTransport(new FirstHandlerTransport(gate, this::tryAccept, this::firstHandler))
                 .build();
         this.node = node;
         this.messaging = messaging;
         this.admin = admin;
+        this.host = settings.host();
+        Handler<HttpServerRequest> router = new LazyRequestHandler(() -> router(settings, serverToken));
+        this.requests = request -> {
+            if (gate.isOpen()) {
+                router.handle(request);
+            } else {
+                LeaderlessHttp.respond(request);
+            }
+        };
     }
 
     /**
@@ -133,7 +151,7 @@ public final class HttpServer implements AutoCloseable {
      *
      * @throws CannotListenException if a port is in use and fallback is disabled, or the address is not local
      */
-    public static HttpServer start(HttpSettings settings, Node node, Messaging messaging, NodeAdmin admin) {
+    public static HttpServer start(HttpSettings settings, Node node, Messaging messaging, NodeAdmin admin, HttpGate gate) {
         VertxOptions options = new VertxOptions()
                 .setEventLoopPoolSize(Math.min(LOOPS_MAX, Runtime.getRuntime().availableProcessors()))
                 .setWorkerPoolSize(1)
@@ -141,22 +159,13 @@ public final class HttpServer implements AutoCloseable {
                 .setMaxEventLoopExecuteTimeUnit(TimeUnit.MILLISECONDS)
                 .setMaxEventLoopExecuteTime(BLOCKED_CHECK_MS) // the first request loads many classes
                 .setBlockedThreadCheckInterval(BLOCKED_CHECK_MS); // the default of 1 s would keep waking an idle server
-        HttpServer server = new HttpServer(options, settings, node, messaging, admin);
+        HttpServer server = new HttpServer(options, settings, node, messaging, admin, gate);
         try {
-            server.listen(settings);
+            settings.ports().forEach(port -> server.ports.add(server.listen(settings, port)));
             return server;
         } catch (RuntimeException failure) {
             server.close();
             throw failure;
-        }
-    }
-
-    private void listen(HttpSettings settings) {
-        ServerToken serverToken = isRemotelyReachable(settings.host()) ? token(settings.tokenDirectory()) : null;
-
-        Handler<HttpServerRequest> router = new LazyRequestHandler(() -> router(settings, serverToken));
-        for (int port : settings.ports()) {
-            ports.add(listen(settings, port, router));
         }
     }
 
@@ -231,18 +240,23 @@ public final class HttpServer implements AutoCloseable {
         return all;
     }
 
-    private int listen(HttpSettings settings, int port, Handler<HttpServerRequest> router) {
+    private int listen(HttpSettings settings, int port) {
         try {
-            return bind(settings.host(), port, router);
+            return bind(port);
         } catch (CannotListenException portInUse) {
             if (!settings.portFallback()) {
                 throw portInUse;
             }
-            return bind(settings.host(), 0, router);
+            return bind(0);
         }
     }
 
-    private int bind(String host, int port, Handler<HttpServerRequest> router) {
+    /**
+     * Serves one more port, and returns it.
+     *
+     * @throws CannotListenException if it is in use
+     */
+    public int bind(int port) {
         HttpServerOptions options = new HttpServerOptions()
                 .setHost(host)
                 .setPort(port)
@@ -256,12 +270,14 @@ public final class HttpServer implements AutoCloseable {
                 .setTcpNoDelay(true);
         Future<io.vertx.core.http.HttpServer> bound = vertx.createHttpServer(options)
                 .connectionHandler(this::onConnected)
-                .requestHandler(router)
+                .requestHandler(requests)
                 .listen()
                 .toCompletionStage()
                 .toCompletableFuture();
         try {
-            return bound.get(BIND_S_MAX, TimeUnit.SECONDS).actualPort();
+            var listener = bound.get(BIND_S_MAX, TimeUnit.SECONDS);
+            listeners.add(listener);
+            return listener.actualPort();
         } catch (ExecutionException e) {
             throw new CannotListenException(host, port, Objects.requireNonNullElse(e.getCause(), e));
         } catch (TimeoutException e) {
@@ -278,7 +294,11 @@ public final class HttpServer implements AutoCloseable {
             String unused = memory.reportRejection(MemoryUse.CONNECTIONS);
             return false;
         }
-        connection.closeFuture().addListener(closed -> memory.release(MemoryUse.CONNECTIONS, CONNECTION_BYTES));
+        connections.add(connection);
+        connection.closeFuture().addListener(closed -> {
+            connections.remove(connection);
+            memory.release(MemoryUse.CONNECTIONS, CONNECTION_BYTES);
+        });
         return true;
     }
 
@@ -313,6 +333,27 @@ public final class HttpServer implements AutoCloseable {
     /** Returns the bound ports, in the order of the settings. */
     public List<Integer> ports() {
         return List.copyOf(ports);
+    }
+
+    /** Closes the connections that this node serves itself, so that their clients reconnect. Does not block. */
+    public void disconnectClients() {
+        for (Channel connection : connections) {
+            if (connection.isRegistered()) {
+                var unused = connection.close();
+            }
+        }
+    }
+
+    /** Stops accepting connections, and gives requests in progress a second to finish. */
+    public void drain() {
+        var drained = io.vertx.core.Future.join(listeners.stream()
+                .map(listener -> listener.shutdown(DRAIN_S_MAX, TimeUnit.SECONDS))
+                .toList());
+        var unused = drained.toCompletionStage()
+                .toCompletableFuture()
+                .orTimeout(CLOSE_S_MAX, TimeUnit.SECONDS)
+                .handle((done, failure) -> true) // close() follows in any case
+                .join();
     }
 
     /** Stops accepting connections, then closes all open ones. */

@@ -17,7 +17,6 @@ import java.util.Set;
  * @param proxies the proxies whose forwarding headers are trusted
  * @param tls the server's TLS identity, and whether remote clients must use TLS
  * @param dataDirectory the data directory
- * @param tokenDirectory the directory of the token file
  * @param identity the server information that the API reports
  * @param settings the effective server settings
  */
@@ -29,7 +28,6 @@ public record HttpSettings(
         TrustedProxies proxies,
         ServerTls tls,
         Path dataDirectory,
-        Path tokenDirectory,
 
         ServerResource.Identity identity,
         List<ServerResource.SettingView> settings) {

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The inter-node RPC over the real cluster port. */
+/** The inter-node RPC over the real cluster port, and HTTP on top of it. */
 class NodeRpcTest {
     private static final Duration LONGEST = Duration.ofMinutes(3);
 
@@ -39,7 +39,7 @@ class NodeRpcTest {
     }
 
     @Test
-    void callsReachTheLeaderAcrossAPlannedLeaderChange() throws Exception {
+    void noCallAndNoHttpSendFailsWhileTheLeaderStops() throws Exception {
         List<Integer> ports = NodePorts.find(3);
         String nodes = ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
         List<ClusteredServer> servers = ports.stream()
@@ -65,11 +65,21 @@ class NodeRpcTest {
             String first = leader.config().cluster().own().toString();
             assertThat(echo(follower, large).equals(List.of(first, large))).isTrue();
 
+            ClusteredServer staying = servers.stream().filter(server -> server.node() == follower).findFirst().orElseThrow();
+            var api = new HttpApi(staying.config().cluster().own().port() - 3, "");
+            api.text("PUT", "topics/orders", "{\"partitions\": 1}");
+            assertThat(follower.router().metadata().catalog().topic("orders")).isNotNull();
+            assertThat(api.get("server").get("address").asText()).isNotEqualTo(first);
+
+            int sent = 0;
             CompletableFuture<Void> stopped = CompletableFuture.runAsync(leader::close);
             while (!stopped.isDone()) {
                 assertThat(echo(follower, "during")).contains("during");
+                api.text("POST", "topics/orders/messages", "{\"body\": \"m\"}");
+                sent++;
             }
             assertThat(echo(follower, "after")).contains("after").doesNotContain(first);
+            assertThat(api.get("topics/orders").findValue("messages").asInt()).isEqualTo(sent);
         } finally {
             servers.forEach(ClusteredServer::close);
         }
@@ -89,7 +99,7 @@ class NodeRpcTest {
                     folder.resolve("n" + port),
                     "broker.port=" + port,
                     "grpc.enabled=false",
-                    "http.enabled=false",
+                    "http.port=" + (port - 3),
                     "mqtt.enabled=false",
                     "cluster.election-timeout=5s",
                     "cluster.nodes=" + nodes));

@@ -1,5 +1,6 @@
 package io.ternmq.cluster.proxy;
 
+import io.netty.channel.EventLoop;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
@@ -51,7 +52,6 @@ public final class LeaderProxy implements AutoCloseable {
     private final List<Integer> ports;
     private final Supplier<@Nullable ServingNode> leader;
     private final BooleanSupplier expectsLeader;
-    private final @Nullable Fallback fallback;
     private final EventLoops loops;
     private final List<Socket> reserved = new ArrayList<>();
     private final List<Channel> listening = new ArrayList<>();
@@ -69,14 +69,6 @@ public final class LeaderProxy implements AutoCloseable {
     public record ServingNode(String host, List<Integer> ports) {}
 
     /**
-     * Serves clients locally when there is no leader, instead of disconnecting them.
-     *
-     * @param isUrgent decides from a client's first bytes whether it must not wait for an election
-     * @param handlers installs the handlers that serve a connection
-     */
-    public record Fallback(Predicate<ByteBuf> isUrgent, Consumer<Channel> handlers) {}
-
-    /**
      * Creates a proxy that is not listening yet.
      *
      * @param host the bind address
@@ -91,19 +83,7 @@ public final class LeaderProxy implements AutoCloseable {
             List<Integer> ports,
             Supplier<@Nullable ServingNode> leader,
             BooleanSupplier expectsLeader) {
-        this(loops, host, ports, leader, expectsLeader, null);
-    }
-
-    /** Creates a proxy with an optional fallback. */
-    public LeaderProxy(
-            EventLoops loops,
-            String host,
-            List<Integer> ports,
-            Supplier<@Nullable ServingNode> leader,
-            BooleanSupplier expectsLeader,
-            @Nullable Fallback fallback) {
         this.loops = loops;
-        this.fallback = fallback;
         this.host = host;
         this.ports = ports;
         this.leader = leader;
@@ -186,12 +166,7 @@ public final class LeaderProxy implements AutoCloseable {
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .childOption(ChannelOption.AUTO_READ, false)
                 .childOption(ChannelOption.TCP_NODELAY, true)
-                .childHandler(new ChannelInitializer<SocketChannel>() {
-                    @Override
-                    protected void initChannel(SocketChannel client) {
-                        accept(client, portIndex);
-                    }
-                })
+                .childHandler(initializer(portIndex))
                 .bind(new InetSocketAddress(host, port))
                 .awaitUninterruptibly();
         if (!bound.isSuccess()) {
@@ -199,6 +174,27 @@ public final class LeaderProxy implements AutoCloseable {
             throw bindFailure(port, bound.cause());
         }
         listening.add(bound.channel());
+    }
+
+    /**
+     * Proxies a connection that another listener accepted. Callable from any thread.
+     *
+     * @param client not registered with an event loop yet
+     */
+    public void adopt(Channel client, EventLoop loop, int portIndex) {
+        client.config().setAutoRead(false);
+        client.config().setOption(ChannelOption.TCP_NODELAY, true);
+        client.pipeline().addLast(initializer(portIndex));
+        var unused = loop.register(client);
+    }
+
+    private ChannelInitializer<Channel> initializer(int portIndex) {
+        return new ChannelInitializer<>() {
+            @Override
+            protected void initChannel(Channel client) {
+                accept(client, portIndex);
+            }
+        };
     }
 
     private void accept(Channel client, int portIndex) {
@@ -243,26 +239,12 @@ public final class LeaderProxy implements AutoCloseable {
 
     private void retry(Channel client, int portIndex, long waitedMs) {
         boolean givesUp = waitedMs >= WAIT_MS_MAX || !expectsLeader.getAsBoolean();
-        WaitingClient waiting = client.pipeline().get(WaitingClient.class);
-        if (fallback != null && waiting != null && (givesUp || waiting.beginsWith(fallback.isUrgent()))) {
-            serveHere(client, waiting, fallback);
-        } else if (givesUp) {
+        if (givesUp) {
             var unused = client.close();
         } else {
             var unused = client.eventLoop()
                     .schedule(() -> connect(client, portIndex, waitedMs + RETRY_MS), RETRY_MS, TimeUnit.MILLISECONDS);
         }
-    }
-
-    private static void serveHere(Channel client, WaitingClient waiting, Fallback fallback) {
-        List<ByteBuf> received = new ArrayList<>();
-        for (ByteBuf part = waiting.next(); part != null; part = waiting.next()) {
-            received.add(part);
-        }
-        client.pipeline().remove(waiting);
-        fallback.handlers().accept(client);
-        received.forEach(client.pipeline()::fireChannelRead);
-        client.config().setAutoRead(true);
     }
 
     private void proxy(Channel client, Channel server, ServingNode node, int portIndex, long waitedMs) {

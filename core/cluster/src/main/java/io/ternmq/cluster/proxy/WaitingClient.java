@@ -65,12 +65,6 @@ final class WaitingClient extends ChannelInboundHandlerAdapter {
         bytes = 0;
     }
 
-    /** Returns whether the first buffered chunk exists and matches. */
-    boolean beginsWith(Predicate<ByteBuf> test) {
-        ByteBuf first = parts.peek();
-        return first != null && test.test(first);
-    }
-
     /** Returns the next buffered chunk, which the caller must release; null if there is none. */
     @Nullable
     ByteBuf next() {

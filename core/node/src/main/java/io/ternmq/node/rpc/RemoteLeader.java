@@ -81,6 +81,12 @@ public final class RemoteLeader implements ShardLeader, AutoCloseable {
     }
 
     @Override
+    public boolean isReplicaCurrent() {
+        RpcLink current = link;
+        return current != null && current.isReplicaCurrent();
+    }
+
+    @Override
     public <R> Cancellable attempt(Caller caller, ShardRequest<R> request, Callback<? super R> callback) {
         RpcLink current = link;
         try {

@@ -17,8 +17,12 @@ sealed interface RpcFrame {
     /** The limit of a request or result; the rest of a frame is for the envelope. */
     int PAYLOAD_BYTES_MAX = FrameStream.FRAME_BYTES_MAX - 1024 * 1024;
 
-    /** A sign of life. The leader's first one tells the other node that it may send calls. */
-    record Ping() implements RpcFrame {}
+    /**
+     * A sign of life. The leader's first one tells the other node that it may send calls.
+     *
+     * @param position the leader's committed log position; 0 from the other node
+     */
+    record Ping(long position) implements RpcFrame {}
 
     /** @param type the request's simple class name */
     record Call(long id, String type, byte[] request, String clientId, ForwardedLogin login, HostAddress address)

@@ -53,6 +53,10 @@ final class RpcLink implements FrameStream.Listener {
     private final AtomicBoolean hasEnded = new AtomicBoolean();
     private volatile @Nullable FrameStream stream;
     private volatile boolean hasResponded;
+    /** The leader's position at its last ping, and at the one before. */
+    private volatile long lastPosition;
+
+    private volatile long requiredPosition;
 
     /** @param onEnd learns whether the leader runs a version without this RPC */
     RpcLink(String brokerName, LongSupplier replicaPosition, CallerLoop timers, Consumer<Boolean> onEnd) {
@@ -81,11 +85,15 @@ final class RpcLink implements FrameStream.Listener {
         return hasResponded && stream != null && !hasEnded.get();
     }
 
+    boolean isReplicaCurrent() {
+        return isReady() && replicaPosition.getAsLong() >= requiredPosition;
+    }
+
     private void tick() {
         if (silentPings.incrementAndGet() > RpcFrame.SILENT_PINGS_MAX) {
             onEnd(false);
         } else if (!hasEnded.get()) {
-            send(new RpcFrame.Ping());
+            send(new RpcFrame.Ping(0));
             timers.later(RpcFrame.PING_MS, this::tick);
         }
     }
@@ -163,7 +171,11 @@ final class RpcLink implements FrameStream.Listener {
             return;
         }
         silentPings.set(0);
-        hasResponded = true;
+        if (frame instanceof RpcFrame.Ping ping) {
+            requiredPosition = hasResponded ? lastPosition : ping.position();
+            lastPosition = ping.position();
+            hasResponded = true;
+        }
         if (frame instanceof RpcFrame.Result result) {
             complete(result.id(), call -> call.deliver(result, 0));
         } else if (frame instanceof RpcFrame.Rejected no) {

@@ -120,9 +120,14 @@ final class RpcSession implements FrameStream.Listener {
         }
         if (isConnected) {
             loop.later(RpcFrame.PING_MS, this::tick);
-            new RpcFrame.Ping().sendTo(stream);
+            LocalShard shard = handle.local();
+            new RpcFrame.Ping(shard == null ? 0 : position(shard)).sendTo(stream);
             List.copyOf(calls.values()).forEach(ForwardedCall::checkProgress);
         }
+    }
+
+    private static long position(LocalShard shard) {
+        return shard.broker().shard().reader().endPosition();
     }
 
     private void end() {
@@ -176,7 +181,7 @@ final class RpcSession implements FrameStream.Listener {
             }
             boolean needsConfirm = request.needsDelivery(result) || value.length > UNCONFIRMED_RESULT_BYTES_MAX;
             long position =
-                    request.changesCatalog() ? shard.broker().shard().reader().endPosition() : 0;
+                    request.changesCatalog() ? position(shard) : 0;
             new RpcFrame.Result(callId, value, needsConfirm, position).sendTo(stream);
             if (needsConfirm) {
                 memory.hold(value.length);

@@ -332,6 +332,13 @@ class RpcTest {
     }
 
     @Test
+    void aReplicaThatLacksTheLeadersLogIsNotCurrent() {
+        assertThat(handle.isCatalogCurrent()).isFalse();
+        replicaPosition.set(broker.shard().reader().endPosition());
+        assertThat(handle.isCatalogCurrent()).isTrue();
+    }
+
+    @Test
     void anOldLeaderIsNamedAtOnce() {
         isLeaderOld = true;
         follow();

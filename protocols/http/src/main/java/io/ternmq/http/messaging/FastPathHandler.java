@@ -48,6 +48,8 @@ public final class FastPathHandler extends ChannelDuplexHandler {
     private @Nullable FastPathSend reading;
     private HttpMemory.@Nullable Reservation memory;
     private boolean isSending;
+    /** A close that waits for the response to the send in flight, of which Vert.x knows nothing. */
+    private @Nullable ChannelPromise deferredClose;
     /**
      * Requests that Vert.x has not responded to yet. Starts at 1 for the request from which Vert.x detected HTTP/1.
      */
@@ -183,8 +185,20 @@ public final class FastPathHandler extends ChannelDuplexHandler {
         }
         isSending = false;
         releaseMemory();
-        if (!held.isEmpty()) {
+        if (deferredClose != null) {
+            var unused = ctx.close(deferredClose);
+            deferredClose = null;
+        } else if (!held.isEmpty()) {
             ctx.executor().execute(() -> processHeld(ctx)); // avoids unbounded recursion
+        }
+    }
+
+    @Override
+    public void close(ChannelHandlerContext ctx, ChannelPromise promise) {
+        if (isSending && deferredClose == null && ctx.channel().isActive()) {
+            deferredClose = promise;
+        } else {
+            var unused = ctx.close(promise);
         }
     }
 

@@ -1,0 +1,32 @@
+package io.ternmq.http;
+
+import io.netty.channel.EventLoop;
+import io.netty.channel.Channel;
+
+/** Decides whether a cluster node serves HTTP itself. Thread-safe and non-blocking. */
+public interface HttpGate {
+    /** The gate of a server without a cluster. */
+    HttpGate OPEN = new HttpGate() {
+        @Override
+        public boolean isOpen() {
+            return true;
+        }
+
+        @Override
+        public boolean divert(Channel connection, EventLoop loop) {
+            return false;
+        }
+    };
+
+    /** Returns whether requests are executed; otherwise they are told that there is no leader. */
+    boolean isOpen();
+
+    /**
+     * Takes over a new connection that another node must serve.
+     *
+     * @param connection not registered with an event loop yet
+     * @param loop a loop that it can be registered with
+     * @return false to leave the connection to this node
+     */
+    boolean divert(Channel connection, EventLoop loop);
+}

@@ -1,0 +1,34 @@
+package io.ternmq.server;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
+import java.util.function.Supplier;
+import io.ternmq.http.HttpServer;
+
+/** Starts a standalone server's HTTP in parallel, because it loads as many classes as all other listeners together. */
+final class HttpStart {
+    private @Nullable CompletableFuture<HttpServer> starting;
+
+    void begin(Supplier<HttpServer> start) {
+        starting = CompletableFuture.supplyAsync(start, work -> new Thread(work, "tern-http-start").start());
+    }
+
+    /** Returns null if no start has begun. */
+    @Nullable
+    HttpServer await() {
+        try {
+            return starting == null ? null : starting.join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException startFailure ? startFailure : e;
+        }
+    }
+
+    /** Cleans up after another failure, which is the one to report. */
+    void abort() {
+        HttpServer started = starting == null ? null : starting.exceptionally(alsoFailed -> null).join();
+        if (started != null) {
+            started.close();
+        }
+    }
+}

@@ -1,0 +1,159 @@
+package io.ternmq.server;
+
+import io.ternmq.broker.core.CannotListenException;
+import io.netty.channel.EventLoop;
+import io.ternmq.http.HttpGate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.jspecify.annotations.Nullable;
+import io.ternmq.node.ShardHandle;
+import io.ternmq.node.ShardRouter;
+import java.util.concurrent.TimeUnit;
+import io.netty.channel.Channel;
+import io.ternmq.http.HttpServer;
+
+/**
+ * The HTTP ports of a cluster node, open from its start to its end. The node serves them itself, whoever leads. It
+ * relays connections to the metadata shard's leader only while that runs a version without the inter-node RPC, or
+ * while its own copy of the users is out of date. Thread-safe.
+ */
+final class NodeHttp implements HttpGate, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeHttp.class);
+    private static final long CHECK_MS = 500;
+    /** Longer than an election takes. */
+    private static final long LEADERLESS_NS_MAX = TimeUnit.SECONDS.toNanos(3);
+
+    private static final long LAGGING_NS_MAX = TimeUnit.SECONDS.toNanos(3);
+
+    private final NodeRuntime runtime;
+    private final ServerConfig config;
+    private final @Nullable HttpServer server;
+    /** The metadata shard's ports; null until this node has joined its cluster. */
+    private volatile @Nullable RelayedPorts relay;
+
+    private volatile Mode mode = Mode.UNAVAILABLE;
+    private long notLaggingNs;
+    private long metadataLedNs;
+    private long anyLedNs;
+
+    private enum Mode {
+        UNAVAILABLE,
+        SERVED_HERE,
+        RELAYED
+    }
+
+    /** @throws SettingException if a port is in use */
+    NodeHttp(NodeRuntime runtime, ServerConfig config) {
+        this.runtime = runtime;
+        this.config = config;
+        try {
+            this.server = config.get(ServerSetting.HTTP_ENABLED)
+                    ? runtime.services().startHttp(config, EngineSettings.remoting(config).tls(), config.get(ServerSetting.BROKER_PORT), this)
+                    : null;
+        } catch (CannotListenException inUse) {
+            throw portInUse(inUse);
+        }
+    }
+
+    private static SettingException portInUse(CannotListenException cause) {
+        return new SettingException(cause.getMessage() + " (expected: a free port)");
+    }
+
+    /** Starts serving, also on the other shards' HTTP ports. Call once the shard count is known. */
+    void start(RelayedPorts metadataPorts) {
+        try {
+            for (int number = 1; server != null && number < runtime.node().router().count(); number++) {
+                SettingsByShard.of(config, number).get(ServerSetting.HTTP_PORTS).ports().forEach(server::bind);
+            }
+        } catch (CannotListenException inUse) {
+            throw portInUse(inUse);
+        }
+        synchronized (this) {
+            notLaggingNs = metadataLedNs = anyLedNs = runtime.nanoClock().nanoTime();
+            relay = metadataPorts;
+        }
+        checkPeriodically();
+    }
+
+    private void checkPeriodically() {
+        runtime.node().internalCaller().callerLoop().later(CHECK_MS, this::checkPeriodically);
+        Mode unused = update();
+    }
+
+    private synchronized Mode update() {
+        Mode next = relay == null ? Mode.UNAVAILABLE : nextMode(runtime.nanoClock().nanoTime());
+        Mode before = mode;
+        mode = next;
+        if (next == Mode.RELAYED && before != next && server != null) {
+            LOG.info(
+                    "Relaying HTTP to the leader, because {}",
+                    runtime.node().router().metadata().isLeaderOutdated()
+                            ? "it runs an earlier version"
+                            : "this node's replica lags");
+            server.disconnectClients();
+        }
+        return next;
+    }
+
+    private Mode nextMode(long nowNs) {
+        ShardRouter router = runtime.node().router();
+        ShardHandle metadata = router.metadata();
+        boolean isLagging = isLed(metadata) && !metadata.isCatalogCurrent();
+        notLaggingNs = isLagging ? notLaggingNs : nowNs;
+        if (isLed(metadata) || metadata.isLeaderOutdated()) {
+            metadataLedNs = anyLedNs = nowNs;
+            if (metadata.isLeaderOutdated() || nowNs - notLaggingNs >= LAGGING_NS_MAX) {
+                return Mode.RELAYED;
+            }
+            return isLagging ? mode : Mode.SERVED_HERE;
+        }
+        boolean isAnyLed = router.shards().stream().anyMatch(NodeHttp::isLed);
+        anyLedNs = isAnyLed ? nowNs : anyLedNs;
+        if (nowNs - anyLedNs >= LEADERLESS_NS_MAX) {
+            return Mode.UNAVAILABLE;
+        }
+        return isAnyLed && nowNs - metadataLedNs >= LEADERLESS_NS_MAX ? Mode.SERVED_HERE : mode;
+    }
+
+    private static boolean isLed(ShardHandle shard) {
+        return shard.state() != ShardHandle.State.LEADERLESS;
+    }
+
+    private Mode mode() {
+        return mode == Mode.SERVED_HERE ? Mode.SERVED_HERE : update();
+    }
+
+    /** Returns whether requests are served, here or by the leader. */
+    boolean isAvailable() {
+        return mode() != Mode.UNAVAILABLE;
+    }
+
+    @Override
+    public boolean isOpen() {
+        return mode() == Mode.SERVED_HERE;
+    }
+
+    @Override
+    public boolean divert(Channel connection, EventLoop loop) {
+        RelayedPorts ports = relay;
+        if (ports == null || update() != Mode.RELAYED) {
+            return false;
+        }
+        ports.relayHttp(connection, loop);
+        return true;
+    }
+
+    /** Stops accepting connections, and lets requests in progress finish. */
+    void drain() {
+        if (server != null) {
+            server.drain();
+        }
+    }
+
+    @Override
+    public void close() {
+        if (server != null) {
+            server.close();
+        }
+    }
+}
