@@ -1,6 +1,5 @@
 package io.ternmq.server;
 
-import java.util.concurrent.locks.LockSupport;
 import io.ternmq.cluster.ClusterNode;
 import io.ternmq.cluster.config.ClusterLayout;
 import io.ternmq.cluster.config.ShardSpec;
@@ -21,6 +20,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.agrona.concurrent.NanoClock;
@@ -138,7 +138,8 @@ public final class ClusteredServer implements AutoCloseable {
         NanoClock clock = SystemNanoClock.INSTANCE;
         long endNs = clock.nanoTime() + LEADERS_NS_MAX;
         shards.forEach(shard -> shard.awaitLeader(endNs - clock.nanoTime()));
-        while (clock.nanoTime() < endNs && !(nodeHttp.isAvailable() && router.shards().stream().allMatch(ClusteredServer::isLinked))) {
+        while (clock.nanoTime() < endNs
+                && !(nodeHttp.isAvailable() && router.shards().stream().allMatch(ClusteredServer::isLinked))) {
             LockSupport.parkNanos(POLL_NS);
         }
     }

@@ -131,7 +131,8 @@ final class EngineSettings {
      * @param brokerPort the advertised broker port
      * @param startedMs when the server started serving, in epoch milliseconds
      */
-    static HttpSettings http(ServerConfig serverConfig, ServerTls tls, int brokerPort, long startedMs, boolean mayFallBack) {
+    static HttpSettings http(
+            ServerConfig serverConfig, ServerTls tls, int brokerPort, long startedMs, boolean mayFallBack) {
         InetAddress listen = ListenAddress.of(serverConfig.get(ServerSetting.HOST));
         String advertise = serverConfig.get(ServerSetting.ADVERTISE);
         String advertised = advertise.isEmpty() ? ListenAddress.advertised(listen) : advertise;

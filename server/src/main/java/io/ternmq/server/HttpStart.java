@@ -1,10 +1,10 @@
 package io.ternmq.server;
 
+import io.ternmq.http.HttpServer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import org.jspecify.annotations.Nullable;
 import java.util.function.Supplier;
-import io.ternmq.http.HttpServer;
+import org.jspecify.annotations.Nullable;
 
 /** Starts a standalone server's HTTP in parallel, because it loads as many classes as all other listeners together. */
 final class HttpStart {
@@ -26,7 +26,9 @@ final class HttpStart {
 
     /** Cleans up after another failure, which is the one to report. */
     void abort() {
-        HttpServer started = starting == null ? null : starting.exceptionally(alsoFailed -> null).join();
+        HttpServer started = starting == null
+                ? null
+                : starting.exceptionally(alsoFailed -> null).join();
         if (started != null) {
             started.close();
         }

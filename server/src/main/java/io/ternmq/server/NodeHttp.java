@@ -1,16 +1,16 @@
 package io.ternmq.server;
 
-import io.ternmq.broker.core.CannotListenException;
+import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
+import io.ternmq.broker.core.CannotListenException;
 import io.ternmq.http.HttpGate;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.jspecify.annotations.Nullable;
+import io.ternmq.http.HttpServer;
 import io.ternmq.node.ShardHandle;
 import io.ternmq.node.ShardRouter;
 import java.util.concurrent.TimeUnit;
-import io.netty.channel.Channel;
-import io.ternmq.http.HttpServer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The HTTP ports of a cluster node, open from its start to its end. The node serves them itself, whoever leads. It
@@ -48,7 +48,12 @@ final class NodeHttp implements HttpGate, AutoCloseable {
         this.config = config;
         try {
             this.server = config.get(ServerSetting.HTTP_ENABLED)
-                    ? runtime.services().startHttp(config, EngineSettings.remoting(config).tls(), config.get(ServerSetting.BROKER_PORT), this)
+                    ? runtime.services()
+                            .startHttp(
+                                    config,
+                                    EngineSettings.remoting(config).tls(),
+                                    config.get(ServerSetting.BROKER_PORT),
+                                    this)
                     : null;
         } catch (CannotListenException inUse) {
             throw portInUse(inUse);
@@ -62,8 +67,13 @@ final class NodeHttp implements HttpGate, AutoCloseable {
     /** Starts serving, also on the other shards' HTTP ports. Call once the shard count is known. */
     void start(RelayedPorts metadataPorts) {
         try {
-            for (int number = 1; server != null && number < runtime.node().router().count(); number++) {
-                SettingsByShard.of(config, number).get(ServerSetting.HTTP_PORTS).ports().forEach(server::bind);
+            for (int number = 1;
+                    server != null && number < runtime.node().router().count();
+                    number++) {
+                SettingsByShard.of(config, number)
+                        .get(ServerSetting.HTTP_PORTS)
+                        .ports()
+                        .forEach(server::bind);
             }
         } catch (CannotListenException inUse) {
             throw portInUse(inUse);
@@ -81,7 +91,8 @@ final class NodeHttp implements HttpGate, AutoCloseable {
     }
 
     private synchronized Mode update() {
-        Mode next = relay == null ? Mode.UNAVAILABLE : nextMode(runtime.nanoClock().nanoTime());
+        Mode next =
+                relay == null ? Mode.UNAVAILABLE : nextMode(runtime.nanoClock().nanoTime());
         Mode before = mode;
         mode = next;
         if (next == Mode.RELAYED && before != next && server != null) {

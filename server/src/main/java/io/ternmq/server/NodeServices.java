@@ -1,14 +1,13 @@
 package io.ternmq.server;
 
-import io.ternmq.http.HttpGate;
-import io.ternmq.http.HttpSettings;
-import io.ternmq.tls.ServerTls;
-import io.ternmq.http.HttpServer;
 import io.ternmq.alert.AlertOperations;
 import io.ternmq.alert.Alerts;
 import io.ternmq.broker.admin.AdminExecutor;
 import io.ternmq.broker.schedule.ScheduleService;
 import io.ternmq.cluster.config.ShardSpec;
+import io.ternmq.http.HttpGate;
+import io.ternmq.http.HttpServer;
+import io.ternmq.http.HttpSettings;
 import io.ternmq.http.metrics.ProcessMetrics;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.Node;
@@ -18,6 +17,7 @@ import io.ternmq.node.admin.local.AdminSettings;
 import io.ternmq.node.admin.local.ShardAlerts;
 import io.ternmq.node.messaging.Messaging;
 import io.ternmq.node.pubsub.PubSub;
+import io.ternmq.tls.ServerTls;
 import java.nio.file.Path;
 
 /** The services above the shards. Built once per node, before it leads any shard. */
@@ -65,7 +65,8 @@ final class NodeServices implements AutoCloseable {
     /** @param brokerPort the advertised port of the metadata shard */
     HttpServer startHttp(ServerConfig config, ServerTls tls, int brokerPort, HttpGate gate) {
         boolean mayFallBack = gate == HttpGate.OPEN; // cluster nodes tell each other their configured ports
-        HttpSettings settings = EngineSettings.http(config, tls, brokerPort, node.clock().time(), mayFallBack);
+        HttpSettings settings =
+                EngineSettings.http(config, tls, brokerPort, node.clock().time(), mayFallBack);
         return HttpServer.start(settings, node, messaging, admin, gate);
     }
 

@@ -1,7 +1,7 @@
 package io.ternmq.server;
 
-import io.netty.channel.EventLoop;
 import io.netty.channel.Channel;
+import io.netty.channel.EventLoop;
 import io.ternmq.cluster.proxy.LeaderProxy;
 import io.ternmq.cluster.proxy.LeaderProxy.ServingNode;
 import java.io.IOException;
@@ -12,10 +12,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
-import java.util.function.IntPredicate;
-import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -67,10 +63,12 @@ final class RelayedPorts implements AutoCloseable {
         this.leaderLostNs = nanoClock.nanoTime();
         List<Integer> ports = new ArrayList<>(config.cluster().ports());
         if (config.settings().get(ServerSetting.HTTP_ENABLED)) {
-            int httpCount = config.settings().get(ServerSetting.HTTP_PORTS).ports().size();
+            int httpCount =
+                    config.settings().get(ServerSetting.HTTP_PORTS).ports().size();
             Collections.fill(ports.subList(HTTP_PORT_INDEX, HTTP_PORT_INDEX + httpCount), 0);
         }
-        this.leaderProxy = new LeaderProxy(runtime.loops(), config.listenHost(), ports, this::target, this::expectsLeader);
+        this.leaderProxy =
+                new LeaderProxy(runtime.loops(), config.listenHost(), ports, this::target, this::expectsLeader);
     }
 
     /** Proxies an HTTP connection to the leader. */

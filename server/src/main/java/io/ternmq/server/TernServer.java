@@ -31,7 +31,8 @@ public final class TernServer implements AutoCloseable {
     private final AtomicBoolean isClosed = new AtomicBoolean();
     private volatile @Nullable RegistryRegistration registryRegistration;
 
-    private TernServer(ServerConfig serverConfig, NodeRuntime runtime, List<ShardServer> shards, @Nullable HttpServer http) {
+    private TernServer(
+            ServerConfig serverConfig, NodeRuntime runtime, List<ShardServer> shards, @Nullable HttpServer http) {
         this.http = http;
         this.serverConfig = serverConfig;
         this.runtime = runtime;
@@ -67,8 +68,11 @@ public final class TernServer implements AutoCloseable {
         var httpStart = new HttpStart();
         runtime.node().onLead(shard -> {
             if (shard.number() == plans.size() - 1 && serverConfig.get(ServerSetting.HTTP_ENABLED)) {
-                int brokerPort = plans.size() == 1 ? shard.identity().storeHost().port() : serverConfig.get(ServerSetting.BROKER_PORT);
-                httpStart.begin(() -> runtime.services().startHttp(serverConfig, plans.get(0).remoting().tls(), brokerPort, HttpGate.OPEN));
+                int brokerPort = plans.size() == 1
+                        ? shard.identity().storeHost().port()
+                        : serverConfig.get(ServerSetting.BROKER_PORT);
+                httpStart.begin(() -> runtime.services()
+                        .startHttp(serverConfig, plans.get(0).remoting().tls(), brokerPort, HttpGate.OPEN));
             }
         });
         HttpServer http;
@@ -123,7 +127,9 @@ public final class TernServer implements AutoCloseable {
     public List<InetSocketAddress> addresses() {
         List<InetSocketAddress> addresses = new ArrayList<>();
         shards.forEach(shard -> addresses.addAll(shard.addresses()));
-        httpPorts().forEach(port -> addresses.add(new InetSocketAddress(addresses.get(0).getAddress(), port)));
+        httpPorts()
+                .forEach(port ->
+                        addresses.add(new InetSocketAddress(addresses.get(0).getAddress(), port)));
         return addresses;
     }
 

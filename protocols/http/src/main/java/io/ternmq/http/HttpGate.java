@@ -1,7 +1,7 @@
 package io.ternmq.http;
 
-import io.netty.channel.EventLoop;
 import io.netty.channel.Channel;
+import io.netty.channel.EventLoop;
 
 /** Decides whether a cluster node serves HTTP itself. Thread-safe and non-blocking. */
 public interface HttpGate {

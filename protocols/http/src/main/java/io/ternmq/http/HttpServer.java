@@ -1,8 +1,5 @@
 package io.ternmq.http;
 
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.Set;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.ternmq.broker.core.CannotListenException;
@@ -70,6 +67,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -119,7 +119,13 @@ public final class HttpServer implements AutoCloseable {
     /** The operations for the OpenAPI document; in a multi-shard cluster they have additional parameters. */
     private volatile List<Operation> documentedOperations = List.of();
 
-    private HttpServer(VertxOptions options, HttpSettings settings, Node node, Messaging messaging, NodeAdmin admin, HttpGate gate) {
+    private HttpServer(
+            VertxOptions options,
+            HttpSettings settings,
+            Node node,
+            Messaging messaging,
+            NodeAdmin admin,
+            HttpGate gate) {
         ServerToken serverToken = isRemotelyReachable(settings.host()) ? token(settings.dataDirectory()) : null;
         RateLimitedLog warnings = new RateLimitedLog(LOG, node::timeMs);
         this.tls = new TlsDetector(
@@ -151,7 +157,8 @@ public final class HttpServer implements AutoCloseable {
      *
      * @throws CannotListenException if a port is in use and fallback is disabled, or the address is not local
      */
-    public static HttpServer start(HttpSettings settings, Node node, Messaging messaging, NodeAdmin admin, HttpGate gate) {
+    public static HttpServer start(
+            HttpSettings settings, Node node, Messaging messaging, NodeAdmin admin, HttpGate gate) {
         VertxOptions options = new VertxOptions()
                 .setEventLoopPoolSize(Math.min(LOOPS_MAX, Runtime.getRuntime().availableProcessors()))
                 .setWorkerPoolSize(1)

@@ -1,38 +1,15 @@
 package io.ternmq.http;
 
-import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.http.HttpServerResponse;
-import io.vertx.core.http.HttpMethod;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelFutureListener;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.SimpleChannelInboundHandler;
-import io.netty.handler.codec.http.DefaultFullHttpResponse;
-import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpHeaderValues;
-import io.netty.handler.codec.http.HttpObject;
-import io.netty.handler.codec.http.HttpRequest;
-import io.netty.handler.codec.http.HttpResponseStatus;
-import io.netty.handler.codec.http.HttpServerCodec;
-import io.netty.handler.codec.http.HttpVersion;
-import io.netty.handler.codec.http.LastHttpContent;
 import io.ternmq.admin.MonitorAdmin;
 import io.ternmq.admin.MonitorAdmin.Health;
 import io.ternmq.admin.MonitorAdmin.Status;
 import io.ternmq.http.call.Json;
 import io.ternmq.http.call.Problem;
-import io.ternmq.tls.ServerTls;
-import io.ternmq.tls.TlsDetector;
-import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpServerResponse;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Responds on a cluster node that is starting or has no leader: 200 for {@code /health/live}, so that supervisors do
@@ -52,7 +29,11 @@ final class LeaderlessHttp {
             write(request, 503, "application/json", new Health(Status.DOWN, List.of(MonitorAdmin.NO_LEADER)));
         } else {
             int status = isFromShard ? HttpRoutes.WRONG_SHARD : 503;
-            write(request, status, Problem.MEDIA_TYPE, Problem.of(status, "no-leader", "The cluster has no leader", MonitorAdmin.NO_LEADER));
+            write(
+                    request,
+                    status,
+                    Problem.MEDIA_TYPE,
+                    Problem.of(status, "no-leader", "The cluster has no leader", MonitorAdmin.NO_LEADER));
         }
     }
 

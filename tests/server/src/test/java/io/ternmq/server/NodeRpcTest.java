@@ -65,7 +65,10 @@ class NodeRpcTest {
             String first = leader.config().cluster().own().toString();
             assertThat(echo(follower, large).equals(List.of(first, large))).isTrue();
 
-            ClusteredServer staying = servers.stream().filter(server -> server.node() == follower).findFirst().orElseThrow();
+            ClusteredServer staying = servers.stream()
+                    .filter(server -> server.node() == follower)
+                    .findFirst()
+                    .orElseThrow();
             var api = new HttpApi(staying.config().cluster().own().port() - 3, "");
             api.text("PUT", "topics/orders", "{\"partitions\": 1}");
             assertThat(follower.router().metadata().catalog().topic("orders")).isNotNull();

@@ -180,8 +180,7 @@ final class RpcSession implements FrameStream.Listener {
                 return;
             }
             boolean needsConfirm = request.needsDelivery(result) || value.length > UNCONFIRMED_RESULT_BYTES_MAX;
-            long position =
-                    request.changesCatalog() ? position(shard) : 0;
+            long position = request.changesCatalog() ? position(shard) : 0;
             new RpcFrame.Result(callId, value, needsConfirm, position).sendTo(stream);
             if (needsConfirm) {
                 memory.hold(value.length);
