@@ -4,6 +4,7 @@ import io.ternmq.admin.AccountAdmin;
 import io.ternmq.admin.AccountChange;
 import io.ternmq.admin.Role;
 import io.ternmq.broker.account.AccessMode;
+import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.account.Secrets;
 import io.ternmq.broker.admin.AdminExecutor;
 import io.ternmq.broker.admin.AdminService;
@@ -36,7 +37,7 @@ final class FirstAdministrator {
         if (mode != AccessMode.REQUIRED) {
             return;
         }
-        String first = adminExecutor.callBlocking(adminService -> attempt(adminService, file, ""));
+        String first = adminExecutor.callAs(Principal.OWNER, adminService -> attempt(adminService, file, ""));
         if (!first.isEmpty()) {
             String[] rejection = {first}; // runs of a periodic task never overlap
             adminExecutor.schedulePeriodic(RETRY_MS, adminService -> {

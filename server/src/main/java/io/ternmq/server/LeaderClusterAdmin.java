@@ -1,5 +1,6 @@
 package io.ternmq.server;
 
+import io.ternmq.admin.ClusterAdmin;
 import io.ternmq.broker.core.Cluster;
 import io.ternmq.cluster.config.ClusterSettings;
 import io.ternmq.cluster.config.NodeAddress;
@@ -42,10 +43,16 @@ final class LeaderClusterAdmin implements Cluster {
     }
 
     @Override
-    public CompletableFuture<List<Node>> nodes() {
+    public CompletableFuture<List<ClusterAdmin.NodeStatus>> nodes() {
         return submit(cluster -> cluster.nodes().stream()
-                .map(node -> new Node(
-                        node.address().toString(), node.role(), node.behind(), node.logBytes(), node.problem()))
+                .map(node -> new ClusterAdmin.NodeStatus(
+                        node.address().toString(),
+                        node.role(),
+                        node.behind(),
+                        node.logBytes(),
+                        node.problem(),
+                        null,
+                        null))
                 .toList());
     }
 

@@ -253,7 +253,7 @@ class AccessControlTest {
     }
 
     private <T> T ask(Function<AdminService, T> request) {
-        return adminExecutor.callBlocking(request);
+        return adminExecutor.callAs(Principal.OWNER, request);
     }
 
     private <T> T as(Principal who, Function<AdminService, T> request) {

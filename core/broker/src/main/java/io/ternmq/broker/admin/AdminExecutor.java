@@ -20,14 +20,13 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Executes admin requests. A request is a function of {@link AdminService} and runs on one of two admin threads, which may
- * block on the shard and the disk. The threads start with the first request. Thread-safe.
+ * Runs functions of a shard's {@link AdminService}, which may block on the shard and the disk: on the caller's thread,
+ * or on two threads of its own that also run jobs and periodic tasks. Thread-safe.
  */
 public final class AdminExecutor implements AutoCloseable {
     /** The queue capacity; further requests are rejected. */
@@ -40,7 +39,7 @@ public final class AdminExecutor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AdminExecutor.class);
 
     private final AdminService.Shared shared;
-    private final LongSupplier clockMs;
+
     private final ReadWriteLock running = new ReentrantReadWriteLock();
     private final AtomicInteger threadCount = new AtomicInteger();
     private final ScheduledThreadPoolExecutor threads = new ScheduledThreadPoolExecutor(THREADS, this::thread);
@@ -55,17 +54,17 @@ public final class AdminExecutor implements AutoCloseable {
      * @param brokerName the name that clients see
      */
     public AdminExecutor(Broker broker, ProduceOptions options, String brokerName, CreationRules creation) {
-        this.clockMs = broker.shard()::timeMs;
+
         InternalProducer producer = new InternalProducer(broker, options);
         ShardAccess shard = new ShardAccess(broker, brokerName, producer);
         AtomicLong lastJobId = new AtomicLong();
         Jobs jobs = new Jobs(
                 threads,
-                clockMs,
-                () -> shard.label() == null ? lastJobId.incrementAndGet() : Jobs.clusterWideId(timeMs()),
+                broker::timeMs,
+                () -> shard.label() == null ? lastJobId.incrementAndGet() : Jobs.clusterWideId(broker.timeMs()),
                 shard::label);
         this.shared = new AdminService.Shared(
-                shard, producer, new ConsumerRules(broker, creation), jobs, new Backlog(shard), new ReentrantLock());
+                shard, new ConsumerRules(broker, creation), jobs, new Backlog(shard), new ReentrantLock());
     }
 
     /**
@@ -78,7 +77,7 @@ public final class AdminExecutor implements AutoCloseable {
             throw new RejectedException(ErrorCode.STOPPED, "the shard has stopped on this node");
         }
         try {
-            return request.apply(new AdminService(shared.producer(), principal, shared));
+            return request.apply(new AdminService(principal, shared));
         } finally {
             running.readLock().unlock();
         }
@@ -96,24 +95,14 @@ public final class AdminExecutor implements AutoCloseable {
         } else {
             Principal principal =
                     client.principal(); // captured now: the client's next request may have another principal
-            threads.execute(() ->
-                    client.replies().run(execute(new AdminService(client, principal, shared), request, callback)));
+            threads.execute(
+                    () -> client.replies().run(execute(new AdminService(principal, shared), request, callback)));
         }
-    }
-
-    /** Runs a request as the owner on the calling thread, which may block. For server startup. */
-    public <T> T callBlocking(Function<AdminService, T> request) {
-        return request.apply(new AdminService(shared.producer(), Principal.OWNER, shared));
     }
 
     /** Returns the number of queued requests, including scheduled tasks. */
     public int waitingCount() {
         return threads.getQueue().size();
-    }
-
-    /** Returns the shard's time in epoch milliseconds. */
-    public long timeMs() {
-        return clockMs.getAsLong();
     }
 
     /**
@@ -124,7 +113,7 @@ public final class AdminExecutor implements AutoCloseable {
         var unused = threads.scheduleWithFixedDelay(
                 () -> {
                     try {
-                        work.accept(new AdminService(shared.producer(), Principal.OWNER, shared));
+                        work.accept(new AdminService(Principal.OWNER, shared));
                     } catch (RuntimeException failure) { // otherwise the executor would cancel the task
                         if (!isStopped(failure)) {
                             LOG.warn(
@@ -158,7 +147,7 @@ public final class AdminExecutor implements AutoCloseable {
                 Throwable
                         failure) { // the caller must get a response even after an Error, such as running out of memory
             // for a large response
-            LOG.error("An admin request from '{}' failed", adminService.client().id(), failure);
+            LOG.error("An admin request failed", failure);
             return () -> callback.onUnknown("see the server log");
         }
     }

@@ -3,7 +3,6 @@ package io.ternmq.broker.admin;
 import io.ternmq.admin.MessageAdmin;
 import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.core.ConsumerRules;
-import io.ternmq.broker.request.Client;
 import java.util.Map;
 import java.util.concurrent.locks.Lock;
 
@@ -12,28 +11,21 @@ import java.util.concurrent.locks.Lock;
  * the shard and the disk.
  */
 public final class AdminService {
-    private final Client client;
+
     private final Shared shared;
     private final ShardAccess shard;
 
     /**
      * State shared by all callers.
      *
-     * @param producer resends messages
      *
      * @param redriveLock held while dead letters are redriven
      */
-    record Shared(
-            ShardAccess shard,
-            InternalProducer producer,
-            ConsumerRules rules,
-            Jobs jobs,
-            Backlog backlog,
-            Lock redriveLock) {}
+    record Shared(ShardAccess shard, ConsumerRules rules, Jobs jobs, Backlog backlog, Lock redriveLock) {}
 
     /** @param principal the caller's principal at the time of the request; every operation is authorized against it */
-    AdminService(Client client, Principal principal, Shared shared) {
-        this.client = client;
+    AdminService(Principal principal, Shared shared) {
+
         this.shared = shared;
         this.shard = shared.shard.of(principal);
     }
@@ -67,10 +59,6 @@ public final class AdminService {
     public void appendAudit(String action, String subject, String principal, Map<String, String> details) {
         new Audit(shared.shard)
                 .append(action, subject, AuditText.line(shard.shard().timeMs(), principal, action, subject, details));
-    }
-
-    public Client client() {
-        return client;
     }
 
     public Topics topics() {

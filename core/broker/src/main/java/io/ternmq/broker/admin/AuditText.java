@@ -1,6 +1,5 @@
 package io.ternmq.broker.admin;
 
-import io.ternmq.protocol.message.HostAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Map;
@@ -8,11 +7,6 @@ import java.util.Map;
 /** Formats an audit log entry as a JSON object with string values. */
 final class AuditText {
     private AuditText() {}
-
-    /** Returns the IP address without the ephemeral port. */
-    static String address(HostAddress address) {
-        return address.toSocketAddress().getAddress().getHostAddress();
-    }
 
     static byte[] line(long nowMs, String principal, String action, String subject, Map<String, String> more) {
         StringBuilder json = new StringBuilder(128).append('{');

@@ -67,14 +67,6 @@ public final class Backlog {
             return sum(byGroup.get(group));
         }
 
-        /** Returns the age of the group's oldest unacknowledged message. */
-        public long waitingMs(String group) {
-            return byGroup.getOrDefault(group, List.of()).stream()
-                    .mapToLong(Lag::waitingMs)
-                    .max()
-                    .orElse(0);
-        }
-
         private static long sum(@Nullable List<Lag> lags) {
             return lags == null ? 0 : lags.stream().mapToLong(Lag::messages).sum();
         }

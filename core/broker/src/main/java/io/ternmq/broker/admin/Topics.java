@@ -17,6 +17,7 @@ import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.state.Settings;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -107,7 +108,7 @@ public final class Topics implements TopicAdmin {
     @Override
     public Page<PartitionView> partitions(String name, Page.Request page) {
         Topic topic = shard.topic(name);
-        int from = page.after().isEmpty() ? 0 : Numbers.parse("cursor", page.after(), 0, topic.queueCount()) + 1;
+        int from = page.after().isEmpty() ? 0 : lastPartition(page.after(), topic) + 1;
         int to = Math.min(from + page.limit(), topic.queueCount());
         StoreTimes times = new StoreTimes(shard.shard(), shard.scratch());
         return new Page<>(
@@ -129,8 +130,8 @@ public final class Topics implements TopicAdmin {
                 Math.max(0, end - begin),
                 queueId < topic.config().readQueues(),
                 queueId < topic.config().writeQueues(),
-                Timestamps.of(times.first(queueNo)),
-                Timestamps.of(times.last(queueNo)),
+                instant(times.first(queueNo)),
+                instant(times.last(queueNo)),
                 shard.label());
     }
 
@@ -320,5 +321,16 @@ public final class Topics implements TopicAdmin {
             bytes += samples == 0 ? 0 : (double) sampled / samples * count;
         }
         return (long) bytes;
+    }
+
+    private static int lastPartition(String cursor, Topic topic) {
+        if (!cursor.matches("\\d{1,5}") || Integer.parseInt(cursor) > topic.queueCount()) {
+            throw AdminErrors.illegal("cursor: " + cursor + " (expected: 0.." + topic.queueCount() + ")");
+        }
+        return Integer.parseInt(cursor);
+    }
+
+    private static @Nullable Instant instant(long timeMs) {
+        return timeMs < 0 ? null : Instant.ofEpochMilli(timeMs);
     }
 }

@@ -1,7 +1,6 @@
 /**
  * Admin operations on topics, groups, offsets, messages, dead letters, scheduled messages, transactions and clients.
- * Start at {@link io.ternmq.broker.admin.AdminExecutor}, which runs the requests of every protocol adapter
- * asynchronously.
+ * Start at {@link io.ternmq.broker.admin.AdminExecutor}, which the node calls for each shard that it leads.
  */
 @NullMarked
 package io.ternmq.broker.admin;

@@ -1,17 +1,17 @@
 package io.ternmq.broker.core;
 
+import io.ternmq.admin.ClusterAdmin;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /** Admin operations on the cluster that this server leads. Thread-safe and non-blocking. */
 public interface Cluster {
     /** The implementation for a standalone server. */
     Cluster NONE = new Cluster() {
         @Override
-        public CompletableFuture<List<Node>> nodes() {
+        public CompletableFuture<List<ClusterAdmin.NodeStatus>> nodes() {
             return CompletableFuture.completedFuture(List.of());
         }
 
@@ -31,24 +31,8 @@ public interface Cluster {
         }
     };
 
-    /**
-     * The status of a node.
-     *
-     * @param address its client address
-     * @param role leader, follower, copies (a learner that is still syncing) or silent (unreachable)
-     * @param behind its lag in Raft log entries, as far as the other nodes know
-     * @param logBytes the size of its log
-     * @param problem why it is unreachable; null if it is reachable
-     */
-    record Node(
-            String address,
-            String role,
-            long behind,
-            long logBytes,
-            @Nullable String problem) {}
-
     /** Queries every node for its status. The list is empty on a standalone server. */
-    CompletableFuture<List<Node>> nodes();
+    CompletableFuture<List<ClusterAdmin.NodeStatus>> nodes();
 
     /**
      * Transfers leadership to another node. The future completes when that node serves clients, or fails with a

@@ -2,6 +2,7 @@ package io.ternmq.broker.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.member.Membership;
 import io.ternmq.broker.request.CommittedReplies;
@@ -148,7 +149,7 @@ class MetadataReplicatorTest {
         }
 
         <T> void ask(Function<AdminService, T> request) {
-            T unused = adminExecutor.callBlocking(request);
+            T unused = adminExecutor.callAs(Principal.OWNER, request);
         }
 
         int queues(String topic) {

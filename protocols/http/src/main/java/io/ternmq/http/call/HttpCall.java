@@ -149,11 +149,6 @@ public final class HttpCall {
         return incoming.origin();
     }
 
-    /** Returns the operation's method, which is GET for a HEAD request too. */
-    public HttpMethod method() {
-        return operation.method();
-    }
-
     public boolean isHead() {
         return request().method().equals(HttpMethod.HEAD);
     }
@@ -333,13 +328,8 @@ public final class HttpCall {
         return missing;
     }
 
-    /** Passes a future's result to {@code next} on this event loop; a failure becomes a problem response. */
-    public <T> void then(CompletableFuture<T> result, Consumer<T> next) {
-        then(result, next, this::problem);
-    }
-
     /** Passes a future's result or problem to a callback on this event loop. */
-    public <T> void then(CompletableFuture<T> result, Consumer<T> next, Consumer<Problem> otherwise) {
+    private <T> void then(CompletableFuture<T> result, Consumer<T> next, Consumer<Problem> otherwise) {
         requireParametersRead();
         CompletableFuture<T> unused = result.whenComplete((value, failure) -> loop.runOnContext(nothing -> {
             if (failure != null) {

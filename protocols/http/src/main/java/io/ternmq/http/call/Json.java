@@ -7,7 +7,6 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.DeserializationConfig;
@@ -16,7 +15,6 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonMappingException;
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
@@ -28,12 +26,6 @@ import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import com.fasterxml.jackson.databind.exc.ValueInstantiationException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.BooleanNode;
-import com.fasterxml.jackson.databind.node.DoubleNode;
-import com.fasterxml.jackson.databind.node.LongNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import com.fasterxml.jackson.databind.ser.std.StdSerializer;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import io.netty.buffer.ByteBuf;
@@ -65,13 +57,7 @@ public final class Json {
 
     private static final int DEPTH_MAX = 500;
 
-    /** A response wraps a body of the maximum depth in a few more levels. */
-    private static final int TREE_DEPTH_MAX = DEPTH_MAX + 16;
-
     private static final byte[] UTF_8_MARK = {(byte) 0xef, (byte) 0xbb, (byte) 0xbf};
-
-    /** The property that holds a user's JSON. */
-    private static final String BODY = "body";
 
     private static final ObjectMapper MAPPER = JsonMapper.builder()
             .defaultSetterInfo(JsonSetter.Value.forContentNulls(Nulls.FAIL))
@@ -119,13 +105,13 @@ public final class Json {
     }
 
     /** Each parser has its own factory: a shared one would retain the member names of all requests. */
-    private static JsonParser parser(byte[] utf8, int textCharsMax, int depthMax) throws IOException {
+    private static JsonParser parser(byte[] utf8, int textCharsMax) throws IOException {
         return JsonFactory.builder()
                 .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
                 .disable(JsonFactory.Feature.CHARSET_DETECTION)
                 .streamReadConstraints(StreamReadConstraints.builder()
                         .maxStringLength(textCharsMax)
-                        .maxNestingDepth(depthMax)
+                        .maxNestingDepth(DEPTH_MAX)
                         .build())
                 .build()
                 .createParser(utf8);
@@ -133,51 +119,11 @@ public final class Json {
 
     /** Returns whether the bytes are exactly one JSON value. */
     static boolean isValid(byte[] utf8) {
-        try (JsonParser in = parser(utf8, TEXT_CHARS_MAX, DEPTH_MAX)) {
+        try (JsonParser in = parser(utf8, TEXT_CHARS_MAX)) {
             return in.nextToken() != null && in.skipChildren().nextToken() == null;
         } catch (IOException invalid) {
             return false;
         }
-    }
-
-    /**
-     * Parses a document whose size is already bounded. A non-string property named {@code body} stays unparsed, so
-     * that it is written back byte for byte.
-     *
-     * @throws IOException if the document is not valid JSON
-     */
-    public static JsonNode tree(byte[] utf8) throws IOException {
-        try (JsonParser in = parser(utf8, TEXT_CHARS_MAX, TREE_DEPTH_MAX)) {
-            return in.nextToken() == null ? MAPPER.missingNode() : tree(in, utf8);
-        }
-    }
-
-    private static JsonNode tree(JsonParser in, byte[] source) throws IOException {
-        if (in.isExpectedStartArrayToken()) {
-            ArrayNode array = MAPPER.createArrayNode();
-            while (in.nextToken() != JsonToken.END_ARRAY) {
-                array.add(tree(in, source));
-            }
-            return array;
-        }
-        if (!in.isExpectedStartObjectToken()) {
-            return switch (in.currentToken()) {
-                case VALUE_STRING -> TextNode.valueOf(in.getText());
-                case VALUE_NUMBER_INT -> LongNode.valueOf(in.getLongValue());
-                case VALUE_NUMBER_FLOAT -> DoubleNode.valueOf(in.getDoubleValue());
-                case VALUE_TRUE, VALUE_FALSE -> BooleanNode.valueOf(in.getBooleanValue());
-                default -> MAPPER.nullNode();
-            };
-        }
-        ObjectNode object = MAPPER.createObjectNode();
-        for (String name = in.nextFieldName(); name != null; name = in.nextFieldName()) {
-            if (in.nextToken() != JsonToken.VALUE_STRING && name.equals(BODY)) {
-                object.putPOJO(name, RawJson.capture(in, source));
-            } else {
-                object.set(name, tree(in, source));
-            }
-        }
-        return object;
     }
 
     /** Editors on Windows write a byte order mark, and some write UTF-16. */
@@ -204,7 +150,7 @@ public final class Json {
      */
     static <T> T read(byte[] bytes, Class<T> type, LongConsumer charge) {
         byte[] utf8 = withoutByteOrderMark(bytes);
-        try (JsonParser in = new MeteredParser(parser(utf8, REQUEST_TEXT_CHARS_MAX, DEPTH_MAX), utf8, charge)) {
+        try (JsonParser in = new MeteredParser(parser(utf8, REQUEST_TEXT_CHARS_MAX), utf8, charge)) {
             T value = MAPPER.readValue(in, type);
             if (value == null) {
                 throw new ProblemException(Problem.invalidValue("body", "null", "a JSON object"));

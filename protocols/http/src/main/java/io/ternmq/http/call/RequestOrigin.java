@@ -16,9 +16,4 @@ public record RequestOrigin(
     public String ip() {
         return address.toSocketAddress().getAddress().getHostAddress();
     }
-
-    /** Returns the client's address, with the port if it is known. */
-    public String addressText() {
-        return address.port() == 0 ? ip() : address.toString();
-    }
 }

@@ -64,9 +64,6 @@ class RawJsonTest {
             byte[] returned =
                     Json.bytes(Map.of("body", BodyText.of(stored, Encoding.JSON).value()));
             assertThat(returned).asString(UTF_8).isEqualTo("{\"body\":" + value + "}");
-            if (!value.startsWith("\"")) {
-                assertThat(Json.bytes(Json.tree(returned))).as(value).isEqualTo(returned);
-            }
         }
     }
 

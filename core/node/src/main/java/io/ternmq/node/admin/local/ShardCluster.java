@@ -26,10 +26,7 @@ final class ShardCluster implements ClusterAdmin {
 
     @Override
     public List<NodeStatus> nodes() {
-        return ShardAccess.await(broker.cluster().nodes()).stream()
-                .map(node -> new NodeStatus(
-                        node.address(), node.role(), node.behind(), node.logBytes(), node.problem(), null, null))
-                .toList();
+        return ShardAccess.await(broker.cluster().nodes());
     }
 
     @Override
