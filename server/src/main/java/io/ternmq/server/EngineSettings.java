@@ -121,7 +121,6 @@ final class EngineSettings {
                 defaults.port(),
                 advertise.isEmpty() ? ListenAddress.advertised(listen) : advertise,
                 serverConfig.get(ServerSetting.BROKER_NAME),
-                creation(serverConfig),
                 grpcTls(serverConfig),
                 defaults.limits(),
                 sendRate(serverConfig));

@@ -204,66 +204,68 @@ class ArchitectureTest {
             .dependOnClassesThat()
             .resideInAnyPackage("io.netty..", "java.nio.channels..", "java.nio.file..");
 
-    /** The door: what of the broker a way in may see. */
-    private static final Set<String> DOOR = Set.of(
-            "io.ternmq.broker.core",
-            "io.ternmq.broker.account",
-            "io.ternmq.broker.assignment",
-            "io.ternmq.shard.catalog",
-            "io.ternmq.broker.admin",
-            "io.ternmq.broker.member",
-            "io.ternmq.shard.memory",
-            "io.ternmq.broker.receive",
-            "io.ternmq.broker.request",
-            "io.ternmq.broker.schedule",
-            "io.ternmq.broker.send",
-            "io.ternmq.shard.tail",
-            "io.ternmq.broker.traffic");
+    /**
+     * The values, callbacks and login checks that broker and adapters share instead of copying them. None of
+     * them gives access to a shard.
+     */
+    private static final Set<String> SHARED_WITH_ADAPTERS = Set.of(
+            "broker.account.Authentication",
+            "broker.account.Authorizer",
+            "broker.account.Principal",
+            "broker.admin.AdminErrors",
+            "broker.core.CannotListenException",
+            "broker.core.ConsumerRequestSender",
+            "broker.core.CreationRules",
+            "broker.core.InspectableConsumer",
+            "broker.core.RateLimitedLog",
+            "broker.core.Readers",
+            "broker.core.TransactionCheckTransport",
+            "broker.member.ConsumerGroupView",
+            "broker.member.ConsumerKind",
+            "broker.member.Member",
+            "broker.member.TopicSubscription",
+            "broker.receive.OffsetReadResult",
+            "broker.receive.ReceiveCollector",
+            "broker.receive.ReceiveOutcome",
+            "broker.receive.ResponseCollector",
+            "broker.receive.Settlement",
+            "broker.request.Callback",
+            "broker.request.MemoryLimit",
+            "broker.send.ProduceCallback",
+            "broker.send.ProduceRequest",
+            "broker.send.StoredMessages",
+            "broker.traffic.ClientThrottles",
+            "log.RecordSink",
+            "log.storage.OwnerOnly",
+            "shard.catalog.MessageType",
+            "shard.catalog.Names",
+            "shard.catalog.Rate",
+            "shard.claim.Connection",
+            "shard.command.ErrorCode",
+            "shard.command.RejectedException",
+            "shard.lease.ChangedLease",
+            "shard.lease.LeaseHandle",
+            "shard.lease.LeaseStatus",
+            "shard.lease.LeasedMessageSink",
+            "shard.memory.Charge",
+            "shard.memory.MemoryAccount",
+            "shard.memory.MemoryBudget",
+            "shard.memory.MemoryUse",
+            "shard.transaction.TransactionEnd");
 
-    /** What is handed through the door and comes from behind it: values, and what takes or copies records. */
-    private static final Set<String> WORDS = Set.of(
-            "io.ternmq.shard.ShardStats",
-            "io.ternmq.shard.claim.Connection",
-            "io.ternmq.shard.command.AppendRule",
-            "io.ternmq.shard.command.Command",
-            "io.ternmq.shard.command.EncodedMessage",
-            "io.ternmq.shard.command.ErrorCode",
-            "io.ternmq.shard.command.RejectedException",
-            "io.ternmq.shard.copy.MessageCopier",
-            "io.ternmq.shard.delay.DelayLevels",
-            "io.ternmq.shard.lease.ChangedLease",
-            "io.ternmq.shard.lease.DeliveryPlan",
-            "io.ternmq.shard.lease.LaneMember",
-            "io.ternmq.shard.lease.LeaseStatus",
-            "io.ternmq.shard.lease.LeaseHandle",
-            "io.ternmq.shard.lease.QueueRef",
-            "io.ternmq.shard.lease.Renewal",
-            "io.ternmq.shard.lease.LeasedMessages",
-            "io.ternmq.shard.lease.LeasedMessageSink",
-            "io.ternmq.shard.record.CommittedOffset",
-            "io.ternmq.shard.record.HalfMessage",
-            "io.ternmq.shard.retry.SendBackCopier",
-            "io.ternmq.shard.timer.NextTimers",
-            "io.ternmq.shard.timer.RecallHandle",
-            "io.ternmq.shard.timer.TimerKey",
-            "io.ternmq.shard.timer.TimerRule",
-            "io.ternmq.shard.transaction.TransactionEnd",
-            "io.ternmq.log.RecordSink",
-            "io.ternmq.log.storage.OwnerOnly");
-
-    /** A way in translates its protocol. What is true of messages whoever sends, takes or manages them is decided behind the door. */
+    /** An adapter translates its protocol. Whatever holds for all protocols is decided in the node or below. */
     @ArchTest
-    static final ArchRule waysInGoThroughTheDoor = noClasses()
+    static final ArchRule adaptersSeeOnlyNodeAndAdmin = noClasses()
             .that()
             .resideInAnyPackage("io.ternmq.remoting..", "io.ternmq.grpc..", "io.ternmq.mqtt..", "io.ternmq.http..")
             .should()
-            .dependOnClassesThat(are(behindTheDoor()));
+            .dependOnClassesThat(are(belowTheNode()));
 
-    private static DescribedPredicate<JavaClass> behindTheDoor() {
-        return describe("behind the door", type -> {
-            String name = type.getName();
-            boolean isOfBroker = name.startsWith("io.ternmq.shard.") || name.startsWith("io.ternmq.log.");
-            return isOfBroker && !DOOR.contains(type.getPackageName()) && !WORDS.contains(name.replaceAll("\\$.*", ""));
+    private static DescribedPredicate<JavaClass> belowTheNode() {
+        return describe("below the node", type -> {
+            String name = type.getBaseComponentType().getName().replaceAll("\\$.*", "");
+            return name.matches("io\\.ternmq\\.(broker|shard|log)\\..*")
+                    && !SHARED_WITH_ADAPTERS.contains(name.substring("io.ternmq.".length()));
         });
     }
 

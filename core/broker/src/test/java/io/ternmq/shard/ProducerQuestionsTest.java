@@ -44,7 +44,7 @@ class ProducerQuestionsTest {
         }
 
         @Override
-        public void sendCheck(Connection producer, HalfMessage half, byte[] message, Runnable told) {
+        public void sendCheck(Connection producer, long position, long offset, byte[] message, Runnable told) {
             asked.incrementAndGet();
             throw new IllegalStateException("cannot ask");
         }
@@ -65,7 +65,7 @@ class ProducerQuestionsTest {
         }
 
         @Override
-        public void sendCheck(Connection producer, HalfMessage half, byte[] message, Runnable told) {
+        public void sendCheck(Connection producer, long position, long offset, byte[] message, Runnable told) {
             asked.add(producer.remoteAddress());
             told.run();
         }

@@ -33,6 +33,8 @@ final class Sender implements Client {
     private final LoopReplies replies = new LoopReplies(committed, Runnable::run, () -> {});
     private final ProduceService produceService;
     boolean shardIsBusy;
+    /** Ends each command at once with an unknown outcome. */
+    boolean logFails;
     /** When the next messages are sent, by this one's clock. */
     long clockMs;
 
@@ -196,8 +198,8 @@ final class Sender implements Client {
     }
 
     @Override
-    public void whenReady(Completion step) {
-        step.finish();
+    public void whenReady(Runnable step) {
+        step.run();
     }
 
     @Override
@@ -207,6 +209,12 @@ final class Sender implements Client {
 
     @Override
     public boolean submit(Command command) {
+        if (logFails) {
+            command.markUnknown("the log failed");
+            command.complete();
+            committed.flush();
+            return true;
+        }
         return !shardIsBusy && fixture.shard().submit(command);
     }
 

@@ -53,13 +53,13 @@ abstract class BoundClient implements Client {
     }
 
     @Override
-    public void whenReady(Completion step) {
+    public void whenReady(Runnable step) {
         caller.whenReady(step);
     }
 
     @Override
     public void later(long delayMs, Completion step) {
-        caller.callerLoop().later(delayMs, step::finish);
+        caller.later(delayMs, step::finish);
     }
 
     @Override

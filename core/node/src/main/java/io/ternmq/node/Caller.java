@@ -2,7 +2,6 @@ package io.ternmq.node;
 
 import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.request.Client;
-import io.ternmq.broker.request.Completion;
 import io.ternmq.broker.request.MemoryLimit;
 import io.ternmq.broker.traffic.ClientThrottles;
 import io.ternmq.protocol.message.HostAddress;
@@ -35,8 +34,12 @@ public interface Caller {
         return true;
     }
 
-    default void whenReady(Completion step) {
-        step.finish();
+    default void whenReady(Runnable step) {
+        step.run();
+    }
+
+    default void later(long delayMs, Runnable step) {
+        callerLoop().later(delayMs, step);
     }
 
     default boolean beginWaiting() {

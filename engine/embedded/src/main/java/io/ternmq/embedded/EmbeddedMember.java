@@ -7,6 +7,7 @@ import io.ternmq.LeaseLostException;
 import io.ternmq.UnsupportedException;
 import io.ternmq.broker.member.TopicSubscription;
 import io.ternmq.broker.receive.ConsumeService;
+import io.ternmq.broker.receive.LeaseRequest;
 import io.ternmq.broker.receive.ReceiveCollector;
 import io.ternmq.broker.receive.ReceiveOutcome;
 import io.ternmq.broker.receive.Settlement;
@@ -16,13 +17,13 @@ import io.ternmq.engine.GroupMember;
 import io.ternmq.engine.LeasedMessage;
 import io.ternmq.engine.MemberOptions;
 import io.ternmq.engine.StoredMessage;
+import io.ternmq.node.messaging.Profile;
+import io.ternmq.node.messaging.Receive;
 import io.ternmq.shard.lease.ChangedLease;
-import io.ternmq.shard.lease.LaneMember;
 import io.ternmq.shard.lease.LeaseHandle;
 import io.ternmq.shard.lease.LeaseStatus;
 import io.ternmq.shard.lease.LeasedMessageSink;
 import io.ternmq.shard.lease.Leases;
-import io.ternmq.shard.lease.QueueRef;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -34,12 +35,10 @@ import java.util.concurrent.CompletionException;
 /** A consumer group member in this process. Thread-safe. */
 final class EmbeddedMember implements GroupMember {
 
-    private static final int BYTES_MAX = 4 << 20;
-
     private final String name;
     private final MemberOptions terms;
     private final Dependencies dependencies;
-    private final LaneMember lane;
+
     private final Map<String, TopicSubscription> subscriptions = new HashMap<>();
     private volatile boolean closed;
 
@@ -56,7 +55,7 @@ final class EmbeddedMember implements GroupMember {
         this.name = name;
         this.terms = terms;
         this.dependencies = dependencies;
-        this.lane = terms.lane().map(each -> new LaneMember(each, name)).orElse(LaneMember.BASE);
+
         terms.topics().forEach((topic, filter) -> subscriptions.put(topic, Filters.subscription(topic, filter)));
     }
 
@@ -105,28 +104,15 @@ final class EmbeddedMember implements GroupMember {
             }
             PendingReceive pending = new PendingReceive(request.invisible());
             dependencies.access().limit(pending.result(), List.of(), request.waitAtMost());
-            dependencies.receiving().receive(dependencies.application(), toBrokerRequest(request), pending);
+            Receive receive = Receive.of(Profile.EMBEDDED, terms.group(), subscriptionTo(request.topic()))
+                    .count(request.countMax())
+                    .leaseMs(request.invisible().toMillis())
+                    .waitMs(request.waitAtMost().toMillis())
+                    .ordered(terms.ordered())
+                    .lane(terms.lane().orElse(""), name);
+            dependencies.receiving().receive(dependencies.application(), receive.toRequest(false, true), pending);
             return pending.result();
         });
-    }
-
-    private io.ternmq.broker.receive.LeaseRequest toBrokerRequest(LeaseRequest request) {
-        return new io.ternmq.broker.receive.LeaseRequest(
-                terms.group(),
-                request.topic(),
-                io.ternmq.broker.receive.LeaseRequest.ANY_QUEUE,
-                subscriptionTo(request.topic()),
-                true,
-                terms.ordered(),
-                true,
-                false,
-                request.countMax(),
-                BYTES_MAX,
-                request.invisible().toMillis(),
-                request.waitAtMost().toMillis(),
-                lane,
-                null,
-                null);
     }
 
     /** A receive request in progress. */
@@ -152,13 +138,8 @@ final class EmbeddedMember implements GroupMember {
             discard();
             Instant deadline = Instant.ofEpochMilli(popTimeMs).plus(invisible);
             return (record, lease) -> {
-                LeaseHandle handle = new LeaseHandle(
-                        new QueueRef(
-                                terms.group(),
-                                lease.from().topic(),
-                                lease.from().queueId()),
-                        new long[] {lease.offset()},
-                        popTimeMs);
+                LeaseHandle handle =
+                        LeaseHandle.of(terms.group(), lease.topic(), lease.queueId(), popTimeMs, lease.offset());
                 StoredMessage message = dependencies.decoder().of(record, lease.reconsumeTimes() + 1);
                 messages().add(new LeasedMessage(message, deadline, handle));
                 return LeasedMessageSink.Result.TAKEN;
@@ -196,11 +177,10 @@ final class EmbeddedMember implements GroupMember {
     @Override
     public CompletableFuture<LeasedMessage> extend(LeasedMessage lease, Duration invisible) {
         return settle(lease, new Settlement.Extended(invisible.toMillis())).thenApply(changed -> {
-            LeaseHandle old = handle(lease);
             return new LeasedMessage(
                     lease.message(),
                     Instant.ofEpochMilli(dependencies.access().shard().timeMs()).plus(invisible),
-                    new LeaseHandle(old.queue(), old.offsets(), changed.popTimeMs()));
+                    handle(lease).withPopTime(changed.popTimeMs()));
         });
     }
 
@@ -235,7 +215,7 @@ final class EmbeddedMember implements GroupMember {
     public void close() {
         closed = true;
         dependencies.members().remove(terms.group(), this);
-        if (!lane.isBase()) {
+        if (terms.lane().isPresent()) {
             dependencies.access().submitEventually(leases().leave(terms.group(), name, new CommandFuture<>()));
         }
     }

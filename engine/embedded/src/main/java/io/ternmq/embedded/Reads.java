@@ -2,7 +2,6 @@ package io.ternmq.embedded;
 
 import io.ternmq.broker.member.TopicSubscription;
 import io.ternmq.broker.receive.ConsumeService;
-import io.ternmq.broker.receive.OffsetReadRequest;
 import io.ternmq.broker.receive.OffsetReadResult;
 import io.ternmq.broker.request.Client;
 import io.ternmq.embedded.message.EmbeddedMessageDecoder;
@@ -10,14 +9,14 @@ import io.ternmq.engine.ReadRequest;
 import io.ternmq.engine.ReadResponse;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.log.RecordSink;
+import io.ternmq.node.messaging.Profile;
+import io.ternmq.node.messaging.Read;
 import io.ternmq.protocol.message.MessageRecord;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Reads by offset, with long polling. Thread-safe. */
 final class Reads {
-
-    private static final int BYTES_MAX = 4 << 20;
 
     private final EmbeddedShardAccess access;
     private final ConsumeService consumeService;
@@ -65,20 +64,15 @@ final class Reads {
         }
 
         void from(long offset) {
-            consumeService.read(
-                    application,
-                    new OffsetReadRequest(
+            Read read = new Read(
+                            Profile.EMBEDDED,
                             request.group(),
-                            request.partition().topic(),
-                            request.partition().id(),
                             subscription,
-                            true,
-                            offset,
-                            request.countMax(),
-                            BYTES_MAX,
-                            Math.max(0, untilMs - access.shard().timeMs()),
-                            OffsetReadRequest.NOTHING_COMMITTED),
-                    this);
+                            request.partition().id(),
+                            offset)
+                    .count(request.countMax())
+                    .waitMs(untilMs - access.shard().timeMs());
+            consumeService.read(application, read.toRequest(), this);
         }
 
         @Override

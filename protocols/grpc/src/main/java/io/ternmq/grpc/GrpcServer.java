@@ -9,7 +9,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.ternmq.broker.account.Authentication;
-import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.CannotListenException;
 import io.ternmq.broker.core.RateLimitedLog;
 import io.ternmq.broker.request.MemoryLimit;
@@ -21,6 +20,7 @@ import io.ternmq.grpc.call.InboundBytes;
 import io.ternmq.grpc.tls.TlsContexts;
 import io.ternmq.grpc.tls.TlsOrPlain;
 import io.ternmq.node.LocalShard;
+import io.ternmq.node.messaging.ShardMessaging;
 import io.ternmq.protocol.net.EventLoops;
 import io.ternmq.shard.memory.Charge;
 import io.ternmq.shard.memory.MemoryAccount;
@@ -70,28 +70,23 @@ public final class GrpcServer implements AutoCloseable {
     private final Server server;
 
     private GrpcServer(GrpcSettings settings, LocalShard shard, EventLoops eventLoops) {
-        Broker broker = shard.broker();
+        ShardMessaging messaging = ShardMessaging.of(shard);
         this.settings = settings;
         this.memory = new MemoryLimit(
-                settings.limits().outboundBytesMax(), settings.limits().outboundBytesMax(), broker.memory());
-        this.account = broker.memory();
-        this.clock = broker.clock();
-        this.authentication = broker.authentication();
-        RateLimitedLog warnings = new RateLimitedLog(LOG, broker::timeMs);
+                settings.limits().outboundBytesMax(), settings.limits().outboundBytesMax(), messaging.memory());
+        this.account = messaging.memory();
+        this.clock = messaging.clock();
+        this.authentication = messaging.authentication();
+        RateLimitedLog warnings = new RateLimitedLog(LOG, messaging::timeMs);
         this.clientErrorLogFilter = ClientErrorLogFilter.install(line -> warnings.warn("garbage", line));
         this.eventLoops = eventLoops;
         for (EventLoop loop : eventLoops.loops()) {
-            loops.put(
-                    loop,
-                    new CallLoop(
-                            loop,
-                            broker.clientLoop(loop, () -> {}),
-                            settings.limits().stalledMs()));
+            loops.put(loop, new CallLoop(loop, settings.limits().stalledMs()));
         }
         this.negotiator = new TlsOrPlain(
                 new TlsContexts(settings.tls(), clock),
                 settings.tls().isRequired(),
-                broker.readers()::offload,
+                messaging::offload,
                 this::onNewConnection);
         GrpcLimits limits = settings.limits();
         InboundBytes inbound = new InboundBytes(limits.inboundBytesMax(), limits.busyBytesMax(), account);
@@ -116,7 +111,7 @@ public final class GrpcServer implements AutoCloseable {
                 .permitKeepAliveWithoutCalls(true)
                 .keepAliveTime(PING_MS, TimeUnit.MILLISECONDS)
                 .keepAliveTimeout(PING_TIMEOUT_MS, TimeUnit.MILLISECONDS)
-                .addService(MessagingMethods.define(settings, broker, inbound))
+                .addService(MessagingMethods.define(settings, messaging, inbound))
                 .build();
     }
 

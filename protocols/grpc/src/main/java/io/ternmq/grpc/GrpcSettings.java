@@ -1,6 +1,5 @@
 package io.ternmq.grpc;
 
-import io.ternmq.broker.core.CreationRules;
 import io.ternmq.shard.catalog.Rate;
 import io.ternmq.tls.ServerTls;
 import java.util.Optional;
@@ -12,7 +11,6 @@ import java.util.Optional;
  * @param port the port; 0 picks a free one
  * @param advertisedHost the address advertised to clients that do not send the endpoint they used
  * @param brokerName the broker name that clients see
- * @param creation the auto-creation rules for topics and groups
  * @param tls the server's TLS configuration
  * @param limits the server's limits
  * @param sendRate the send rate limit per connection
@@ -22,7 +20,7 @@ public record GrpcSettings(
         int port,
         String advertisedHost,
         String brokerName,
-        CreationRules creation,
+
         ServerTls tls,
         GrpcLimits limits,
         Rate sendRate) {
@@ -36,21 +34,20 @@ public record GrpcSettings(
                 port,
                 host,
                 "broker-a",
-                new CreationRules(true, true),
                 new ServerTls(Optional.empty(), false),
                 GrpcLimits.DEFAULT,
                 Rate.UNLIMITED);
     }
 
     public GrpcSettings withLimits(GrpcLimits newLimits) {
-        return new GrpcSettings(host, port, advertisedHost, brokerName, creation, tls, newLimits, sendRate);
+        return new GrpcSettings(host, port, advertisedHost, brokerName, tls, newLimits, sendRate);
     }
 
     public GrpcSettings withTls(ServerTls newTls) {
-        return new GrpcSettings(host, port, advertisedHost, brokerName, creation, newTls, limits, sendRate);
+        return new GrpcSettings(host, port, advertisedHost, brokerName, newTls, limits, sendRate);
     }
 
     public GrpcSettings withSendRate(Rate newRate) {
-        return new GrpcSettings(host, port, advertisedHost, brokerName, creation, tls, limits, newRate);
+        return new GrpcSettings(host, port, advertisedHost, brokerName, tls, limits, newRate);
     }
 }

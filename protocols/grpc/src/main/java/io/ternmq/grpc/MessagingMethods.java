@@ -4,11 +4,6 @@ import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.MessagingServiceGrpc;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
-import io.ternmq.broker.core.Broker;
-import io.ternmq.broker.core.ConsumerRules;
-import io.ternmq.broker.receive.ConsumeService;
-import io.ternmq.broker.send.ProduceOptions;
-import io.ternmq.broker.send.ProduceService;
 import io.ternmq.grpc.call.BoundedRequestMarshaller;
 import io.ternmq.grpc.call.GrpcCall;
 import io.ternmq.grpc.call.InboundBytes;
@@ -26,8 +21,7 @@ import io.ternmq.grpc.send.SendHandler;
 import io.ternmq.grpc.transaction.EndTransactionHandler;
 import io.ternmq.grpc.transaction.GrpcTransactionCheckSender;
 import io.ternmq.grpc.transaction.RecallHandler;
-import io.ternmq.protocol.message.HostAddress;
-import java.net.InetSocketAddress;
+import io.ternmq.node.messaging.ShardMessaging;
 import java.util.function.BiConsumer;
 
 /** Maps the methods of the gRPC messaging service to handlers. */
@@ -35,24 +29,20 @@ final class MessagingMethods {
     private final ServerServiceDefinition.Builder service =
             ServerServiceDefinition.builder(MessagingServiceGrpc.SERVICE_NAME);
     private final GrpcSettings settings;
-    private final Broker broker;
+    private final ShardMessaging messaging;
     private final InboundBytes inbound;
     private final ClientSessions sessions;
-    private final ConsumerRules rules;
-    private final ConsumeService consumeService;
 
-    private MessagingMethods(GrpcSettings settings, Broker broker, InboundBytes inbound) {
+    private MessagingMethods(GrpcSettings settings, ShardMessaging messaging, InboundBytes inbound) {
         this.settings = settings;
-        this.broker = broker;
+        this.messaging = messaging;
         this.inbound = inbound;
         this.sessions = new ClientSessions(
                 settings.limits().sessionsMax(), settings.limits().roleCharsMax());
-        this.rules = new ConsumerRules(broker, settings.creation());
-        this.consumeService = new ConsumeService(broker, rules);
     }
 
-    static ServerServiceDefinition define(GrpcSettings settings, Broker broker, InboundBytes inbound) {
-        MessagingMethods methods = new MessagingMethods(settings, broker, inbound);
+    static ServerServiceDefinition define(GrpcSettings settings, ShardMessaging messaging, InboundBytes inbound) {
+        MessagingMethods methods = new MessagingMethods(settings, messaging, inbound);
         methods.clients();
         methods.routes();
         methods.sends();
@@ -63,49 +53,41 @@ final class MessagingMethods {
     }
 
     private void clients() {
-        HeartbeatHandlers presence = new HeartbeatHandlers(broker, sessions);
+        HeartbeatHandlers presence = new HeartbeatHandlers(messaging, sessions);
         service.addMethod(
                 BoundedRequestMarshaller.of(MessagingServiceGrpc.getTelemetryMethod()),
-                new TelemetryMethod(broker, settings.creation(), sessions));
+                new TelemetryMethod(messaging, sessions));
         add(MessagingServiceGrpc.getHeartbeatMethod(), presence::heartbeat);
         add(MessagingServiceGrpc.getNotifyClientTerminationMethod(), presence::termination);
     }
 
     private void routes() {
-        RouteHandlers routes = new RouteHandlers(
-                broker, settings.brokerName(), RouteHandlers.endpoints(settings.advertisedHost(), settings.port()));
+        RouteHandlers routes =
+                new RouteHandlers(messaging, RouteHandlers.endpoints(settings.advertisedHost(), settings.port()));
         add(MessagingServiceGrpc.getQueryRouteMethod(), routes::route);
         add(MessagingServiceGrpc.getQueryAssignmentMethod(), routes::assignment);
     }
 
     private void sends() {
-        HostAddress address = HostAddress.of(new InetSocketAddress(settings.advertisedHost(), settings.port()));
-        ProduceService produceService = new ProduceService(broker, new ProduceOptions(address, "", false));
         SendHandler sends = new SendHandler(
-                broker::timeMs,
-                produceService,
-                settings.brokerName(),
-                inbound,
-                new TransactionProducers(broker, sessions));
-        broker.transactionChecks().register(new GrpcTransactionCheckSender());
+                messaging, settings.brokerName(), inbound, new TransactionProducers(messaging, sessions));
+        messaging.members().register(new GrpcTransactionCheckSender());
         add(MessagingServiceGrpc.getSendMessageMethod(), sends::send);
-        add(MessagingServiceGrpc.getEndTransactionMethod(), new EndTransactionHandler(produceService)::end);
-        add(MessagingServiceGrpc.getRecallMessageMethod(), new RecallHandler(broker, settings.brokerName())::recall);
+        add(MessagingServiceGrpc.getEndTransactionMethod(), new EndTransactionHandler(messaging)::end);
+        add(MessagingServiceGrpc.getRecallMessageMethod(), new RecallHandler(messaging)::recall);
     }
 
     private void receives() {
-        LeaseHandlers leases = new LeaseHandlers(consumeService.settlements());
-        add(
-                MessagingServiceGrpc.getReceiveMessageMethod(),
-                new ReceiveHandler(consumeService, rules, sessions, broker.clock())::receive);
+        LeaseHandlers leases = new LeaseHandlers(messaging);
+        add(MessagingServiceGrpc.getReceiveMessageMethod(), new ReceiveHandler(messaging, sessions)::receive);
         add(MessagingServiceGrpc.getAckMessageMethod(), leases::acknowledge);
         add(MessagingServiceGrpc.getChangeInvisibleDurationMethod(), leases::change);
         add(MessagingServiceGrpc.getForwardMessageToDeadLetterQueueMethod(), leases::forward);
     }
 
     private void pulls() {
-        OffsetHandlers offsets = new OffsetHandlers(consumeService, rules, sessions);
-        add(MessagingServiceGrpc.getPullMessageMethod(), new PullHandler(consumeService, sessions)::pull);
+        OffsetHandlers offsets = new OffsetHandlers(messaging, sessions);
+        add(MessagingServiceGrpc.getPullMessageMethod(), new PullHandler(messaging, sessions)::pull);
         add(MessagingServiceGrpc.getUpdateOffsetMethod(), offsets::update);
         add(MessagingServiceGrpc.getGetOffsetMethod(), offsets::get);
         add(MessagingServiceGrpc.getQueryOffsetMethod(), offsets::query);

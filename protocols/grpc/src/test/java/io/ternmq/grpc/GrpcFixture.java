@@ -19,6 +19,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.ternmq.broker.core.Broker;
+import io.ternmq.broker.core.CreationRules;
 import io.ternmq.broker.member.Membership;
 import io.ternmq.broker.request.CommittedReplies;
 import io.ternmq.log.LogSettings;
@@ -27,6 +28,7 @@ import io.ternmq.log.storage.DiskDirectory;
 import io.ternmq.log.storage.LogDirectory;
 import io.ternmq.node.Node;
 import io.ternmq.node.ShardIdentity;
+import io.ternmq.node.messaging.Messaging;
 import io.ternmq.protocol.net.EventLoops;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.ShardListener;
@@ -75,7 +77,15 @@ final class GrpcFixture implements AutoCloseable {
         this(directory(folder), settings);
     }
 
+    GrpcFixture(Path folder, CreationRules creation) {
+        this(directory(folder), GrpcSettings.of("127.0.0.1", 0), creation);
+    }
+
     GrpcFixture(LogDirectory directory, GrpcSettings settings) {
+        this(directory, settings, new CreationRules(true, true));
+    }
+
+    private GrpcFixture(LogDirectory directory, GrpcSettings settings, CreationRules creation) {
         CommittedReplies replies = new CommittedReplies();
         try {
             shard = Shard.open(
@@ -96,8 +106,8 @@ final class GrpcFixture implements AutoCloseable {
         broker = new Broker(shard, membership, replies, clock);
         node = Node.standalone(
                 broker,
-                ShardIdentity.of(
-                        "", settings.brokerName(), settings.advertisedHost(), settings.port(), settings.creation()));
+                ShardIdentity.of("", settings.brokerName(), settings.advertisedHost(), settings.port(), creation));
+        var unused = new Messaging(node);
         server = GrpcServer.start(settings, node.router().metadata().local(), loops);
         topic(TOPIC, Permission.READ | Permission.WRITE, Map.of());
         group(GROUP, false);

@@ -19,10 +19,7 @@ import apache.rocketmq.v2.MessagingServiceGrpc.MessagingServiceBlockingStub;
 import apache.rocketmq.v2.ReceiveMessageRequest;
 import io.ternmq.broker.core.CreationRules;
 import io.ternmq.log.storage.FaultyDisk;
-import io.ternmq.shard.catalog.Rate;
-import io.ternmq.tls.ServerTls;
 import java.nio.file.Path;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,16 +30,7 @@ class RefusalCodesTest {
 
     @Test
     void whereConsumersMakeNoGroupsAnUnknownOneIsNotFound() {
-        GrpcSettings settings = new GrpcSettings(
-                "127.0.0.1",
-                0,
-                "127.0.0.1",
-                "broker-a",
-                new CreationRules(true, false),
-                new ServerTls(Optional.empty(), false),
-                GrpcLimits.DEFAULT,
-                Rate.UNLIMITED);
-        try (GrpcFixture fixture = new GrpcFixture(folder, settings)) {
+        try (GrpcFixture fixture = new GrpcFixture(folder, new CreationRules(true, false))) {
             assertThat(received(fixture, receive().setGroup(resource("unknown"))))
                     .isEqualTo(Code.CONSUMER_GROUP_NOT_FOUND);
             assertThat(received(fixture, receive())).isEqualTo(Code.MESSAGE_NOT_FOUND);

@@ -2,11 +2,10 @@ package io.ternmq.remoting;
 
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
-import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.RateLimitedLog;
 import io.ternmq.node.LocalShard;
-import io.ternmq.node.ShardIdentity;
 import io.ternmq.node.admin.NodeAdmin;
+import io.ternmq.node.messaging.ShardMessaging;
 import io.ternmq.protocol.remoting.NameCache;
 import io.ternmq.protocol.remoting.RemotingFrameDecoder;
 import io.ternmq.remoting.admin.AdminExchanges;
@@ -16,7 +15,6 @@ import io.ternmq.remoting.connection.Dispatcher;
 import io.ternmq.remoting.connection.LoopContext;
 import io.ternmq.remoting.connection.RemotingConnectionHandler;
 import io.ternmq.remoting.connection.RemotingLimits;
-import io.ternmq.remoting.context.BrokerIdentity;
 import io.ternmq.remoting.context.RemotingContext;
 import io.ternmq.remoting.transaction.RemotingTransactionCheckSender;
 import io.ternmq.tls.TlsDetector;
@@ -44,17 +42,12 @@ public final class RemotingServer implements AutoCloseable {
     private RemotingServer(RemotingListeners listeners, LocalShard shard, NodeAdmin admin) {
         this.listeners = listeners;
         RemotingSettings settings = listeners.settings();
-        Broker broker = shard.broker();
-        RateLimitedLog warnings = new RateLimitedLog(LOG, broker::timeMs);
-        ShardIdentity identity = shard.identity();
-        RemotingContext access = RemotingContext.of(
-                broker,
-                new BrokerIdentity(
-                        identity.clusterName(), identity.brokerName(), identity.address(), identity.storeHost()),
-                settings.creation());
-        broker.transactionChecks().register(new RemotingTransactionCheckSender(settings.brokerName()));
-        broker.consumerInspector().register(new RemotingConsumerSender(settings.brokerName()));
-        AdmissionControl admissionControl = new AdmissionControl(settings.limits(), broker.memory());
+        ShardMessaging messaging = ShardMessaging.of(shard);
+        RateLimitedLog warnings = new RateLimitedLog(LOG, messaging::timeMs);
+        RemotingContext access = new RemotingContext(shard.identity(), messaging);
+        messaging.members().register(new RemotingTransactionCheckSender(settings.brokerName()));
+        messaging.members().register(new RemotingConsumerSender(settings.brokerName()));
+        AdmissionControl admissionControl = new AdmissionControl(settings.limits(), messaging.memory());
         NameCache names = new NameCache();
         for (EventLoop loop : listeners.loops().loops()) {
             LoopContext context = new LoopContext(
@@ -62,32 +55,22 @@ public final class RemotingServer implements AutoCloseable {
                     admissionControl,
                     new Dispatcher(
                             RequestTable.forLoop(access, new AdminExchanges(admin, shard), names),
-                            broker.authentication(),
+                            messaging.authentication(),
                             warnings),
-                    flush -> broker.clientLoop(loop, flush));
+                    messaging);
             contexts.put(loop, context);
         }
         idleCheck = listeners
                 .loops()
                 .group()
-                .scheduleWithFixedDelay(
-                        () -> {
-                            broker.removeExpired();
-                            broker.traffic().sampleTotals();
-                        },
-                        IDLE_CHECK_MS,
-                        IDLE_CHECK_MS,
-                        TimeUnit.MILLISECONDS);
+                .scheduleWithFixedDelay(messaging::sweep, IDLE_CHECK_MS, IDLE_CHECK_MS, TimeUnit.MILLISECONDS);
         var tls = new TlsDetector(
-                settings.tls(), broker::timeMs, broker.readers()::offload, line -> warnings.warn("plain text", line));
+                settings.tls(), messaging::timeMs, messaging::offload, line -> warnings.warn("plain text", line));
         listeners.accept(channel -> {
             LoopContext context = Objects.requireNonNull(contexts.get(channel.eventLoop()));
             var decoder = new RemotingFrameDecoder(settings.limits().wire(), RemotingLimits.FRAME_BYTES_READ_MAX);
             channel.pipeline()
-                    .addLast(
-                            tls.newHandler(),
-                            decoder,
-                            new RemotingConnectionHandler(context, decoder, broker.membership(), warnings));
+                    .addLast(tls.newHandler(), decoder, new RemotingConnectionHandler(context, decoder, warnings));
         });
     }
 

@@ -71,11 +71,11 @@ final class RequestTable {
                 RequestCode.SEND_MESSAGE,
                 RequestCode.SEND_MESSAGE_V2,
                 RequestCode.SEND_BATCH_MESSAGE);
-        add(new SendBackHandler(context), RequestCode.CONSUMER_SEND_MSG_BACK);
-        add(new RemotingEndTransactionHandler(context), RequestCode.END_TRANSACTION);
-        add(new RemotingRecallHandler(context), RequestCode.RECALL_MESSAGE);
+        add(new SendBackHandler(), RequestCode.CONSUMER_SEND_MSG_BACK);
+        add(new RemotingEndTransactionHandler(), RequestCode.END_TRANSACTION);
+        add(new RemotingRecallHandler(), RequestCode.RECALL_MESSAGE);
         add(new ReplyHandler(context, names), RequestCode.SEND_REPLY_MESSAGE, RequestCode.SEND_REPLY_MESSAGE_V2);
-        add(new RemotingPullHandler(context, names), RequestCode.PULL_MESSAGE, RequestCode.LITE_PULL_MESSAGE);
+        add(new RemotingPullHandler(context.members(), names), RequestCode.PULL_MESSAGE, RequestCode.LITE_PULL_MESSAGE);
         MessageRequests messages = new MessageRequests(context, admin);
         add(Principal::requireRead, messages::byKey, RequestCode.QUERY_MESSAGE);
         add(Principal::requireRead, messages::byPosition, RequestCode.VIEW_MESSAGE_BY_ID);
@@ -89,33 +89,34 @@ final class RequestTable {
     }
 
     private void leases(RemotingContext context) {
-        add(new PopHandler(context), RequestCode.POP_MESSAGE);
-        add(new PopAckHandler(context), RequestCode.ACK_MESSAGE, RequestCode.BATCH_ACK_MESSAGE);
-        add(new ChangeInvisibleTimeHandler(context), RequestCode.CHANGE_MESSAGE_INVISIBLETIME);
-        NotificationHandler notifications = new NotificationHandler(context);
+        add(new PopHandler(context.identity().brokerName()), RequestCode.POP_MESSAGE);
+        add(new PopAckHandler(context.messaging().routes()), RequestCode.ACK_MESSAGE, RequestCode.BATCH_ACK_MESSAGE);
+        add(new ChangeInvisibleTimeHandler(context.messaging().routes()), RequestCode.CHANGE_MESSAGE_INVISIBLETIME);
+        NotificationHandler notifications = new NotificationHandler();
         add(notifications, RequestCode.NOTIFICATION);
         add(notifications::countWaiting, RequestCode.POLLING_INFO);
     }
 
     private void clients(RemotingContext context) {
-        HeartbeatHandler heartbeats = new HeartbeatHandler(context);
+        HeartbeatHandler heartbeats = new HeartbeatHandler(context.members());
         add(heartbeats, RequestCode.HEART_BEAT);
         add(heartbeats::check, RequestCode.CHECK_CLIENT_CONFIG);
-        add(new UnregisterHandler(context), RequestCode.UNREGISTER_CLIENT);
-        add(new LockHandler(context), RequestCode.LOCK_BATCH_MQ, RequestCode.UNLOCK_BATCH_MQ);
-        AssignmentRequests assignments = new AssignmentRequests(context);
-        add(assignments::queues, RequestCode.QUERY_ASSIGNMENT);
-        OffsetRequests offsets = new OffsetRequests(context);
-        add(offsets::committed, RequestCode.QUERY_CONSUMER_OFFSET);
-        add(offsets::commit, RequestCode.UPDATE_CONSUMER_OFFSET);
-        add(offsets::minOffset, RequestCode.GET_MIN_OFFSET);
-        add(offsets::maxOffset, RequestCode.GET_MAX_OFFSET);
-        add(offsets::offsetForTime, RequestCode.SEARCH_OFFSET_BY_TIMESTAMP);
-        add(offsets::earliestStoreTime, RequestCode.GET_EARLIEST_MSG_STORETIME);
+        add(new UnregisterHandler(context.members()), RequestCode.UNREGISTER_CLIENT);
+        add(new LockHandler(), RequestCode.LOCK_BATCH_MQ, RequestCode.UNLOCK_BATCH_MQ);
+
+        add(AssignmentRequests::queues, RequestCode.QUERY_ASSIGNMENT);
+
+        add(OffsetRequests::committed, RequestCode.QUERY_CONSUMER_OFFSET);
+        add(OffsetRequests::commit, RequestCode.UPDATE_CONSUMER_OFFSET);
+        add(OffsetRequests::minOffset, RequestCode.GET_MIN_OFFSET);
+        add(OffsetRequests::maxOffset, RequestCode.GET_MAX_OFFSET);
+        add(OffsetRequests::offsetForTime, RequestCode.SEARCH_OFFSET_BY_TIMESTAMP);
+        add(OffsetRequests::earliestStoreTime, RequestCode.GET_EARLIEST_MSG_STORETIME);
     }
 
     private void routes(RemotingContext context) {
-        RouteRequests routes = new RouteRequests(context);
+        RouteRequests routes =
+                new RouteRequests(context.identity(), context.messaging().routes());
         add(routes::route, RequestCode.GET_ROUTEINFO_BY_TOPIC);
         add(routes::cluster, RequestCode.GET_BROKER_CLUSTER_INFO);
         add(Principal::requireRead, routes::topics, RequestCode.GET_ALL_TOPIC_LIST_FROM_NAMESERVER);

@@ -13,6 +13,7 @@ import io.ternmq.log.storage.LogDirectory;
 import io.ternmq.node.Node;
 import io.ternmq.node.admin.NodeAdmin;
 import io.ternmq.node.admin.local.AdminSettings;
+import io.ternmq.node.messaging.Messaging;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.net.EventLoops;
 import io.ternmq.protocol.remoting.RemotingFrame;
@@ -77,6 +78,7 @@ final class BrokerFixture implements AutoCloseable {
         RemotingListeners listeners = RemotingListeners.bind(settings, loops);
         node = Node.standalone(broker, listeners.identity());
         admin = new NodeAdmin(node, new AdminSettings(number -> Path.of("unused"), 0, false, false, 10, List::of));
+        var unused = new Messaging(node);
         server = RemotingServer.start(listeners, node.router().metadata().local(), admin);
     }
 

@@ -18,6 +18,7 @@ import io.ternmq.shard.catalog.TopicTemplate;
 import io.ternmq.shard.claim.Connection;
 import io.ternmq.shard.claim.QueueClaim;
 import io.ternmq.shard.command.StateCommands;
+import io.ternmq.shard.state.Settings;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
@@ -95,7 +96,7 @@ public final class Groups implements GroupAdmin {
         return configs().stream().map(Groups::settings).toList();
     }
 
-    private static Settings settings(GroupConfig group) {
+    public static Settings settings(GroupConfig group) {
         Backoff backoff = Backoff.CLASSIC;
         if (group.retryPolicy() instanceof RetryPolicy.Custom custom) {
             backoff = new Backoff(custom.delaysMs(), 0, 0, 0);

@@ -117,7 +117,7 @@ public final class TransactionCheckRouter implements TransactionCheckHook {
         boolean accepted = false;
         waitingBytes.addAndGet(message.length);
         try {
-            producer.sender().sendCheck(producer.connection(), half, message, onWritten);
+            producer.sender().sendCheck(producer.connection(), half.id(), half.offset(), message, onWritten);
             accepted = true;
         } finally {
             if (!accepted) {

@@ -1,7 +1,6 @@
 package io.ternmq.broker.core;
 
 import io.ternmq.shard.claim.Connection;
-import io.ternmq.shard.record.HalfMessage;
 
 /** Sends transaction checks to the producers of one protocol. Called on reader threads. */
 public interface TransactionCheckTransport {
@@ -14,8 +13,9 @@ public interface TransactionCheckTransport {
     /**
      * Sends a check. If this throws, nothing was sent and the callback does not run.
      *
+     * @param position the log position that identifies the half message
      * @param message the half message's record, as its producer sent it
      * @param onWritten runs once, when the check has been written or dropped
      */
-    void sendCheck(Connection producer, HalfMessage half, byte[] message, Runnable onWritten);
+    void sendCheck(Connection producer, long position, long offset, byte[] message, Runnable onWritten);
 }

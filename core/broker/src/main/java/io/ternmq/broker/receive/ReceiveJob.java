@@ -259,8 +259,7 @@ final class ReceiveJob {
             consumeLimiter.charge(count, response.bytes(), nowMs());
             broker().traffic().recordDelivered(request.topic(), request.group(), count, response.bytes());
             broker().traffic().recordDeliveryLatency(oldestMs);
-            response.onSuccess(
-                    new ReceiveOutcome(ReceiveOutcome.Kind.FOUND, poll.popTimeMs(), poll.remainingCount(), deliveries));
+            response.onSuccess(new ReceiveOutcome(ReceiveOutcome.Kind.FOUND, poll.popTimeMs(), poll.remainingCount()));
         }
     }
 
@@ -274,7 +273,7 @@ final class ReceiveJob {
     }
 
     private void end(ReceiveOutcome.Kind kind) {
-        response.onSuccess(new ReceiveOutcome(kind, nowMs(), 0, List.of()));
+        response.onSuccess(new ReceiveOutcome(kind, nowMs(), 0));
     }
 
     private UnsentLeases returned(ReceiveLongPoll poll) {

@@ -1,17 +1,14 @@
 package io.ternmq.broker.receive;
 
-import io.ternmq.shard.lease.DeliveryPlan;
 import io.ternmq.shard.lease.LeasePoll;
-import java.util.List;
 
 /**
  * The result of a receive by lease.
  *
  * @param popTimeMs epoch milliseconds; identifies each lease together with its queue and offset
  * @param restCount a lower bound on the undelivered messages left in the queues
- * @param deliveries the delivered messages by queue; empty if none were found
  */
-public record ReceiveOutcome(Kind kind, long popTimeMs, long restCount, List<DeliveryPlan> deliveries) {
+public record ReceiveOutcome(Kind kind, long popTimeMs, long restCount) {
     public enum Kind {
         /** Messages were found. */
         FOUND,

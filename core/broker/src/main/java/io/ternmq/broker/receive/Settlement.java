@@ -1,5 +1,9 @@
 package io.ternmq.broker.receive;
 
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.lease.LeaseStatus;
+import org.jspecify.annotations.Nullable;
+
 /** A consumer's disposition of a leased message. */
 public sealed interface Settlement {
     /** Acknowledges the message. */
@@ -7,6 +11,14 @@ public sealed interface Settlement {
 
     /** Dead-letters the message. */
     Settlement DEAD_LETTERED = new DeadLettered("");
+
+    /**
+     * The result for one lease of a batch.
+     *
+     * @param status meaningless if there is a rejection
+     * @param rejection has the code {@code OUTCOME_UNKNOWN} if the settlement may have taken effect
+     */
+    record Result(LeaseStatus status, @Nullable RejectedException rejection) {}
 
     record Acknowledged() implements Settlement {}
 

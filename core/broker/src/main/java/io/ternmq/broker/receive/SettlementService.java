@@ -37,19 +37,12 @@ public final class SettlementService {
     }
 
     /**
-     * The result for one lease of a batch.
-     *
-     * @param answer meaningless if the request was rejected
-     * @param rejection the rejection, or null
-     */
-    public record Settled(LeaseStatus answer, @Nullable RejectedException rejection) {}
-
-    /**
      * Settles several leases.
      *
      * @param callback gets the results in order, once all are complete
      */
-    public void settle(Client client, List<LeaseHandle> all, Settlement settlement, Callback<List<Settled>> callback) {
+    public void settle(
+            Client client, List<LeaseHandle> all, Settlement settlement, Callback<List<Settlement.Result>> callback) {
         BatchResults batchResults = new BatchResults(all.size(), callback);
         for (int i = 0; i < all.size(); i++) {
             settle(client, all.get(i), settlement, batchResults.at(i));
@@ -86,12 +79,12 @@ public final class SettlementService {
 
     /** Collects the results of a batch on the client's event loop. */
     private static final class BatchResults {
-        private final @Nullable Settled[] settled;
-        private final Callback<List<Settled>> callback;
+        private final @Nullable Settlement.Result[] settled;
+        private final Callback<List<Settlement.Result>> callback;
         private int remaining;
 
-        BatchResults(int count, Callback<List<Settled>> callback) {
-            this.settled = new Settled[count];
+        BatchResults(int count, Callback<List<Settlement.Result>> callback) {
+            this.settled = new Settlement.Result[count];
             this.callback = callback;
             this.remaining = count + 1; // one extra until all commands are submitted
         }
@@ -100,20 +93,21 @@ public final class SettlementService {
             return new Callback<>() {
                 @Override
                 public void onSuccess(ChangedLease changed) {
-                    ended(new Settled(changed.status(), null));
+                    ended(new Settlement.Result(changed.status(), null));
                 }
 
                 @Override
                 public void onRejected(RejectedException rejection) {
-                    ended(new Settled(LeaseStatus.UNKNOWN, rejection));
+                    ended(new Settlement.Result(LeaseStatus.UNKNOWN, rejection));
                 }
 
                 @Override
                 public void onUnknown(String detail) {
-                    ended(new Settled(LeaseStatus.UNKNOWN, new RejectedException(ErrorCode.OUTCOME_UNKNOWN, detail)));
+                    ended(new Settlement.Result(
+                            LeaseStatus.UNKNOWN, new RejectedException(ErrorCode.OUTCOME_UNKNOWN, detail)));
                 }
 
-                private void ended(Settled one) {
+                private void ended(Settlement.Result one) {
                     settled[index] = one;
                     countDown();
                 }

@@ -42,8 +42,8 @@ public interface Client {
     }
 
     /** Runs the step as soon as the client is writable, possibly immediately; never after it has disconnected. */
-    default void whenReady(Completion step) {
-        step.finish();
+    default void whenReady(Runnable step) {
+        step.run();
     }
 
     /** Runs the step after the delay, even if the client has disconnected by then. */

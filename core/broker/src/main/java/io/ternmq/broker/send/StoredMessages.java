@@ -1,5 +1,6 @@
 package io.ternmq.broker.send;
 
+import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.command.EncodedMessage;
 import io.ternmq.shard.timer.RecallHandle;
 import io.ternmq.shard.timer.TimerKey;
@@ -57,6 +58,8 @@ public interface StoredMessages {
     /** Returns the handle with which a client recalls a timed message of this broker; null for other messages. */
     default @Nullable String recallHandle(String brokerName) {
         TimerKey timer = timer();
-        return timer == null ? null : new RecallHandle(brokerName, timer).encode();
+        return timer == null || timer.uniqueKey().isEmpty() || Names.isRetryTopic(timer.topic())
+                ? null
+                : new RecallHandle(brokerName, timer).encode();
     }
 }

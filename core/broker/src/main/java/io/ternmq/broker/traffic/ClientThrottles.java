@@ -27,8 +27,17 @@ public final class ClientThrottles {
         this.sending = sendRate.isUnlimited() ? Throttle.UNLIMITED : new Throttle(sendRate, nowMs);
     }
 
-    public Throttle sending() {
-        return sending;
+    public boolean limitsSends() {
+        return sending != Throttle.UNLIMITED;
+    }
+
+    public void chargeSend(int messages, long bytes, long nowMs) {
+        sending.charge(messages, bytes, nowMs);
+    }
+
+    /** Returns how long the connection must pause to be within its send rate again. */
+    public long sendWaitMs(long nowMs) {
+        return limitsSends() ? sending.waitMs(nowMs) : 0;
     }
 
     Throttle receiving(String group, Rate rate, long nowMs) {

@@ -1,7 +1,6 @@
 package io.ternmq.node.messaging;
 
 import io.ternmq.shard.lease.LeaseHandle;
-import io.ternmq.shard.lease.QueueRef;
 
 /**
  * Identifies the lease of one message.
@@ -16,6 +15,6 @@ public record Lease(int shard, String group, String topic, int partition, long o
     }
 
     LeaseHandle handle() {
-        return new LeaseHandle(new QueueRef(group, topic, partition), new long[] {offset}, popTimeMs);
+        return LeaseHandle.of(group, topic, partition, popTimeMs, offset);
     }
 }

@@ -1,9 +1,12 @@
 package io.ternmq.node.messaging;
 
+import io.ternmq.protocol.message.MessageFields;
+import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.PropertyNames;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.agrona.DirectBuffer;
 
 /**
  * A message to be sent.
@@ -19,6 +22,15 @@ public record Outgoing(byte[] body, Map<String, String> properties, int sysFlag,
         Map<String, String> properties = new LinkedHashMap<>();
         record.forEachProperty(properties::put);
         return new Outgoing(record.body(), properties, 0, record.bornTimestamp());
+    }
+
+    static Outgoing of(MessageFields fields) {
+        DirectBuffer properties = fields.propertiesBytes();
+        return new Outgoing(
+                fields.copyOfBody(),
+                MessageProperties.parse(properties, 0, properties.capacity()),
+                fields.sysFlag(),
+                fields.bornTimestamp());
     }
 
     Outgoing withIdIfAbsent(String id) {

@@ -1,5 +1,6 @@
 package io.ternmq.node.messaging;
 
+import io.ternmq.shard.timer.TimerRule;
 import java.util.Locale;
 
 /** The deliberate differences between the protocols. Everything else about a send or a receive is the same for all. */
@@ -21,6 +22,9 @@ public enum Profile {
 
     /** The partitions per shard of a topic that a send creates without asking for a number. */
     public static final int NEW_TOPIC_PARTITIONS = 8;
+
+    /** The longest delay of a timed message. */
+    public static final long DELAY_MS_MAX = TimerRule.DELAY_MS_MAX;
 
     /** Who decides whether messages with one ordering key are delivered one after another. */
     enum Order {

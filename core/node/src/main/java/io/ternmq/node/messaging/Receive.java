@@ -2,7 +2,6 @@ package io.ternmq.node.messaging;
 
 import io.ternmq.broker.member.TopicSubscription;
 import io.ternmq.broker.receive.LeaseRequest;
-import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.lease.LaneMember;
 import io.ternmq.shard.lease.Renewal;
 import java.util.function.BooleanSupplier;
@@ -162,14 +161,15 @@ public final class Receive {
                 member);
     }
 
-    LeaseRequest toRequest(GroupConfig settings, boolean withRetries) {
+    /** For a host that drives its broker itself, as the embedded engine does. */
+    public LeaseRequest toRequest(boolean isGroupOrdered, boolean withRetries) {
         return new LeaseRequest(
                 group,
                 topic(),
                 partition,
                 subscription,
                 profile.tags == Profile.Tags.EXACT,
-                profile.order == Profile.Order.GROUP ? settings.ordered() : ordered,
+                profile.order == Profile.Order.GROUP ? isGroupOrdered : ordered,
                 withRetries,
                 profile.start == Profile.Start.REQUEST ? fromLatest : profile.start == Profile.Start.LATEST,
                 count,

@@ -74,7 +74,8 @@ final class PubSubContext implements Caller {
     }
 
     /** The event loop outlives this leadership, so retries and polls must end here. */
-    void later(long delayMs, Runnable step) {
+    @Override
+    public void later(long delayMs, Runnable step) {
         if (!isClosed) {
             loop.later(delayMs, () -> {
                 if (!isClosed) {

@@ -219,6 +219,9 @@ final class MessagingFixture implements AutoCloseable {
             assertThat(leader.requestType(request.getClass().getSimpleName())).isEqualTo(request.getClass());
             Consumer<R> respond = result -> {
                 if (responsesToLose.getAndUpdate(count -> Math.max(0, count - 1)) > 0) {
+                    if (request.needsDelivery(result)) {
+                        request.onUndelivered(shard, shard.client(caller), result);
+                    }
                     callback.onUnknown("the connection was lost");
                 } else {
                     callback.onSuccess((R) RecordCodec.decode(RecordCodec.encode(result), result.getClass()));

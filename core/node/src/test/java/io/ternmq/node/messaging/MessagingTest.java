@@ -182,6 +182,22 @@ final class MessagingTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void aLeaseWhoseResponseIsLostEndsEarlyAndCountsNoAttempt(int shards) {
+        try (var node = new MessagingFixture(shards, true)) {
+            node.topic(ORDERS);
+            start(node, sendTo(0, "m", Map.of())).join();
+            node.responsesToLose.set(1);
+
+            Received received =
+                    start(node, receive("*").leaseMs(3_600_000).waitMs(30_000)).join();
+
+            assertThat(node.responsesToLose).hasValue(0);
+            assertThat(received.deliveries()).extracting(Delivery::attempt).containsExactly(1);
+        }
+    }
+
     @Test
     void aShardWithoutALeaderIsPassedOverAndNamed() {
         try (var node = new MessagingFixture(3, true)) {

@@ -138,6 +138,26 @@ public final class MessageFields {
         return this;
     }
 
+    /** Sets everything but topic, queue, retry count and properties as the record has it. */
+    public MessageFields copyOf(MessageRecord source) {
+        return clear().flag(source.flag())
+                .sysFlag(source.sysFlag())
+                .bornTimestamp(source.bornTimestamp())
+                .bornHost(source.bornHost())
+                .storeHost(source.storeHost())
+                .body(source.buffer(), source.bodyIndex(), source.bodyLength());
+    }
+
+    public byte[] copyOfBody() {
+        byte[] copy = new byte[bodyLength];
+        body.getBytes(bodyIndex, copy);
+        return copy;
+    }
+
+    public int sysFlag() {
+        return sysFlag;
+    }
+
     DirectBuffer topicBytes() {
         return topicBytes;
     }
@@ -180,7 +200,7 @@ public final class MessageFields {
                 | (requiredStoreHost().isIpv6() ? SysFlag.STORE_HOST_IPV6 : 0);
     }
 
-    long bornTimestamp() {
+    public long bornTimestamp() {
         return bornTimestamp;
     }
 

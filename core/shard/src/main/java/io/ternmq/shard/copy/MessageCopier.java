@@ -70,17 +70,12 @@ public final class MessageCopier {
 
     private EncodedMessage copy(
             MessageRecord source, Changes changes, int sysFlag, long preparedPosition, byte[] properties) {
-        fields.clear()
+        fields.copyOf(source)
                 .topic(changes.topic().getBytes(StandardCharsets.UTF_8))
                 .queueId(changes.queueId())
-                .flag(source.flag())
                 .sysFlag(sysFlag)
                 .preparedTransactionOffset(preparedPosition)
-                .bornTimestamp(source.bornTimestamp())
-                .bornHost(source.bornHost())
-                .storeHost(source.storeHost())
                 .reconsumeTimes(changes.reconsumeTimes())
-                .body(source.buffer(), source.bodyIndex(), source.bodyLength())
                 .properties(properties);
         UnsafeBuffer buffer = new UnsafeBuffer(new byte[encoder.encodedLength(fields)]);
         encoder.encode(fields, buffer, 0);

@@ -2,7 +2,6 @@ package io.ternmq.shard.lease;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.agrona.collections.IntArrayList;
 import org.agrona.collections.LongArrayList;
 
 /**
@@ -10,7 +9,6 @@ import org.agrona.collections.LongArrayList;
  *
  * @param leased the leased messages
  * @param sent sent to the client, in this order
- * @param attempts the delivery count of each sent message, including this delivery
  * @param skipped to be skipped: deleted, corrupt or filtered out
  * @param foreign meant for consumers of another topic
  * @param exhausted out of retries
@@ -19,7 +17,7 @@ import org.agrona.collections.LongArrayList;
 public record DeliveryPlan(
         LeasedMessages leased,
         LongArrayList sent,
-        IntArrayList attempts,
+
         LongArrayList skipped,
         List<Foreign> foreign,
         LongArrayList exhausted,
@@ -31,7 +29,6 @@ public record DeliveryPlan(
         return new DeliveryPlan(
                 taken,
                 new LongArrayList(),
-                new IntArrayList(),
                 new LongArrayList(),
                 new ArrayList<>(0),
                 new LongArrayList(),

@@ -7,4 +7,12 @@ package io.ternmq.shard.lease;
  * @param popTimeMs the time of delivery or last renewal, as returned by the shard
  */
 @SuppressWarnings("ArrayRecordComponent") // created for one command, never compared
-public record LeaseHandle(QueueRef queue, long[] offsets, long popTimeMs) {}
+public record LeaseHandle(QueueRef queue, long[] offsets, long popTimeMs) {
+    public static LeaseHandle of(String group, String topic, int queueId, long popTimeMs, long... offsets) {
+        return new LeaseHandle(new QueueRef(group, topic, queueId), offsets, popTimeMs);
+    }
+
+    public LeaseHandle withPopTime(long newPopTimeMs) {
+        return new LeaseHandle(queue, offsets, newPopTimeMs);
+    }
+}

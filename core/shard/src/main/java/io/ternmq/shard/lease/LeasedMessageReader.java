@@ -129,7 +129,6 @@ public final class LeasedMessageReader implements RecordSink {
 
     private void delivered() {
         deliveryPlan.sent().addLong(offsets[next]);
-        deliveryPlan.attempts().addInt(attempts());
     }
 
     private int attempts() {

@@ -2,32 +2,27 @@ package io.ternmq.grpc.call;
 
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
-import io.ternmq.broker.request.ClientLoop;
-import io.ternmq.broker.request.LoopReplies;
-import io.ternmq.shard.command.Command;
+import io.ternmq.node.CallerLoop;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/** An event loop and the state shared by its calls. Confined to that loop, except for {@link #replies}. */
+/** An event loop and the state shared by its calls. Confined to that loop, except for {@link #callerLoop}. */
 public final class CallLoop {
     private static final long SWEEP_MS = 1_000;
 
-    private final EventLoop loop;
-    private final ClientLoop shard;
+    private final CallerLoop callerLoop;
     private final Future<?> sweeper;
     private final Set<UnreadResponse> trackUnread = new LinkedHashSet<>();
 
     /**
      * Creates the loop's state.
      *
-     * @param shard the loop's link to the shard
      * @param stalledMs how long a client may leave a response unread
      */
-    public CallLoop(EventLoop loop, ClientLoop shard, long stalledMs) {
-        this.loop = loop;
-        this.shard = shard;
+    public CallLoop(EventLoop loop, long stalledMs) {
+        this.callerLoop = new CallerLoop(loop, () -> {});
         this.sweeper = loop.scheduleWithFixedDelay(() -> sweep(stalledMs), SWEEP_MS, SWEEP_MS, TimeUnit.MILLISECONDS);
     }
 
@@ -36,18 +31,8 @@ public final class CallLoop {
         sweeper.cancel(false);
     }
 
-    /** Returns the queue through which other threads reach this loop. */
-    public LoopReplies replies() {
-        return shard.replies();
-    }
-
-    /** Submits a command to the shard. Returns false if the shard is overloaded. */
-    boolean submit(Command command) {
-        return shard.submit(command);
-    }
-
-    public void later(long delayMs, Runnable work) {
-        Future<?> unused = loop.schedule(work, delayMs, TimeUnit.MILLISECONDS);
+    public CallerLoop callerLoop() {
+        return callerLoop;
     }
 
     void trackUnread(UnreadResponse share) {

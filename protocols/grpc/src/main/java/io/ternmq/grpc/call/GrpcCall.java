@@ -7,14 +7,12 @@ import io.grpc.Deadline;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.ternmq.broker.account.Principal;
-import io.ternmq.broker.request.Client;
-import io.ternmq.broker.request.Completion;
-import io.ternmq.broker.request.LoopReplies;
 import io.ternmq.broker.request.MemoryLimit;
 import io.ternmq.broker.traffic.ClientThrottles;
+import io.ternmq.node.Caller;
+import io.ternmq.node.CallerLoop;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.shard.claim.Connection;
-import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.RejectedException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -22,17 +20,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One gRPC call and its response of one or more messages. Confined to the event loop; other threads get there through
- * {@link CallLoop#replies}.
+ * {@link CallLoop#callerLoop}.
  *
  * @param <R> the response type
  */
-public final class GrpcCall<R> implements Client {
+public final class GrpcCall<R> implements Caller {
     private final ServerCall<?, R> call;
     private final GrpcConnection connection;
     private final ClientHeaders headers;
     private final Function<Status, R> ofStatus;
     private final @Nullable Deadline deadline = Context.current().getDeadline();
-    private @Nullable Completion whenReady;
+    private @Nullable Runnable whenReady;
     private @Nullable Runnable whenCancelled;
     private @Nullable UnreadResponse share;
     private @Nullable Connection member;
@@ -51,10 +49,6 @@ public final class GrpcCall<R> implements Client {
         return connection;
     }
 
-    public CallLoop loop() {
-        return connection.loop();
-    }
-
     public ClientHeaders headers() {
         return headers;
     }
@@ -70,8 +64,8 @@ public final class GrpcCall<R> implements Client {
     }
 
     @Override
-    public boolean submit(Command command) {
-        return loop().submit(command);
+    public CallerLoop callerLoop() {
+        return connection.loop().callerLoop();
     }
 
     @Override
@@ -113,16 +107,6 @@ public final class GrpcCall<R> implements Client {
     }
 
     @Override
-    public void later(long delayMs, Completion step) {
-        loop().later(delayMs, step::finish);
-    }
-
-    @Override
-    public LoopReplies replies() {
-        return loop().replies();
-    }
-
-    @Override
     public ClientThrottles throttles() {
         return connection.throttles();
     }
@@ -134,7 +118,7 @@ public final class GrpcCall<R> implements Client {
 
     @Override
     public void onSent(int messages, long bytes, long nowMs) {
-        throttles().sending().charge(messages, bytes, nowMs);
+        throttles().chargeSend(messages, bytes, nowMs);
     }
 
     /** Responds with a single message and ends the call. */
@@ -198,9 +182,9 @@ public final class GrpcCall<R> implements Client {
 
     /** Runs the work as soon as the call is writable; never after the call has ended. */
     @Override
-    public void whenReady(Completion work) {
+    public void whenReady(Runnable work) {
         if (call.isReady()) {
-            work.finish();
+            work.run();
         } else {
             whenReady = work;
         }
@@ -219,10 +203,10 @@ public final class GrpcCall<R> implements Client {
     }
 
     void onReady() {
-        Completion work = whenReady;
+        Runnable work = whenReady;
         if (work != null) {
             whenReady = null;
-            work.finish();
+            work.run();
         }
     }
 

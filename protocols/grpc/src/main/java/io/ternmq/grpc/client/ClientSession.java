@@ -193,6 +193,7 @@ public final class ClientSession implements InspectableConsumer {
                 open.write(commandFactory.apply(nonce).build());
                 open.connection()
                         .loop()
+                        .callerLoop()
                         .later(
                                 PendingTelemetryCommands.RESPONSE_TIMEOUT_MS,
                                 () -> pendingCommands.complete(nonce, null));
@@ -209,6 +210,6 @@ public final class ClientSession implements InspectableConsumer {
     }
 
     private void inLoop(Consumer<TelemetryStream> work) {
-        stream.connection().loop().replies().run(() -> work.accept(stream));
+        stream.connection().loop().callerLoop().execute(() -> work.accept(stream));
     }
 }

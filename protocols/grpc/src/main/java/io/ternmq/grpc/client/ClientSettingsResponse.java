@@ -4,12 +4,12 @@ import apache.rocketmq.v2.CustomizedBackoff;
 import apache.rocketmq.v2.ExponentialBackoff;
 import apache.rocketmq.v2.Metric;
 import apache.rocketmq.v2.Settings;
+import io.ternmq.admin.GroupAdmin;
 import io.ternmq.grpc.convert.Times;
+import io.ternmq.node.messaging.GroupMembers;
 import io.ternmq.protocol.message.MessageRecordLayout;
-import io.ternmq.shard.catalog.GroupConfig;
-import io.ternmq.shard.catalog.RetryPolicy;
-import io.ternmq.shard.delay.DelayLevels;
 import java.util.List;
+import java.util.Objects;
 
 /** Builds the settings returned to a client: its own settings plus the server's overrides. */
 public final class ClientSettingsResponse {
@@ -35,7 +35,7 @@ public final class ClientSettingsResponse {
         return response.build();
     }
 
-    static Settings ofConsumer(Settings requested, GroupConfig group) {
+    static Settings ofConsumer(Settings requested, GroupAdmin.Settings group) {
         Settings.Builder response =
                 requested.toBuilder().setMetric(Metric.newBuilder().setOn(false));
         response.getSubscriptionBuilder()
@@ -43,13 +43,13 @@ public final class ClientSettingsResponse {
                 .setReceiveBatchSize(RECEIVE_COUNT)
                 .setLongPollingTimeout(Times.duration(RECEIVE_WAIT_MS));
         apache.rocketmq.v2.RetryPolicy.Builder backoff =
-                response.getBackoffPolicyBuilder().setMaxAttempts(group.retryMax() + 1);
-        if (group.retryPolicy() instanceof RetryPolicy.Exponential policy) {
-            backoff.setExponentialBackoff(exponential(policy.initialMs(), policy.maxMs(), policy.multiplier()));
-        } else if (group.retryPolicy() instanceof RetryPolicy.Custom policy) {
-            backoff.setCustomizedBackoff(table(policy.delaysMs()));
+                response.getBackoffPolicyBuilder().setMaxAttempts(group.retriesMax() + 1);
+        GroupAdmin.Backoff delays = group.retryDelays();
+        if (delays.multiplier() > 0) {
+            backoff.setExponentialBackoff(exponential(delays.initialMs(), delays.maxMs(), delays.multiplier()));
         } else {
-            backoff.setCustomizedBackoff(table(DelayLevels.allMs()));
+            backoff.setCustomizedBackoff(
+                    table(Objects.requireNonNullElseGet(delays.delaysMs(), GroupMembers::delayLevelsMs)));
         }
         return response.build();
     }

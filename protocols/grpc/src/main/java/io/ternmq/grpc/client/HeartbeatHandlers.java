@@ -6,12 +6,12 @@ import apache.rocketmq.v2.HeartbeatRequest;
 import apache.rocketmq.v2.HeartbeatResponse;
 import apache.rocketmq.v2.NotifyClientTerminationRequest;
 import apache.rocketmq.v2.NotifyClientTerminationResponse;
-import io.ternmq.broker.account.Authorizer;
 import io.ternmq.broker.account.Principal;
-import io.ternmq.broker.core.Broker;
 import io.ternmq.grpc.call.CallRejectedException;
 import io.ternmq.grpc.call.GrpcCall;
 import io.ternmq.grpc.convert.NameRules;
+import io.ternmq.node.messaging.GroupMembers;
+import io.ternmq.node.messaging.ShardMessaging;
 import java.util.Set;
 
 /** Handles client heartbeats and termination notices. */
@@ -20,12 +20,12 @@ public final class HeartbeatHandlers {
 
     private final ClientSessions sessions;
     private final GroupRegistrar groupRegistrar;
-    private final Authorizer authorizer;
+    private final GroupMembers members;
 
-    public HeartbeatHandlers(Broker broker, ClientSessions sessions) {
+    public HeartbeatHandlers(ShardMessaging messaging, ClientSessions sessions) {
         this.sessions = sessions;
-        this.authorizer = broker.authorizer();
-        this.groupRegistrar = new GroupRegistrar(broker);
+        this.members = messaging.members();
+        this.groupRegistrar = new GroupRegistrar(messaging);
     }
 
     public void heartbeat(GrpcCall<HeartbeatResponse> grpcCall, HeartbeatRequest request) {
@@ -33,7 +33,7 @@ public final class HeartbeatHandlers {
         if (CONSUMERS.contains(session.role().type())) {
             String unused = NameRules.group(request.getGroup());
         }
-        if (!authorizer.current(session.member().principal()).isAuthenticated()) {
+        if (!members.isAuthenticated(session.member())) {
             session.reauthenticate();
         }
         groupRegistrar.join(session);

@@ -8,14 +8,11 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.Status;
 import io.ternmq.broker.account.Principal;
-import io.ternmq.broker.core.Broker;
-import io.ternmq.broker.core.CreationRules;
-import io.ternmq.broker.core.GroupAutoCreator;
 import io.ternmq.grpc.call.CallRejectedException;
 import io.ternmq.grpc.call.ClientHeaders;
 import io.ternmq.grpc.call.GrpcConnection;
 import io.ternmq.grpc.call.Statuses;
-import io.ternmq.shard.catalog.GroupConfig;
+import io.ternmq.node.messaging.ShardMessaging;
 import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.memory.Charge;
 import io.ternmq.shard.memory.MemoryUse;
@@ -31,16 +28,14 @@ public final class TelemetryMethod implements ServerCallHandler<TelemetryCommand
     /** Maximum size of settings, which are parsed whole and echoed in the response. */
     private static final int SETTINGS_BYTES_MAX = 64 * 1024;
 
-    private final Broker broker;
+    private final ShardMessaging messaging;
     private final ClientSessions sessions;
     private final GroupRegistrar groupRegistrar;
-    private final GroupAutoCreator groupCreator;
 
-    public TelemetryMethod(Broker broker, CreationRules creation, ClientSessions sessions) {
-        this.broker = broker;
+    public TelemetryMethod(ShardMessaging messaging, ClientSessions sessions) {
+        this.messaging = messaging;
         this.sessions = sessions;
-        this.groupRegistrar = new GroupRegistrar(broker);
-        this.groupCreator = new GroupAutoCreator(broker, creation);
+        this.groupRegistrar = new GroupRegistrar(messaging);
     }
 
     @Override
@@ -58,7 +53,7 @@ public final class TelemetryMethod implements ServerCallHandler<TelemetryCommand
         private final ClientHeaders headers;
         private @Nullable ClientSession session;
         private long roleChars;
-        private final Charge roleCharge = broker.memory().newCharge(MemoryUse.SUBSCRIPTIONS);
+        private final Charge roleCharge = messaging.memory().newCharge(MemoryUse.SUBSCRIPTIONS);
         private Principal principal = Principal.UNAUTHENTICATED;
 
         Listener(TelemetryStream stream, ClientHeaders headers) {
@@ -124,20 +119,24 @@ public final class TelemetryMethod implements ServerCallHandler<TelemetryCommand
                         + " bytes (expected: " + SETTINGS_BYTES_MAX + " at most)"));
                 return;
             }
-            ClientRole role = ClientRole.of(settings, broker.clock().time());
+            ClientRole role = ClientRole.of(settings, messaging.clock().time());
             if (!sessions.hasCapacity(headers.clientId(), role.chars() - roleChars)) {
                 stream.end(Status.RESOURCE_EXHAUSTED.withDescription("too many clients"));
                 return;
             }
             long knownBytes = session == null ? 0 : session.role().heapBytesWithMemberships();
-            if (!broker.memory().hasCapacity(MemoryUse.SUBSCRIPTIONS, role.heapBytesWithMemberships() - knownBytes)) {
+            if (!messaging
+                    .memory()
+                    .hasCapacity(MemoryUse.SUBSCRIPTIONS, role.heapBytesWithMemberships() - knownBytes)) {
                 stream.end(Status.RESOURCE_EXHAUSTED.withDescription(
-                        broker.memory().reportRejection(MemoryUse.SUBSCRIPTIONS)));
+                        messaging.memory().reportRejection(MemoryUse.SUBSCRIPTIONS)));
                 return;
             }
             List<String> groups = role.group().stream().toList();
             groups.forEach(principal::requireReceive);
-            groupCreator.createMissing(stream.connection().loop().replies(), groups, () -> begin(role, settings));
+            messaging
+                    .members()
+                    .createGroups(stream.connection().loop().callerLoop(), groups, () -> begin(role, settings));
         }
 
         private void begin(ClientRole role, Settings settings) {
@@ -175,8 +174,8 @@ public final class TelemetryMethod implements ServerCallHandler<TelemetryCommand
                 return ClientSettingsResponse.ofProducer(settings);
             }
             String name = settings.getSubscription().getGroup().getName();
-            GroupConfig group = broker.catalog().group(name);
-            return ClientSettingsResponse.ofConsumer(settings, group == null ? GroupConfig.of(name) : group);
+            return ClientSettingsResponse.ofConsumer(
+                    settings, messaging.members().settings(name));
         }
 
         private void reject(CallRejectedException rejection) {

@@ -1,6 +1,6 @@
 package io.ternmq.grpc.client;
 
-import io.ternmq.broker.core.Broker;
+import io.ternmq.node.messaging.ShardMessaging;
 
 /**
  * Registers the senders of transactional messages as targets for transaction checks, because clients need not declare
@@ -10,8 +10,8 @@ public final class TransactionProducers {
     private final GroupRegistrar groupRegistrar;
     private final ClientSessions sessions;
 
-    public TransactionProducers(Broker broker, ClientSessions sessions) {
-        this.groupRegistrar = new GroupRegistrar(broker);
+    public TransactionProducers(ShardMessaging messaging, ClientSessions sessions) {
+        this.groupRegistrar = new GroupRegistrar(messaging);
         this.sessions = sessions;
     }
 

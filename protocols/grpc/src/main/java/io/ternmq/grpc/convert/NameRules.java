@@ -3,9 +3,8 @@ package io.ternmq.grpc.convert;
 import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.Resource;
 import io.ternmq.grpc.call.CallRejectedException;
-import io.ternmq.shard.catalog.Catalog;
+import io.ternmq.node.messaging.TopicRoutes;
 import io.ternmq.shard.catalog.Names;
-import io.ternmq.shard.catalog.Topic;
 
 /** Validates the topic and group names in requests. */
 public final class NameRules {
@@ -30,17 +29,16 @@ public final class NameRules {
     }
 
     /**
-     * Looks up a topic.
+     * Returns the name of an existing topic.
      *
      * @throws CallRejectedException if the name is invalid or the topic does not exist
      */
-    public static Topic existing(Resource named, Catalog catalog) {
+    public static String existing(Resource named, TopicRoutes routes) {
         String name = topic(named);
-        Topic topic = catalog.topic(name);
-        if (topic == null) {
+        if (!routes.exists(name)) {
             throw new CallRejectedException(Code.TOPIC_NOT_FOUND, "the topic '" + name + "' does not exist");
         }
-        return topic;
+        return name;
     }
 
     /**

@@ -5,8 +5,8 @@ import apache.rocketmq.v2.Message;
 import apache.rocketmq.v2.MessageType;
 import apache.rocketmq.v2.SystemProperties;
 import io.ternmq.grpc.call.CallRejectedException;
+import io.ternmq.node.messaging.Profile;
 import io.ternmq.protocol.message.PropertyNames;
-import io.ternmq.shard.timer.TimerRule;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -87,10 +87,10 @@ public final class PropertyConverter {
             return;
         }
         long dueMs = Times.ms(system.getDeliveryTimestamp());
-        if (dueMs - nowMs > TimerRule.DELAY_MS_MAX) {
+        if (dueMs - nowMs > Profile.DELAY_MS_MAX) {
             throw new CallRejectedException(
                     Code.ILLEGAL_DELIVERY_TIME,
-                    "the max delay time of message is too large, max is " + TimerRule.DELAY_MS_MAX);
+                    "the max delay time of message is too large, max is " + Profile.DELAY_MS_MAX);
         }
         properties.put(PropertyNames.TIMER_DELIVER_MS, Long.toString(Math.max(0, dueMs)));
     }

@@ -2,8 +2,8 @@ package io.ternmq.grpc.pull;
 
 import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.Message;
+import apache.rocketmq.v2.PullMessageRequest;
 import apache.rocketmq.v2.PullMessageResponse;
-import io.ternmq.broker.receive.OffsetReadRequest;
 import io.ternmq.broker.receive.OffsetReadResult;
 import io.ternmq.broker.receive.ResponseCollector;
 import io.ternmq.grpc.call.GrpcCall;
@@ -17,10 +17,10 @@ import io.ternmq.shard.command.RejectedException;
 /** Builds a pull response: a status, any messages, and the next offset. */
 final class GrpcPullResponseBuilder implements ResponseCollector<RecordSink, OffsetReadResult> {
     private final GrpcCall<PullMessageResponse> grpcCall;
-    private final OffsetReadRequest request;
+    private final PullMessageRequest request;
     private ResponseMessages messages = ResponseMessages.NONE;
 
-    GrpcPullResponseBuilder(GrpcCall<PullMessageResponse> grpcCall, OffsetReadRequest request) {
+    GrpcPullResponseBuilder(GrpcCall<PullMessageResponse> grpcCall, PullMessageRequest request) {
         this.grpcCall = grpcCall;
         this.request = request;
     }
@@ -34,7 +34,14 @@ final class GrpcPullResponseBuilder implements ResponseCollector<RecordSink, Off
         return (buffer, index, length, offset) -> {
             record.wrap(buffer, index, length);
             return batch.admits(record, length)
-                    && batch.add(views.pulled(record, request.topic(), request.queueId(), offset), record, length);
+                    && batch.add(
+                            views.pulled(
+                                    record,
+                                    request.getMessageQueue().getTopic().getName(),
+                                    request.getMessageQueue().getId(),
+                                    offset),
+                            record,
+                            length);
         };
     }
 
@@ -63,7 +70,7 @@ final class GrpcPullResponseBuilder implements ResponseCollector<RecordSink, Off
             case OUT_OF_RANGE ->
                 begin(
                         Code.ILLEGAL_OFFSET,
-                        "offset: " + request.offset() + " (expected: " + end.minOffset() + ".." + end.maxOffset()
+                        "offset: " + request.getOffset() + " (expected: " + end.minOffset() + ".." + end.maxOffset()
                                 + ")");
         }
         grpcCall.write(

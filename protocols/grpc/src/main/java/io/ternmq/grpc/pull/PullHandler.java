@@ -2,8 +2,7 @@ package io.ternmq.grpc.pull;
 
 import apache.rocketmq.v2.PullMessageRequest;
 import apache.rocketmq.v2.PullMessageResponse;
-import io.ternmq.broker.receive.ConsumeService;
-import io.ternmq.broker.receive.OffsetReadRequest;
+import io.ternmq.broker.member.TopicSubscription;
 import io.ternmq.grpc.call.GrpcCall;
 import io.ternmq.grpc.client.ClientSessions;
 import io.ternmq.grpc.client.ClientSettingsResponse;
@@ -11,14 +10,17 @@ import io.ternmq.grpc.convert.FilterExpressions;
 import io.ternmq.grpc.convert.NameRules;
 import io.ternmq.grpc.convert.Times;
 import io.ternmq.grpc.receive.ReceiveLimits;
+import io.ternmq.node.messaging.Profile;
+import io.ternmq.node.messaging.Read;
+import io.ternmq.node.messaging.ShardMessaging;
 
 /** Handles pull requests, which read messages by offset. Callable from any event loop. */
 public final class PullHandler {
-    private final ConsumeService consumeService;
+    private final ShardMessaging messaging;
     private final ClientSessions sessions;
 
-    public PullHandler(ConsumeService consumeService, ClientSessions sessions) {
-        this.consumeService = consumeService;
+    public PullHandler(ShardMessaging messaging, ClientSessions sessions) {
+        this.messaging = messaging;
         this.sessions = sessions;
     }
 
@@ -27,18 +29,17 @@ public final class PullHandler {
         long requestedWaitMs = request.hasLongPollingTimeout()
                 ? Times.ms(request.getLongPollingTimeout())
                 : ClientSettingsResponse.RECEIVE_WAIT_MS;
-        OffsetReadRequest read = new OffsetReadRequest(
-                NameRules.group(request.getGroup()),
-                topic,
-                request.getMessageQueue().getId(),
-                FilterExpressions.subscription(topic, request.getFilterExpression(), 0),
-                true,
-                request.getOffset(),
-                Math.max(1, Math.min(request.getBatchSize(), ReceiveLimits.COUNT_MAX)),
-                ReceiveLimits.BYTES_MAX,
-                ReceiveLimits.wait(requestedWaitMs, grpcCall.remainingMs()),
-                OffsetReadRequest.NOTHING_COMMITTED);
+        String group = NameRules.group(request.getGroup());
+        TopicSubscription subscription = FilterExpressions.subscription(topic, request.getFilterExpression(), 0);
+        Read read = new Read(
+                        Profile.GRPC,
+                        group,
+                        subscription,
+                        request.getMessageQueue().getId(),
+                        request.getOffset())
+                .count(request.getBatchSize())
+                .waitMs(ReceiveLimits.wait(requestedWaitMs, grpcCall.remainingMs()));
         grpcCall.setMember(sessions.get(grpcCall.id()));
-        consumeService.read(grpcCall, read, new GrpcPullResponseBuilder(grpcCall, read));
+        messaging.session(grpcCall).read(read, new GrpcPullResponseBuilder(grpcCall, request));
     }
 }

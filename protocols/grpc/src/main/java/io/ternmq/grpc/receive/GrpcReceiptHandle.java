@@ -2,7 +2,6 @@ package io.ternmq.grpc.receive;
 
 import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.lease.LeaseHandle;
-import io.ternmq.shard.lease.QueueRef;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +51,6 @@ record GrpcReceiptHandle(boolean isOfRetryTopic, int queueId, long offset, long 
 
     LeaseHandle lease(String group, String topic) {
         String storedTopic = isOfRetryTopic ? Names.retryTopic(group) : topic;
-        return new LeaseHandle(new QueueRef(group, storedTopic, queueId), new long[] {offset}, popTimeMs);
+        return LeaseHandle.of(group, storedTopic, queueId, popTimeMs, offset);
     }
 }

@@ -3,22 +3,24 @@ package io.ternmq.grpc.receive;
 import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.Message;
 import apache.rocketmq.v2.ReceiveMessageResponse;
-import io.ternmq.broker.receive.LeaseRequest;
 import io.ternmq.broker.receive.ReceiveCollector;
 import io.ternmq.broker.receive.ReceiveOutcome;
 import io.ternmq.grpc.call.GrpcCall;
 import io.ternmq.grpc.call.Statuses;
 import io.ternmq.grpc.convert.MessageConverter;
 import io.ternmq.grpc.convert.Times;
+import io.ternmq.node.messaging.Receive;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.lease.LeasedMessageSink;
 import org.agrona.concurrent.EpochClock;
+import org.jspecify.annotations.Nullable;
 
 /** Builds a receive response: a status and any leased messages. */
 final class GrpcReceiveResponseBuilder implements ReceiveCollector {
     private final GrpcCall<ReceiveMessageResponse> grpcCall;
-    private final LeaseRequest request;
+    private final Receive request;
+    private final @Nullable SessionLeaseRenewal renewal;
     private final EpochClock clock;
     private ResponseMessages messages = ResponseMessages.NONE;
     private long popTimeMs;
@@ -28,9 +30,14 @@ final class GrpcReceiveResponseBuilder implements ReceiveCollector {
      *
      * @param clock provides the delivery timestamp, from which clients measure response latency
      */
-    GrpcReceiveResponseBuilder(GrpcCall<ReceiveMessageResponse> grpcCall, LeaseRequest request, EpochClock clock) {
+    GrpcReceiveResponseBuilder(
+            GrpcCall<ReceiveMessageResponse> grpcCall,
+            Receive request,
+            @Nullable SessionLeaseRenewal renewal,
+            EpochClock clock) {
         this.grpcCall = grpcCall;
         this.request = request;
+        this.renewal = renewal;
         this.clock = clock;
     }
 
@@ -52,18 +59,17 @@ final class GrpcReceiveResponseBuilder implements ReceiveCollector {
     }
 
     private Message received(MessageConverter views, MessageRecord record, LeasedMessageSink.Entry lease) {
-        boolean isOfRetryTopic = !lease.from().topic().equals(request.topic());
-        GrpcReceiptHandle handle =
-                new GrpcReceiptHandle(isOfRetryTopic, lease.from().queueId(), lease.offset(), popTimeMs);
+        boolean isOfRetryTopic = !lease.topic().equals(request.topic());
+        GrpcReceiptHandle handle = new GrpcReceiptHandle(isOfRetryTopic, lease.queueId(), lease.offset(), popTimeMs);
         return views.received(
                 record,
                 request.topic(),
                 new MessageConverter.Delivery(
                         handle.encode(),
-                        lease.from().queueId(),
+                        lease.queueId(),
                         lease.offset(),
                         lease.reconsumeTimes() + 1,
-                        request.invisibleMs()));
+                        request.leaseMs()));
     }
 
     @Override
@@ -92,7 +98,7 @@ final class GrpcReceiveResponseBuilder implements ReceiveCollector {
 
     private void respondWithMessages() {
         grpcCall.chargeResponse(messages.bytes());
-        if (request.renewal() instanceof SessionLeaseRenewal renewal) {
+        if (renewal != null) {
             renewal.onDelivered();
             grpcCall.whenCancelled(renewal::onCancelled);
         }

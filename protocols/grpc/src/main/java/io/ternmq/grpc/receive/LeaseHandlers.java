@@ -12,13 +12,13 @@ import apache.rocketmq.v2.ForwardMessageToDeadLetterQueueResponse;
 import apache.rocketmq.v2.Resource;
 import apache.rocketmq.v2.Status;
 import io.ternmq.broker.receive.Settlement;
-import io.ternmq.broker.receive.SettlementService;
 import io.ternmq.grpc.call.CallCallback;
 import io.ternmq.grpc.call.CallRejectedException;
 import io.ternmq.grpc.call.GrpcCall;
 import io.ternmq.grpc.call.Statuses;
 import io.ternmq.grpc.convert.NameRules;
 import io.ternmq.grpc.convert.Times;
+import io.ternmq.node.messaging.ShardMessaging;
 import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.lease.ChangedLease;
 import io.ternmq.shard.lease.LeaseHandle;
@@ -34,10 +34,10 @@ import org.jspecify.annotations.Nullable;
 public final class LeaseHandlers {
     private static final String EXPIRED = "receipt handle is expired";
 
-    private final SettlementService settlementService;
+    private final ShardMessaging messaging;
 
-    public LeaseHandlers(SettlementService settlementService) {
-        this.settlementService = settlementService;
+    public LeaseHandlers(ShardMessaging messaging) {
+        this.messaging = messaging;
     }
 
     /** Acknowledges messages. Each entry gets its own status. */
@@ -59,18 +59,20 @@ public final class LeaseHandlers {
                 leases.add(handle.lease(group, topic));
             }
         }
-        settlementService.settle(
-                grpcCall,
-                leases,
-                Settlement.ACKNOWLEDGED,
-                new CallCallback<>(grpcCall, settled -> respond(grpcCall, request, handles, settled.iterator())));
+        messaging
+                .session(grpcCall)
+                .settle(
+                        leases,
+                        Settlement.ACKNOWLEDGED,
+                        new CallCallback<>(
+                                grpcCall, settled -> respond(grpcCall, request, handles, settled.iterator())));
     }
 
     private static void respond(
             GrpcCall<AckMessageResponse> grpcCall,
             AckMessageRequest request,
             List<@Nullable GrpcReceiptHandle> handles,
-            Iterator<SettlementService.Settled> settled) {
+            Iterator<Settlement.Result> settled) {
         AckMessageResponse.Builder answer = AckMessageResponse.newBuilder();
         Set<Code> codes = EnumSet.noneOf(Code.class);
         for (int i = 0; i < handles.size(); i++) {
@@ -90,10 +92,10 @@ public final class LeaseHandlers {
         grpcCall.respond(answer.setStatus(Statuses.of(code, code.name())).build());
     }
 
-    private static Status status(SettlementService.Settled settled) {
+    private static Status status(Settlement.Result settled) {
         RejectedException rejection = settled.rejection();
         return rejection == null
-                ? status(settled.answer())
+                ? status(settled.status())
                 : Statuses.of(Statuses.code(rejection.errorCode()), rejection.detail());
     }
 
@@ -102,11 +104,12 @@ public final class LeaseHandlers {
         LeaseHandle lease = lease(request.getTopic(), request.getGroup(), request.getReceiptHandle());
         GrpcReceiptHandle handle = handle(request.getReceiptHandle());
         long invisibleMs = Math.max(1, ReceiveLimits.invisible(Times.ms(request.getInvisibleDuration()), 0));
-        settlementService.settle(
-                grpcCall,
-                lease,
-                new Settlement.Extended(invisibleMs),
-                new CallCallback<>(grpcCall, changed -> respond(grpcCall, handle, changed)));
+        messaging
+                .session(grpcCall)
+                .settle(
+                        lease,
+                        new Settlement.Extended(invisibleMs),
+                        new CallCallback<>(grpcCall, changed -> respond(grpcCall, handle, changed)));
     }
 
     /** Moves a message to the dead-letter queue. */
@@ -114,15 +117,16 @@ public final class LeaseHandlers {
             GrpcCall<ForwardMessageToDeadLetterQueueResponse> grpcCall,
             ForwardMessageToDeadLetterQueueRequest request) {
         LeaseHandle lease = lease(request.getTopic(), request.getGroup(), request.getReceiptHandle());
-        settlementService.settle(
-                grpcCall,
-                lease,
-                Settlement.DEAD_LETTERED,
-                new CallCallback<>(
-                        grpcCall,
-                        result -> grpcCall.respond(ForwardMessageToDeadLetterQueueResponse.newBuilder()
-                                .setStatus(status(result.status()))
-                                .build())));
+        messaging
+                .session(grpcCall)
+                .settle(
+                        lease,
+                        Settlement.DEAD_LETTERED,
+                        new CallCallback<>(
+                                grpcCall,
+                                result -> grpcCall.respond(ForwardMessageToDeadLetterQueueResponse.newBuilder()
+                                        .setStatus(status(result.status()))
+                                        .build())));
     }
 
     private static void respond(

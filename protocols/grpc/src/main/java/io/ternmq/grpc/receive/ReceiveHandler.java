@@ -3,9 +3,6 @@ package io.ternmq.grpc.receive;
 import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.ReceiveMessageRequest;
 import apache.rocketmq.v2.ReceiveMessageResponse;
-import io.ternmq.broker.core.ConsumerRules;
-import io.ternmq.broker.receive.ConsumeService;
-import io.ternmq.broker.receive.LeaseRequest;
 import io.ternmq.grpc.call.CallRejectedException;
 import io.ternmq.grpc.call.GrpcCall;
 import io.ternmq.grpc.client.ClientSessions;
@@ -13,26 +10,19 @@ import io.ternmq.grpc.client.ClientSettingsResponse;
 import io.ternmq.grpc.convert.FilterExpressions;
 import io.ternmq.grpc.convert.NameRules;
 import io.ternmq.grpc.convert.Times;
-import io.ternmq.shard.lease.LaneMember;
-import org.agrona.concurrent.EpochClock;
+import io.ternmq.node.messaging.Profile;
+import io.ternmq.node.messaging.Receive;
+import io.ternmq.node.messaging.ShardMessaging;
 import org.jspecify.annotations.Nullable;
 
 /** Handles receive requests, which deliver messages under a lease. Callable from any event loop. */
 public final class ReceiveHandler {
-    /** A group without offsets starts at the latest message if a queue's first messages have been deleted. */
-    private static final boolean FROM_LATEST = true;
-
-    private final ConsumeService consumeService;
-    private final ConsumerRules rules;
+    private final ShardMessaging messaging;
     private final ClientSessions sessions;
-    private final EpochClock clock;
 
-    public ReceiveHandler(
-            ConsumeService consumeService, ConsumerRules rules, ClientSessions sessions, EpochClock clock) {
-        this.consumeService = consumeService;
-        this.rules = rules;
+    public ReceiveHandler(ShardMessaging messaging, ClientSessions sessions) {
+        this.messaging = messaging;
         this.sessions = sessions;
-        this.clock = clock;
     }
 
     public void receive(GrpcCall<ReceiveMessageResponse> grpcCall, ReceiveMessageRequest request) {
@@ -42,26 +32,20 @@ public final class ReceiveHandler {
         long invisibleMs = request.getAutoRenew()
                 ? ReceiveLimits.RENEWED_MS
                 : ReceiveLimits.invisible(Times.ms(request.getInvisibleDuration()), ReceiveLimits.INVISIBLE_MS_MIN);
-        LeaseRequest receiveRequest = new LeaseRequest(
-                group,
-                topic,
-                LeaseRequest.ANY_QUEUE,
-                FilterExpressions.subscription(topic, request.getFilterExpression(), 0),
-                true,
-                rules.group(group).ordered(),
-                true,
-                FROM_LATEST,
-                Math.max(1, Math.min(request.getBatchSize(), ReceiveLimits.COUNT_MAX)),
-                ReceiveLimits.BYTES_MAX,
-                invisibleMs,
-                waitMs,
-                LaneMember.BASE,
-                request.getAutoRenew()
-                        ? new SessionLeaseRenewal(sessions, grpcCall.headers().clientId(), grpcCall.connection())
-                        : null,
-                attemptId(request));
-        consumeService.receive(
-                grpcCall, receiveRequest, new GrpcReceiveResponseBuilder(grpcCall, receiveRequest, clock));
+        Receive receive = Receive.of(
+                        Profile.GRPC, group, FilterExpressions.subscription(topic, request.getFilterExpression(), 0))
+                .count(request.getBatchSize())
+                .leaseMs(invisibleMs)
+                .waitMs(waitMs)
+                .attemptId(attemptId(request));
+        SessionLeaseRenewal renewal = request.getAutoRenew()
+                ? new SessionLeaseRenewal(sessions, grpcCall.headers().clientId(), grpcCall.connection())
+                : null;
+        messaging
+                .session(grpcCall)
+                .receive(
+                        renewal == null ? receive : receive.renewWhile(renewal::isWanted),
+                        new GrpcReceiveResponseBuilder(grpcCall, receive, renewal, messaging.clock()));
     }
 
     /**

@@ -2,19 +2,16 @@ package io.ternmq.grpc.receive;
 
 import apache.rocketmq.v2.Code;
 import io.ternmq.grpc.call.CallRejectedException;
+import io.ternmq.node.messaging.Receive;
 
-/** The limits of receive requests: batch size, invisible time and long-poll time. */
+/** The limits of receive requests: those that the gRPC profile does not cap. */
 public final class ReceiveLimits {
-    /** Maximum messages per response. Larger requests are capped. */
-    public static final int COUNT_MAX = 256;
-    /** Maximum stored bytes per response, unless the first message alone is larger. */
-    public static final int BYTES_MAX = 256 * 1024;
+
     /** Maximum decompressed bytes per response, unless the first message alone is larger. */
-    static final int DECOMPRESSED_BYTES_MAX = 2 * BYTES_MAX;
+    static final int DECOMPRESSED_BYTES_MAX = 512 * 1024;
     /** Maximum compressed bytes that an event loop decompresses per response. More is left to a reader thread. */
     static final int EVENT_LOOP_DECOMPRESS_BYTES_MAX = 16 * 1024;
-    /** Maximum long-poll time. */
-    static final long WAIT_MS_MAX = 60_000;
+
     /** A long poll ends this long before the call's deadline. */
     static final long DEADLINE_MARGIN_MS = 200;
     /**
@@ -24,8 +21,7 @@ public final class ReceiveLimits {
     static final long DEFAULT_WAIT_DEADLINE_MARGIN_MS = 1_500;
     /** Minimum invisible time, as in RocketMQ's proxy. Gives the client time to acknowledge. */
     static final long INVISIBLE_MS_MIN = 10_000;
-    /** Maximum invisible time, unless the lease is renewed. */
-    static final long INVISIBLE_MS_MAX = 12 * 3_600_000L;
+
     /**
      * The invisible time of auto-renewed leases. If the client crashes, its messages are redelivered within this time.
      */
@@ -50,9 +46,9 @@ public final class ReceiveLimits {
             throw new CallRejectedException(
                     Code.ILLEGAL_INVISIBLE_TIME, "the invisibleTime is too small. min is " + minMs);
         }
-        if (ms > INVISIBLE_MS_MAX) {
+        if (ms > Receive.LEASE_MS_MAX) {
             throw new CallRejectedException(
-                    Code.ILLEGAL_INVISIBLE_TIME, "the invisibleTime is too large. max is " + INVISIBLE_MS_MAX);
+                    Code.ILLEGAL_INVISIBLE_TIME, "the invisibleTime is too large. max is " + Receive.LEASE_MS_MAX);
         }
         return ms;
     }
@@ -70,6 +66,6 @@ public final class ReceiveLimits {
                     Code.ILLEGAL_POLLING_TIME,
                     "The deadline time remaining is not enough for polling, please check network condition");
         }
-        return Math.max(0, Math.min(Math.min(requestedMs, WAIT_MS_MAX), remainingMs - DEADLINE_MARGIN_MS));
+        return Math.min(requestedMs, remainingMs - DEADLINE_MARGIN_MS);
     }
 }

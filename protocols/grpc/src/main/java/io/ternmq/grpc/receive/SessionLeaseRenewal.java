@@ -3,7 +3,6 @@ package io.ternmq.grpc.receive;
 import io.ternmq.grpc.call.GrpcConnection;
 import io.ternmq.grpc.client.ClientSession;
 import io.ternmq.grpc.client.ClientSessions;
-import io.ternmq.shard.lease.Renewal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * and Python clients for minutes after a server restart, is online while the receiving connection is open.
  * Thread-safe.
  */
-final class SessionLeaseRenewal implements Renewal {
+final class SessionLeaseRenewal {
     private final ClientSessions sessions;
     private final String clientId;
     private final GrpcConnection connection;
@@ -42,8 +41,7 @@ final class SessionLeaseRenewal implements Renewal {
         isDelivered = false;
     }
 
-    @Override
-    public boolean isWanted() {
+    boolean isWanted() {
         ClientSession session = holder;
         if (session == null) {
             return isDelivered && connection.isOpen();

@@ -13,22 +13,18 @@ import apache.rocketmq.v2.QueryAssignmentResponse;
 import apache.rocketmq.v2.QueryRouteRequest;
 import apache.rocketmq.v2.QueryRouteResponse;
 import io.netty.util.NetUtil;
-import io.ternmq.broker.admin.ShardedTopics;
-import io.ternmq.broker.core.PeerShard;
-import io.ternmq.broker.core.WriteSwitch;
 import io.ternmq.grpc.call.CallRejectedException;
 import io.ternmq.grpc.call.GrpcCall;
 import io.ternmq.grpc.call.Statuses;
 import io.ternmq.grpc.convert.MessageTypes;
 import io.ternmq.grpc.convert.NameRules;
-import io.ternmq.shard.catalog.Catalog;
-import io.ternmq.shard.catalog.GroupConfig;
+import io.ternmq.node.messaging.GroupMembers;
+import io.ternmq.node.messaging.ShardMessaging;
+import io.ternmq.node.messaging.TopicRoutes;
 import io.ternmq.shard.catalog.MessageType;
-import io.ternmq.shard.catalog.TopicConfig;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Handles route and assignment queries. Responses use the endpoints that the client connected to, if it sends them.
@@ -42,25 +38,14 @@ public final class RouteHandlers {
     /** Maximum size of the endpoints, which the response repeats for every queue. */
     private static final int ENDPOINTS_BYTES_MAX = 1_024;
 
-    private final Catalog catalog;
-    private final ShardedTopics topics;
-    private final WriteSwitch writes;
-    private final Supplier<List<PeerShard>> otherShards;
-    private final String brokerName;
+    private final TopicRoutes routes;
+    private final GroupMembers members;
     private final Endpoints advertised;
 
-    /**
-     * Creates the handlers.
-     *
-     * @param shard the local shard, which also knows its peers
-     * @param advertised the endpoints for clients that send none
-     */
-    public RouteHandlers(io.ternmq.broker.core.Broker shard, String brokerName, Endpoints advertised) {
-        this.catalog = shard.catalog();
-        this.topics = new ShardedTopics(shard);
-        this.writes = shard.writes();
-        this.otherShards = shard::peerShards;
-        this.brokerName = brokerName;
+    /** @param advertised the endpoints for clients that send none */
+    public RouteHandlers(ShardMessaging messaging, Endpoints advertised) {
+        this.routes = messaging.routes();
+        this.members = messaging.members();
         this.advertised = advertised;
     }
 
@@ -76,37 +61,36 @@ public final class RouteHandlers {
 
     public void route(GrpcCall<QueryRouteResponse> grpcCall, QueryRouteRequest request) {
         grpcCall.principal().requireViewTopic(request.getTopic().getName());
-        TopicConfig topic = NameRules.existing(request.getTopic(), catalog).config();
+        String topic = NameRules.existing(request.getTopic(), routes);
         QueryRouteResponse.Builder response = QueryRouteResponse.newBuilder().setStatus(Statuses.OK);
         MessageQueue.Builder queue = MessageQueue.newBuilder().setTopic(request.getTopic());
-        for (MessageType type : MessageType.acceptedBy(topic)) {
+        for (MessageType type : routes.acceptedTypes(topic)) {
             queue.addAcceptMessageTypes(MessageTypes.of(type));
         }
-        Broker broker = broker(request.getEndpoints());
-        topics.whenReplicated(topic.name(), grpcCall::later, () -> {
-            addQueues(response, queue.setBroker(broker), topic);
-            for (PeerShard shard : otherShards.get()) {
-                TopicConfig peerConfig = topics.configIn(shard.catalog(), topic.name());
-                if (peerConfig != null) {
-                    addQueues(response, queue.setBroker(peerBroker(broker, shard)), peerConfig);
+        Endpoints endpoints = endpoints(request.getEndpoints());
+        routes.whenReplicated(topic, grpcCall, () -> {
+            for (TopicRoutes.ShardRoute shard : shards(topic)) {
+                queue.setBroker(broker(endpoints, shard));
+                for (int id = 0; id < Math.max(shard.readQueues(), shard.writeQueues()); id++) {
+                    response.addMessageQueues(queue.setId(id).setPermission(permission(shard, id)));
                 }
             }
             grpcCall.respond(response.build());
         });
     }
 
-    private void addQueues(QueryRouteResponse.Builder response, MessageQueue.Builder queue, TopicConfig topic) {
-        for (int id = 0; id < topic.queueCount(); id++) {
-            response.addMessageQueues(queue.setId(id).setPermission(permission(topic, id)));
-        }
+    private List<TopicRoutes.ShardRoute> shards(String topic) {
+        return Stream.concat(Stream.ofNullable(routes.local(topic)), routes.others(topic).stream())
+                .toList();
     }
 
-    /** Returns the broker entry of a peer shard. Every node serves every shard, each on its own ports. */
-    private static Broker peerBroker(Broker broker, PeerShard shard) {
-        Endpoints.Builder endpoints = broker.getEndpoints().toBuilder();
+    /** Every node serves every shard, each on its own ports. */
+    private static Broker broker(Endpoints ofThisShard, TopicRoutes.ShardRoute shard) {
+        Endpoints.Builder endpoints = ofThisShard.toBuilder();
         endpoints.getAddressesBuilderList().forEach(address -> address.setPort(address.getPort() + shard.portOffset()));
-        return broker.toBuilder()
+        return Broker.newBuilder()
                 .setName(shard.brokerName())
+                .setId(0)
                 .setEndpoints(endpoints)
                 .build();
     }
@@ -115,42 +99,31 @@ public final class RouteHandlers {
     public void assignment(GrpcCall<QueryAssignmentResponse> grpcCall, QueryAssignmentRequest request) {
         grpcCall.principal()
                 .requireReceive(request.getTopic().getName(), request.getGroup().getName());
-        TopicConfig topic = NameRules.existing(request.getTopic(), catalog).config();
-        GroupConfig group = catalog.group(NameRules.group(request.getGroup()));
-        if (!io.ternmq.shard.catalog.Permission.isReadable(topic.permission())) {
+        String topic = NameRules.existing(request.getTopic(), routes);
+        boolean isOrdered =
+                members.settings(NameRules.group(request.getGroup())).ordered();
+        TopicRoutes.ShardRoute local = routes.local(topic);
+        if (local == null || !local.isReadable()) {
             throw new CallRejectedException(Code.FORBIDDEN, "no readable queue");
         }
-        List<Integer> ids = group != null && group.ordered()
-                ? IntStream.range(0, topic.readQueues()).boxed().toList()
-                : List.of(ANY_QUEUE);
-        Broker broker = broker(request.getEndpoints());
-        topics.whenReplicated(topic.name(), grpcCall::later, () -> assign(grpcCall, request, topic, ids, broker));
-    }
-
-    private void assign(
-            GrpcCall<QueryAssignmentResponse> grpcCall,
-            QueryAssignmentRequest request,
-            TopicConfig topic,
-            List<Integer> ids,
-            Broker broker) {
-        List<Broker> brokers = new ArrayList<>(List.of(broker));
-        otherShards.get().stream()
-                .filter(shard -> topics.configIn(shard.catalog(), topic.name()) != null)
-                .forEach(shard -> brokers.add(peerBroker(broker, shard)));
+        List<Integer> ids =
+                isOrdered ? IntStream.range(0, local.readQueues()).boxed().toList() : List.of(ANY_QUEUE);
+        Endpoints endpoints = endpoints(request.getEndpoints());
         MessageQueue.Builder queue =
-                MessageQueue.newBuilder().setTopic(request.getTopic()).setPermission(permission(topic, 0));
-        QueryAssignmentResponse.Builder response =
-                QueryAssignmentResponse.newBuilder().setStatus(Statuses.OK);
-        for (Broker each : brokers) {
-            for (int id : ids) {
-                response.addAssignments(Assignment.newBuilder()
-                        .setMessageQueue(queue.setBroker(each).setId(id)));
+                MessageQueue.newBuilder().setTopic(request.getTopic()).setPermission(permission(local, 0));
+        routes.whenReplicated(topic, grpcCall, () -> {
+            QueryAssignmentResponse.Builder response =
+                    QueryAssignmentResponse.newBuilder().setStatus(Statuses.OK);
+            for (TopicRoutes.ShardRoute shard : shards(topic)) {
+                queue.setBroker(broker(endpoints, shard));
+                ids.forEach(
+                        id -> response.addAssignments(Assignment.newBuilder().setMessageQueue(queue.setId(id))));
             }
-        }
-        grpcCall.respond(response.build());
+            grpcCall.respond(response.build());
+        });
     }
 
-    private Broker broker(Endpoints clientEndpoints) {
+    private Endpoints endpoints(Endpoints clientEndpoints) {
         if (clientEndpoints.getAddressesCount() > ADDRESSES_MAX
                 || clientEndpoints.getSerializedSize() > ENDPOINTS_BYTES_MAX) {
             throw new CallRejectedException(
@@ -159,19 +132,12 @@ public final class RouteHandlers {
                             + clientEndpoints.getSerializedSize() + " bytes (expected: " + ADDRESSES_MAX + " and "
                             + ENDPOINTS_BYTES_MAX + " at most)");
         }
-        return Broker.newBuilder()
-                .setName(brokerName)
-                .setId(0)
-                .setEndpoints(clientEndpoints.getAddressesCount() == 0 ? advertised : clientEndpoints)
-                .build();
+        return clientEndpoints.getAddressesCount() == 0 ? advertised : clientEndpoints;
     }
 
-    private Permission permission(TopicConfig topic, int queueId) {
-        boolean readable =
-                io.ternmq.shard.catalog.Permission.isReadable(topic.permission()) && queueId < topic.readQueues();
-        boolean writable = io.ternmq.shard.catalog.Permission.isWritable(topic.permission())
-                && queueId < topic.writeQueues()
-                && writes.isOpen();
+    private Permission permission(TopicRoutes.ShardRoute shard, int queueId) {
+        boolean readable = shard.isReadable() && queueId < shard.readQueues();
+        boolean writable = shard.isWritable() && queueId < shard.writeQueues() && routes.offersWrites();
         if (readable) {
             return writable ? Permission.READ_WRITE : Permission.READ;
         }

@@ -9,6 +9,7 @@ import io.ternmq.broker.send.ProduceRequest;
 import io.ternmq.grpc.call.CallRejectedException;
 import io.ternmq.grpc.convert.PropertyConverter;
 import io.ternmq.grpc.convert.Times;
+import io.ternmq.node.messaging.Profile;
 import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.MessageRecordLayout;
@@ -69,7 +70,7 @@ final class GrpcProduceRequest implements ProduceRequest {
 
     @Override
     public boolean enforcesMessageType() {
-        return true;
+        return Profile.GRPC.enforcesMessageType();
     }
 
     @Override

@@ -7,11 +7,9 @@ import io.ternmq.broker.send.StoredMessages;
 import io.ternmq.grpc.call.GrpcCall;
 import io.ternmq.grpc.call.Statuses;
 import io.ternmq.grpc.convert.TransactionId;
-import io.ternmq.shard.command.EncodedMessage;
 import io.ternmq.shard.command.RejectedException;
-import io.ternmq.shard.timer.RecallHandle;
-import io.ternmq.shard.timer.TimerKey;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * Responds to a send with each message's offset. Retains only the ids from the request, because it lives until the
@@ -30,21 +28,21 @@ record GrpcSendResponder(
     @Override
     public void onSuccess(StoredMessages stored) {
         SendMessageResponse.Builder response = SendMessageResponse.newBuilder().setStatus(Statuses.OK);
-        TimerKey timer = stored.timer();
-        String recallHandle = timer == null ? "" : new RecallHandle(brokerName, timer).encode();
+        String recallHandle = Objects.requireNonNullElse(stored.recallHandle(brokerName), "");
         for (int i = 0; i < stored.count(); i++) {
-            response.addEntries(entry(ids.get(i), stored.message(i), recallHandle));
+            response.addEntries(entry(stored, i, recallHandle));
         }
         rateLimiter.respond(call, response.build());
     }
 
-    private SendResultEntry entry(String id, EncodedMessage stored, String recallHandle) {
+    private SendResultEntry entry(StoredMessages stored, int i, String recallHandle) {
+        String id = ids.get(i);
         SendResultEntry.Builder entry = SendResultEntry.newBuilder()
                 .setStatus(Statuses.OK)
                 .setMessageId(id)
-                .setOffset(stored.queueOffset())
+                .setOffset(stored.offset(i))
                 .setRecallHandle(recallHandle);
-        entry.setTransactionId(isHalf ? TransactionId.encode(stored.position()) : id);
+        entry.setTransactionId(isHalf ? TransactionId.encode(stored.position(i)) : id);
         return entry.build();
     }
 

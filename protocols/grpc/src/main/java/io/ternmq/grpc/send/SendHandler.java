@@ -6,23 +6,22 @@ import apache.rocketmq.v2.MessageType;
 import apache.rocketmq.v2.Resource;
 import apache.rocketmq.v2.SendMessageRequest;
 import apache.rocketmq.v2.SendMessageResponse;
-import io.ternmq.broker.send.ProduceService;
 import io.ternmq.grpc.call.CallRejectedException;
 import io.ternmq.grpc.call.GrpcCall;
 import io.ternmq.grpc.call.InboundBytes;
 import io.ternmq.grpc.call.Statuses;
 import io.ternmq.grpc.client.TransactionProducers;
 import io.ternmq.grpc.convert.NameRules;
+import io.ternmq.node.messaging.Profile;
+import io.ternmq.node.messaging.ShardMessaging;
 import java.util.List;
-import org.agrona.concurrent.EpochClock;
 
 /**
  * Handles send requests. A request's messages are stored atomically in one queue of one topic. Callable from any event
  * loop.
  */
 public final class SendHandler {
-    private final EpochClock clock;
-    private final ProduceService produceService;
+    private final ShardMessaging messaging;
     private final String brokerName;
     private final InboundBytes inbound;
     private final TransactionProducers producers;
@@ -31,20 +30,14 @@ public final class SendHandler {
     /**
      * Creates the handler.
      *
-     * @param clock the shard's time
      * @param inbound signals overload
      * @param producers registers targets for transaction checks
      */
     public SendHandler(
-            EpochClock clock,
-            ProduceService produceService,
-            String brokerName,
-            InboundBytes inbound,
-            TransactionProducers producers) {
-        this.clock = clock;
-        this.produceService = produceService;
+            ShardMessaging messaging, String brokerName, InboundBytes inbound, TransactionProducers producers) {
+        this.messaging = messaging;
         this.brokerName = brokerName;
-        this.rateLimiter = new SendRateLimiter(clock);
+        this.rateLimiter = new SendRateLimiter(messaging::timeMs);
         this.inbound = inbound;
         this.producers = producers;
     }
@@ -63,10 +56,14 @@ public final class SendHandler {
         if (isHalf) {
             producers.register(grpcCall.id(), topic);
         }
-        produceService.send(
-                grpcCall,
-                new GrpcProduceRequest(topic, messages, request.getSerializedSize(), clock.time()),
-                new GrpcSendResponder(grpcCall, rateLimiter, brokerName, ids, isHalf));
+        var produce = new GrpcProduceRequest(topic, messages, request.getSerializedSize(), messaging.timeMs());
+        var responder = new GrpcSendResponder(grpcCall, rateLimiter, brokerName, ids, isHalf);
+        String orderingKey = messages.get(0).getSystemProperties().getMessageGroup();
+        if (orderingKey.isEmpty() || isHalf) { // a transaction is ended at the shard that its client sent it to
+            messaging.session(grpcCall).send(produce, responder);
+        } else {
+            messaging.sendByKey(grpcCall, Profile.GRPC, produce, orderingKey, responder);
+        }
     }
 
     private static String topic(List<Message> messages) {

@@ -1,7 +1,6 @@
 package io.ternmq.grpc.send;
 
 import apache.rocketmq.v2.Code;
-import io.ternmq.broker.traffic.Throttle;
 import io.ternmq.grpc.call.CallRejectedException;
 import io.ternmq.grpc.call.GrpcCall;
 import org.agrona.concurrent.EpochClock;
@@ -26,8 +25,8 @@ final class SendRateLimiter {
      * @throws CallRejectedException if the connection is too far ahead
      */
     void check(GrpcCall<?> grpcCall) {
-        Throttle sending = grpcCall.connection().throttles().sending();
-        if (sending != Throttle.UNLIMITED && sending.waitMs(clock.time()) > AHEAD_MS_MAX) {
+
+        if (waitMs(grpcCall) > AHEAD_MS_MAX) {
             throw new CallRejectedException(
                     Code.TOO_MANY_REQUESTS, "the send rate limit of this connection is exceeded");
         }
@@ -35,12 +34,16 @@ final class SendRateLimiter {
 
     /** Responds as soon as the connection is within its rate again. */
     <R> void respond(GrpcCall<R> grpcCall, R response) {
-        Throttle sending = grpcCall.connection().throttles().sending();
-        long waitMs = sending == Throttle.UNLIMITED ? 0 : sending.waitMs(clock.time());
+
+        long waitMs = waitMs(grpcCall);
         if (waitMs > 0) {
-            grpcCall.loop().later(waitMs, () -> grpcCall.respond(response));
+            grpcCall.later(waitMs, () -> grpcCall.respond(response));
         } else {
             grpcCall.respond(response);
         }
+    }
+
+    private long waitMs(GrpcCall<?> grpcCall) {
+        return grpcCall.throttles().limitsSends() ? grpcCall.throttles().sendWaitMs(clock.time()) : 0;
     }
 }

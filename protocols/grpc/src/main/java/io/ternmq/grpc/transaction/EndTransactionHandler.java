@@ -3,21 +3,21 @@ package io.ternmq.grpc.transaction;
 import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.EndTransactionRequest;
 import apache.rocketmq.v2.EndTransactionResponse;
-import io.ternmq.broker.send.ProduceService;
 import io.ternmq.grpc.call.CallCallback;
 import io.ternmq.grpc.call.CallRejectedException;
 import io.ternmq.grpc.call.GrpcCall;
 import io.ternmq.grpc.convert.NameRules;
 import io.ternmq.grpc.convert.TransactionId;
+import io.ternmq.node.messaging.ShardMessaging;
 import io.ternmq.shard.transaction.TransactionEnd;
 import io.ternmq.shard.transaction.TransactionEnd.Verdict;
 
 /** Commits or rolls back a transaction. Callable from any event loop. */
 public final class EndTransactionHandler {
-    private final ProduceService produceService;
+    private final ShardMessaging messaging;
 
-    public EndTransactionHandler(ProduceService produceService) {
-        this.produceService = produceService;
+    public EndTransactionHandler(ShardMessaging messaging) {
+        this.messaging = messaging;
     }
 
     public void end(GrpcCall<EndTransactionResponse> grpcCall, EndTransactionRequest request) {
@@ -40,6 +40,6 @@ public final class EndTransactionHandler {
 
     private void end(GrpcCall<EndTransactionResponse> grpcCall, TransactionId id, String topic, Verdict verdict) {
         TransactionEnd end = new TransactionEnd(id.position(), id.offset(), topic, verdict);
-        produceService.endTransaction(grpcCall, end, new CallCallback<>(grpcCall, done -> grpcCall.succeed()));
+        messaging.session(grpcCall).endTransaction(end, new CallCallback<>(grpcCall, done -> grpcCall.succeed()));
     }
 }

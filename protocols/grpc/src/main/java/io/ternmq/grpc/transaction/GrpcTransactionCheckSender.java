@@ -8,7 +8,6 @@ import io.ternmq.grpc.convert.MessageConverter;
 import io.ternmq.grpc.convert.TransactionId;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.shard.claim.Connection;
-import io.ternmq.shard.record.HalfMessage;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Sends transaction checks to gRPC producers. */
@@ -24,12 +23,12 @@ public final class GrpcTransactionCheckSender implements TransactionCheckTranspo
     }
 
     @Override
-    public void sendCheck(Connection producer, HalfMessage half, byte[] message, Runnable afterSend) {
+    public void sendCheck(Connection producer, long position, long offset, byte[] message, Runnable afterSend) {
         MessageRecord record = new MessageRecord().wrap(new UnsafeBuffer(message), 0, message.length);
         TelemetryCommand command = TelemetryCommand.newBuilder()
                 .setRecoverOrphanedTransactionCommand(RecoverOrphanedTransactionCommand.newBuilder()
                         .setMessage(new MessageConverter().sent(record))
-                        .setTransactionId(TransactionId.encode(half.id())))
+                        .setTransactionId(TransactionId.encode(position)))
                 .build();
         ((ClientSession) producer).send(command, afterSend);
     }

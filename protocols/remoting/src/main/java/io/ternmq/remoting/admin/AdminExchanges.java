@@ -4,7 +4,6 @@ import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.broker.account.Principal;
-import io.ternmq.broker.request.Completion;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.admin.AdminCaller;
 import io.ternmq.node.admin.NodeAdmin;
@@ -101,10 +100,10 @@ public final class AdminExchanges {
 
     private static <T> void then(Exchange exchange, CompletableFuture<T> future, Consumer<T> next) {
         var unused = future.whenComplete((result, failure) -> {
-            Completion step = failure == null
+            Runnable step = failure == null
                     ? () -> next.accept(result)
                     : () -> exchange.reject(rejection((AdminException) failure));
-            exchange.replies().run(step.otherwise(exchange::fail));
+            exchange.resume(step);
         });
     }
 

@@ -1,13 +1,13 @@
 package io.ternmq.remoting.admin;
 
 import io.netty.buffer.Unpooled;
+import io.ternmq.node.ShardIdentity;
 import io.ternmq.node.admin.local.ShardDiagnostics;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.remoting.body.JsonBody;
 import io.ternmq.remoting.body.JsonObjectBody;
 import io.ternmq.remoting.connection.Exchange;
-import io.ternmq.remoting.context.BrokerIdentity;
 import io.ternmq.remoting.context.RemotingContext;
 import java.nio.charset.StandardCharsets;
 
@@ -29,9 +29,9 @@ public final class BrokerRequests {
     }
 
     public void settings(Exchange exchange, RemotingFrame request) {
-        BrokerIdentity identity = context.identity();
-        String settings = "autoCreateSubscriptionGroup=" + context.creation().groups() + "\n"
-                + "autoCreateTopicEnable=" + context.creation().topics() + "\n"
+        ShardIdentity identity = context.identity();
+        String settings = "autoCreateSubscriptionGroup=" + identity.creation().groups() + "\n"
+                + "autoCreateTopicEnable=" + identity.creation().topics() + "\n"
                 + "brokerClusterName=" + identity.clusterName() + "\n"
                 + "brokerIP1=" + identity.address() + "\n"
                 + "brokerId=0\n"

@@ -7,7 +7,6 @@ import io.ternmq.admin.ConsumerTrial;
 import io.ternmq.broker.core.InspectableConsumer;
 import io.ternmq.broker.member.ConsumerGroupView;
 import io.ternmq.broker.member.Member;
-import io.ternmq.broker.request.Completion;
 import io.ternmq.protocol.message.MalformedMessageException;
 import io.ternmq.protocol.message.OffsetMessageId;
 import io.ternmq.protocol.remoting.RemotingFrame;
@@ -118,7 +117,7 @@ public final class ConsumerRequests {
 
     /** Callable from any thread. */
     private static void respond(Exchange exchange, @Nullable JsonBody body) {
-        exchange.replies().run(() -> {
+        exchange.resume(() -> {
             if (body == null) {
                 exchange.respond(ResponseCode.CONSUME_MSG_TIMEOUT, NO_RESPONSE);
             } else {
@@ -130,10 +129,10 @@ public final class ConsumerRequests {
     private @Nullable Member member(String group, @Nullable String clientId) {
         Member member;
         if (clientId == null || clientId.isEmpty()) {
-            ConsumerGroupView members = context.membership().consumers(group);
+            ConsumerGroupView members = context.members().consumers(group);
             member = members == null ? null : members.members().get(0);
         } else {
-            member = context.membership().consumer(group, clientId);
+            member = context.members().consumer(group, clientId);
         }
         return member;
     }
@@ -146,7 +145,7 @@ public final class ConsumerRequests {
                 byte[] bytes = ByteBufUtil.getBytes(record);
                 record.release();
                 try {
-                    context.broker().consumerInspector().requireDeliver(member, group, bytes);
+                    context.members().requireDeliver(member, group, bytes);
                 } catch (RejectedException rejection) {
                     exchange.reject(rejection);
                     return;
@@ -159,10 +158,10 @@ public final class ConsumerRequests {
     }
 
     private static void call(Exchange exchange, RemotingConnection consumer, ClientCall call) {
-        consumer.call(call, response -> exchange.replies().run(relay(exchange, response)));
+        consumer.call(call, response -> exchange.resume(relay(exchange, response)));
     }
 
-    private static Completion relay(Exchange exchange, @Nullable RemotingFrame response) {
+    private static Runnable relay(Exchange exchange, @Nullable RemotingFrame response) {
         if (response == null) {
             return () -> exchange.respond(ResponseCode.CONSUME_MSG_TIMEOUT, NO_RESPONSE);
         }
@@ -180,7 +179,7 @@ public final class ConsumerRequests {
         String topic = request.getRequired("topic");
         String name = request.getRequired("group");
         String onlyClient = Objects.requireNonNullElse(request.get("clientAddr"), "");
-        ConsumerGroupView group = context.membership().consumers(name);
+        ConsumerGroupView group = context.members().consumers(name);
         List<Member> targets = group == null
                 ? List.of()
                 : group.members().stream()

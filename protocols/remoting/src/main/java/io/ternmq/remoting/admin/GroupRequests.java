@@ -126,7 +126,7 @@ public final class GroupRequests {
         String group = request.getRequired("group");
         String topic = request.getRequired("topic");
         exchange.connection().principal().requireViewGroup(group);
-        TopicSubscription found = context.membership().subscription(group, topic);
+        TopicSubscription found = context.members().subscription(group, topic);
         exchange.succeed(JsonObjectBody.of("group", group)
                 .with("subscriptionData", found == null ? null : SubscriptionJson.of(found))
                 .with("topic", topic));
@@ -136,7 +136,7 @@ public final class GroupRequests {
     public void consumerIds(Exchange exchange, RemotingFrame request) {
         String name = request.getRequired("consumerGroup");
         exchange.connection().principal().requireViewGroup(name);
-        ConsumerGroupView group = context.membership().consumers(name);
+        ConsumerGroupView group = context.members().consumers(name);
         if (group == null) {
             exchange.respond(ResponseCode.SYSTEM_ERROR, "no consumer of the group '" + name + "' is online");
             return;
@@ -153,7 +153,7 @@ public final class GroupRequests {
     public void consumers(Exchange exchange, RemotingFrame request) {
         String name = request.getRequired("consumerGroup");
         exchange.connection().principal().requireViewGroup(name);
-        ConsumerGroupView group = context.membership().consumers(name);
+        ConsumerGroupView group = context.members().consumers(name);
         if (group == null) {
             exchange.respond(ResponseCode.CONSUMER_NOT_ONLINE, "no consumer of the group '" + name + "' is online");
             return;
@@ -169,7 +169,7 @@ public final class GroupRequests {
 
     public void producers(Exchange exchange, RemotingFrame request) {
         String name = request.getRequired("producerGroup");
-        List<Member> members = context.membership().producers(name);
+        List<Member> members = context.members().producers(name);
         if (members.isEmpty()) {
             exchange.respond(ResponseCode.SYSTEM_ERROR, "no producer of the group '" + name + "' is online");
         } else {
@@ -190,7 +190,7 @@ public final class GroupRequests {
     public void allProducers(Exchange exchange, RemotingFrame request) {
         long nowMs = context.clock().time();
         Map<String, List<JsonObjectBody>> groups = new LinkedHashMap<>();
-        context.membership()
+        context.members()
                 .producerGroups()
                 .forEach((group, members) -> groups.put(
                         group,

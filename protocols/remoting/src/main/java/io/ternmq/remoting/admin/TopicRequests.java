@@ -134,7 +134,7 @@ public final class TopicRequests {
         String group =
                 Objects.requireNonNullElse(request.get("consumerGroup"), "").trim();
         TopicSubscription topicSubscription =
-                group.isEmpty() ? null : context.membership().subscription(group, topic);
+                group.isEmpty() ? null : context.members().subscription(group, topic);
         String remark = !group.isEmpty() && topicSubscription == null
                 ? "no consumer of the group '" + group + "' is online"
                 : null;

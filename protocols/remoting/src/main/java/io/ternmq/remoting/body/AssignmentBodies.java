@@ -2,7 +2,6 @@ package io.ternmq.remoting.body;
 
 import com.fasterxml.jackson.core.JsonParser;
 import io.netty.buffer.ByteBuf;
-import io.ternmq.broker.assignment.Assignments;
 import java.io.IOException;
 
 /** Parses the request bodies for server-side queue assignment. */
@@ -19,14 +18,16 @@ public final class AssignmentBodies {
      */
     public record Mode(String topic, String group, String mode, int sharedCount) {}
 
-    public static Assignments.AssignmentRequest query(ByteBuf body) {
+    /** A member's request for its assignment. */
+    public record Query(String topic, String group, String clientId, String strategy, boolean isBroadcasting) {}
+
+    public static Query query(ByteBuf body) {
         Builder builder = Builder.read(body);
         if (builder.topic.isEmpty() || builder.group.isEmpty()) {
             throw new BodyFormatException("topic and consumerGroup: '" + builder.topic + "' and '" + builder.group
                     + "' (expected: a topic and a group)");
         }
-        return new Assignments.AssignmentRequest(
-                builder.topic, builder.group, builder.clientId, builder.strategy, builder.isBroadcasting);
+        return new Query(builder.topic, builder.group, builder.clientId, builder.strategy, builder.isBroadcasting);
     }
 
     public static Mode mode(ByteBuf body) {

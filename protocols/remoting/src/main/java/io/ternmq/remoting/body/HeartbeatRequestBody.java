@@ -3,8 +3,8 @@ package io.ternmq.remoting.body;
 import com.fasterxml.jackson.core.JsonParser;
 import io.netty.buffer.ByteBuf;
 import io.ternmq.broker.member.ConsumerKind;
-import io.ternmq.broker.member.Membership;
 import io.ternmq.broker.member.TopicSubscription;
+import io.ternmq.node.messaging.GroupMembers;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +46,7 @@ public record HeartbeatRequestBody(
 
     /** Stops parsing at the per-connection group limit, because a body can hold hundreds of thousands of groups. */
     private static <T> List<T> readGroups(JsonParser json, JsonStreams.ElementReader<T> reader) throws IOException {
-        return JsonStreams.readArray(json, Membership.GROUPS_PER_CONNECTION_MAX, reader);
+        return JsonStreams.readArray(json, GroupMembers.GROUPS_PER_CONNECTION_MAX, reader);
     }
 
     private static String parseProducer(JsonParser json) throws IOException {

@@ -1,8 +1,8 @@
 package io.ternmq.remoting.body;
 
 import com.fasterxml.jackson.core.JsonParser;
-import io.ternmq.broker.member.MemberMemory;
 import io.ternmq.broker.member.TopicSubscription;
+import io.ternmq.node.messaging.GroupMembers;
 import java.io.IOException;
 import java.util.stream.IntStream;
 
@@ -18,7 +18,7 @@ public final class SubscriptionJson {
 
     /** Reads the subscriptions of one body, and stops once they exceed the per-connection memory limit. */
     static final class Reader implements JsonStreams.ElementReader<TopicSubscription> {
-        private static final long BYTES_MAX = MemberMemory.DEFAULT.connectionBytesMax();
+        private static final long BYTES_MAX = GroupMembers.CONNECTION_BYTES_MAX;
         private long bytes;
 
         @Override

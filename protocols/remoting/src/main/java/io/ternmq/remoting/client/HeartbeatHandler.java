@@ -1,30 +1,24 @@
 package io.ternmq.remoting.client;
 
-import io.ternmq.broker.core.GroupAutoCreator;
-import io.ternmq.broker.member.ConsumerJoin;
-import io.ternmq.broker.member.ConsumerKind;
 import io.ternmq.broker.member.Member;
 import io.ternmq.broker.member.TopicSubscription;
+import io.ternmq.node.messaging.GroupMembers;
 import io.ternmq.protocol.remoting.LanguageCode;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.remoting.body.HeartbeatRequestBody;
 import io.ternmq.remoting.connection.Exchange;
 import io.ternmq.remoting.connection.RemotingHandler;
-import io.ternmq.remoting.context.RemotingContext;
-import io.ternmq.shard.catalog.GroupConfig;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
 /** Registers a client from its heartbeat. Unknown groups are auto-created first, each with its retry topic. */
 public final class HeartbeatHandler implements RemotingHandler {
-    private final RemotingContext context;
-    private final GroupAutoCreator groupCreator;
+    private final GroupMembers members;
 
-    public HeartbeatHandler(RemotingContext context) {
-        this.context = context;
-        this.groupCreator = new GroupAutoCreator(context.broker(), context.creation());
+    public HeartbeatHandler(GroupMembers members) {
+        this.members = members;
     }
 
     @Override
@@ -41,7 +35,7 @@ public final class HeartbeatHandler implements RemotingHandler {
         heartbeat.consumers().forEach(consumer -> consumers.put(consumer.group(), consumer.subscriptions()));
         consumers.keySet().forEach(member.principal()::requireReceive);
         if (mayJoin(exchange, consumers, heartbeat)) {
-            groupCreator.createMissing(exchange.replies(), consumers.keySet(), () -> {
+            members.createGroups(exchange.connection().callerLoop(), consumers.keySet(), () -> {
                 // Check again: later heartbeats may have overtaken this one while its groups were being created.
                 if (mayJoin(exchange, consumers, heartbeat)) {
                     join(exchange, heartbeat, member);
@@ -64,8 +58,8 @@ public final class HeartbeatHandler implements RemotingHandler {
     /** Returns false and sends an error response if the client would exceed the membership limits. */
     private boolean mayJoin(
             Exchange exchange, Map<String, List<TopicSubscription>> consumers, HeartbeatRequestBody heartbeat) {
-        String rejectionReason = context.membership()
-                .checkJoinLimits(exchange.connection(), heartbeat.clientId(), consumers, heartbeat.producerGroups());
+        String rejectionReason = members.checkJoinLimits(
+                exchange.connection(), heartbeat.clientId(), consumers, heartbeat.producerGroups());
         if (rejectionReason != null) {
             exchange.respond(ResponseCode.SYSTEM_ERROR, "heartbeat: " + rejectionReason);
         }
@@ -76,31 +70,21 @@ public final class HeartbeatHandler implements RemotingHandler {
         boolean needsSubscriptions = heartbeat.fingerprint() == 0;
         if (exchange.connection().isOpen()) {
             for (HeartbeatRequestBody.Consumer consumer : heartbeat.consumers()) {
-                needsSubscriptions |= joinConsumers(heartbeat, consumer, member);
+                needsSubscriptions |= members.joinConsumers(
+                        member,
+                        consumer.group(),
+                        consumer.kind(),
+                        consumer.subscriptions(),
+                        heartbeat.abridged(),
+                        heartbeat.fingerprint());
             }
             for (String group : heartbeat.producerGroups()) {
-                context.membership().joinProducers(member, group);
+                members.joinProducers(member, group);
             }
         }
         exchange.begin(ResponseCode.SUCCESS, null)
                 .field("IS_SUPPORT_HEART_BEAT_V2", true)
                 .field("IS_SUB_CHANGE", needsSubscriptions);
         exchange.end();
-    }
-
-    private boolean joinConsumers(
-            HeartbeatRequestBody heartbeat, HeartbeatRequestBody.Consumer consumer, Member member) {
-        GroupConfig group = context.catalog().group(consumer.group());
-        if (group == null) {
-            return false;
-        }
-        ConsumerJoin join = new ConsumerJoin(
-                consumer.group(),
-                consumer.kind(),
-                consumer.subscriptions(),
-                heartbeat.abridged(),
-                heartbeat.fingerprint(),
-                group.notifyMembers() && consumer.kind().sharing() == ConsumerKind.Sharing.CLUSTERING);
-        return context.membership().joinConsumers(member, join).wantsSubscriptions();
     }
 }

@@ -1,37 +1,31 @@
 package io.ternmq.remoting.client;
 
-import io.ternmq.broker.core.StoreTimes;
-import io.ternmq.broker.receive.Offsets;
 import io.ternmq.broker.request.Callback;
+import io.ternmq.node.messaging.ShardSession;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.remoting.connection.Exchange;
 import io.ternmq.remoting.connection.ExchangeCallback;
-import io.ternmq.remoting.context.RemotingContext;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
-import io.ternmq.shard.record.CommittedOffset;
 import java.util.function.Consumer;
+import java.util.function.ToLongBiFunction;
 
 /** Handles consumers' requests for committed offsets and queue offsets. */
 public final class OffsetRequests {
     private static final String UPPER = "upper";
 
-    private final Offsets offsets;
-
-    public OffsetRequests(RemotingContext context) {
-        this.offsets = context.receiving().offsets();
-    }
+    private OffsetRequests() {}
 
     /** Commits a group's offset. */
-    public void commit(Exchange exchange, RemotingFrame request) {
-        CommittedOffset offset = new CommittedOffset(
-                request.getRequired("consumerGroup"),
-                request.getRequired("topic"),
-                request.getInt("queueId"),
-                request.getLong("commitOffset"));
-        offsets.commit(
-                exchange.connection(), offset, new ExchangeCallback<>(exchange, committed -> exchange.succeed()));
+    public static void commit(Exchange exchange, RemotingFrame request) {
+        exchange.session()
+                .commit(
+                        request.getRequired("consumerGroup"),
+                        request.getRequired("topic"),
+                        request.getInt("queueId"),
+                        request.getLong("commitOffset"),
+                        new ExchangeCallback<>(exchange, committed -> exchange.succeed()));
     }
 
     /**
@@ -39,15 +33,15 @@ public final class OffsetRequests {
      * otherwise the consumer decides. If the shard rejects the query, no response is sent: older clients treat any
      * error as 'no offset' and would skip messages, whereas they retry after a timeout.
      */
-    public void committed(Exchange exchange, RemotingFrame request) {
+    public static void committed(Exchange exchange, RemotingFrame request) {
         String group = request.getRequired("consumerGroup");
         String topic = request.getRequired("topic");
         int queueId = request.getInt("queueId");
         boolean startsAtZero = request.getBoolean("setZeroIfNotFound", true);
         Consumer<Long> callback = offset -> {
-            if (offset != Offsets.NONE) {
+            if (offset != ShardSession.NONE) {
                 respond(exchange, "offset", offset);
-            } else if (startsAtZero && offsets.isFirstMessageRecent(topic, queueId)) {
+            } else if (startsAtZero && exchange.session().isFirstMessageRecent(topic, queueId)) {
                 respond(exchange, "offset", 0);
             } else {
                 exchange.respond(
@@ -55,26 +49,25 @@ public final class OffsetRequests {
                         "the group '" + group + "' has no offset for queue " + queueId + " of '" + topic + "'");
             }
         };
-        offsets.committed(
-                exchange.connection(), group, topic, queueId, new ExchangeCallback<>(exchange, callback, false));
+        exchange.session().committed(group, topic, queueId, new ExchangeCallback<>(exchange, callback, false));
     }
 
     /** Returns a queue's first offset. Like the other offset queries, returns 0 for an unknown queue. */
-    public void minOffset(Exchange exchange, RemotingFrame request) {
-        respond(exchange, "offset", range(exchange, request).begin());
+    public static void minOffset(Exchange exchange, RemotingFrame request) {
+        respond(exchange, "offset", offset(request, exchange.session()::firstOffset));
     }
 
     /** Returns the offset that the queue's next message will get. */
-    public void maxOffset(Exchange exchange, RemotingFrame request) {
-        respond(exchange, "offset", range(exchange, request).end());
+    public static void maxOffset(Exchange exchange, RemotingFrame request) {
+        respond(exchange, "offset", offset(request, exchange.session()::endOffset));
     }
 
-    private Offsets.Range range(Exchange exchange, RemotingFrame request) {
+    private static long offset(RemotingFrame request, ToLongBiFunction<String, Integer> ofQueue) {
         try {
-            return offsets.range(exchange.connection(), request.getRequired("topic"), request.getInt("queueId"));
+            return ofQueue.applyAsLong(request.getRequired("topic"), request.getInt("queueId"));
         } catch (RejectedException unknownQueue) {
             throwIfForbidden(unknownQueue);
-            return new Offsets.Range(0, 0);
+            return 0;
         }
     }
 
@@ -82,30 +75,30 @@ public final class OffsetRequests {
      * Looks up an offset by timestamp: the last message at or before it (upper boundary), or the first at or after it
      * (lower boundary).
      */
-    public void offsetForTime(Exchange exchange, RemotingFrame request) {
+    public static void offsetForTime(Exchange exchange, RemotingFrame request) {
         boolean isUpper = UPPER.equalsIgnoreCase(request.get("boundaryType"));
         long timeMs = request.getLong("timestamp");
-        long begin = range(exchange, request).begin();
+        long begin = offset(request, exchange.session()::firstOffset);
         read(
                 exchange,
-                callback -> offsets.ofTime(
-                        exchange.connection(),
-                        request.getRequired("topic"),
-                        request.getInt("queueId"),
-                        isUpper ? timeMs + 1 : timeMs,
-                        callback),
+                callback -> exchange.session()
+                        .offsetAt(
+                                request.getRequired("topic"),
+                                request.getInt("queueId"),
+                                isUpper ? timeMs + 1 : timeMs,
+                                callback),
                 offset -> respond(exchange, "offset", isUpper ? Math.max(begin, offset - 1) : offset),
                 () -> respond(exchange, "offset", 0));
     }
 
     /** Returns the store time of a queue's first message. */
-    public void earliestStoreTime(Exchange exchange, RemotingFrame request) {
+    public static void earliestStoreTime(Exchange exchange, RemotingFrame request) {
         read(
                 exchange,
-                callback -> offsets.oldestMs(
-                        exchange.connection(), request.getRequired("topic"), request.getInt("queueId"), callback),
+                callback -> exchange.session()
+                        .firstStoreTime(request.getRequired("topic"), request.getInt("queueId"), callback),
                 storedMs -> respond(exchange, "timestamp", storedMs),
-                () -> respond(exchange, "timestamp", StoreTimes.NONE));
+                () -> respond(exchange, "timestamp", ShardSession.NONE));
     }
 
     private static void read(

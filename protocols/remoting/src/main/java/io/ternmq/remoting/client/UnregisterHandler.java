@@ -1,19 +1,18 @@
 package io.ternmq.remoting.client;
 
+import io.ternmq.node.messaging.GroupMembers;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.remoting.connection.Exchange;
 import io.ternmq.remoting.connection.RemotingHandler;
-import io.ternmq.remoting.context.RemotingContext;
 import io.ternmq.remoting.lease.LaneFields;
-import io.ternmq.shard.lease.LaneMember;
 
 /** Removes a client from its groups or, if the request names a lane, from that lane of a group and topic. */
 public final class UnregisterHandler implements RemotingHandler {
-    private final RemotingContext context;
+    private final GroupMembers members;
 
-    public UnregisterHandler(RemotingContext context) {
-        this.context = context;
+    public UnregisterHandler(GroupMembers members) {
+        this.members = members;
     }
 
     @Override
@@ -25,14 +24,19 @@ public final class UnregisterHandler implements RemotingHandler {
         }
         String producerGroup = request.get("producerGroup");
         if (producerGroup != null) {
-            context.membership().leaveProducers(exchange.connection(), producerGroup);
+            members.leaveProducers(exchange.connection(), producerGroup);
         }
         String consumerGroup = request.get("consumerGroup");
-        LaneMember lane = LaneFields.member(request, exchange.connection());
-        if (consumerGroup != null && !lane.isBase()) {
-            context.receiving().leave(exchange.connection(), consumerGroup, request.getRequired("topic"), lane);
+        String lane = LaneFields.lane(request);
+        if (consumerGroup != null && !lane.isEmpty()) {
+            exchange.session()
+                    .leaveLane(
+                            consumerGroup,
+                            request.getRequired("topic"),
+                            lane,
+                            exchange.connection().remoteAddress());
         } else if (consumerGroup != null) {
-            context.receiving().leave(exchange.connection(), consumerGroup);
+            exchange.session().leave(consumerGroup);
         }
         exchange.succeed();
     }

@@ -2,7 +2,7 @@ package io.ternmq.remoting.connection;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.ternmq.broker.request.LoopReplies;
+import io.ternmq.node.messaging.ShardSession;
 import io.ternmq.protocol.remoting.HeaderFormat;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RemotingFrameEncoder;
@@ -10,15 +10,19 @@ import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.remoting.body.JsonBody;
 import io.ternmq.shard.command.RejectedException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One request and its response. Counts against the connection's limits until completed. The response must be written
- * on the connection's event loop; other threads get there through {@link #replies}.
+ * on the connection's event loop; other threads get there through {@link #resume}.
  *
  * <p>To respond with header fields, call {@code exchange.begin(SUCCESS, null).field(…)} and then {@link #end()}.
  * One-way requests are completed in the same way, but nothing is written.
  */
 public final class Exchange {
+    private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
+
     private final RemotingConnection connection;
     private final HeaderFormat format;
     private final int opaque;
@@ -40,9 +44,20 @@ public final class Exchange {
         return connection;
     }
 
-    /** Returns the queue through which other threads reach the connection's event loop. */
-    public LoopReplies replies() {
-        return connection.loop().replies();
+    public ShardSession session() {
+        return connection.session();
+    }
+
+    /** Runs the step on the connection's event loop, and responds with an error if it throws. Any thread. */
+    public void resume(Runnable step) {
+        connection.callerLoop().execute(() -> {
+            try {
+                step.run();
+            } catch (RuntimeException e) {
+                LOG.error("Failed to respond to request {}", code, e);
+                fail();
+            }
+        });
     }
 
     public int code() {

@@ -2,10 +2,9 @@ package io.ternmq.remoting.connection;
 
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
-import io.ternmq.broker.request.ClientLoop;
-import io.ternmq.broker.request.LoopReplies;
+import io.ternmq.node.CallerLoop;
+import io.ternmq.node.messaging.ShardMessaging;
 import io.ternmq.protocol.remoting.RemotingFrameEncoder;
-import io.ternmq.shard.command.Command;
 import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -13,17 +12,17 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** An event loop and the state shared by its connections. Confined to that loop, except for {@link #replies}. */
+/** An event loop and the state shared by its connections. Confined to that loop, except for {@link #callerLoop}. */
 public final class LoopContext {
     private static final Logger LOG = LoggerFactory.getLogger(LoopContext.class);
     private static final long SWEEP_MS = 1_000;
 
     private final EventLoop loop;
-    private final ClientLoop shard;
+    private final CallerLoop callerLoop;
+    private final ShardMessaging shard;
     private final AdmissionControl admissionControl;
     private final Dispatcher dispatcher;
     private final RemotingFrameEncoder encoder = new RemotingFrameEncoder();
@@ -37,18 +36,13 @@ public final class LoopContext {
      *
      * @param admissionControl the limits shared by all loops
      * @param dispatcher the dispatcher with this loop's handlers
-     * @param shard creates the loop's link to the shard, given the flush action to run before the shard processes
-     *     commands
      */
-    public LoopContext(
-            EventLoop loop,
-            AdmissionControl admissionControl,
-            Dispatcher dispatcher,
-            Function<Runnable, ClientLoop> shard) {
+    public LoopContext(EventLoop loop, AdmissionControl admissionControl, Dispatcher dispatcher, ShardMessaging shard) {
         this.loop = loop;
         this.admissionControl = admissionControl;
         this.dispatcher = dispatcher;
-        this.shard = shard.apply(this::flush);
+        this.shard = shard;
+        this.callerLoop = new CallerLoop(loop, this::flush);
         this.sweeper = loop.scheduleWithFixedDelay(this::sweep, SWEEP_MS, SWEEP_MS, TimeUnit.MILLISECONDS);
     }
 
@@ -75,14 +69,12 @@ public final class LoopContext {
         List.copyOf(connections).forEach(RemotingConnection::close);
     }
 
-    /** Returns the queue through which other threads reach this loop. */
-    public LoopReplies replies() {
-        return shard.replies();
+    CallerLoop callerLoop() {
+        return callerLoop;
     }
 
-    /** Returns whether the shard accepted the command. It is processed in {@link #drain}. */
-    boolean submit(Command command) {
-        return shard.submit(command);
+    ShardMessaging shard() {
+        return shard;
     }
 
     EventLoop loop() {
@@ -122,12 +114,12 @@ public final class LoopContext {
      * batch.
      */
     void scheduleDrain() {
-        shard.scheduleWork();
+        shard.scheduleWork(callerLoop);
     }
 
     /** Flushes pending responses and lets the shard process the submitted commands. */
     void drain() {
-        shard.work();
+        shard.work(callerLoop);
     }
 
     /** Reentrant: a write can make a channel writable and trigger more responses. */

@@ -5,19 +5,17 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.util.concurrent.Future;
 import io.ternmq.broker.account.Principal;
-import io.ternmq.broker.request.Client;
-import io.ternmq.broker.request.Completion;
-import io.ternmq.broker.request.LoopReplies;
 import io.ternmq.broker.request.MemoryLimit;
 import io.ternmq.broker.traffic.ClientThrottles;
-import io.ternmq.broker.traffic.Throttle;
+import io.ternmq.node.Caller;
+import io.ternmq.node.CallerLoop;
+import io.ternmq.node.messaging.ShardSession;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.remoting.HeaderFormat;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RemotingFrameEncoder;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.shard.claim.Connection;
-import io.ternmq.shard.command.Command;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.Map;
@@ -37,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * back-pressure, reading pauses while too many requests are in flight or too many bytes await writing.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // A failed write or close surfaces as a closed connection.
-public final class RemotingConnection implements Connection, Client {
+public final class RemotingConnection implements Connection, Caller {
     private static final int BUFFER_BYTES = 4 * 1024;
     private static final int BUFFER_BYTES_MAX = 32 * 1024;
     private static final int COPIED_BYTES_MAX = 2 * 1024;
@@ -50,7 +48,8 @@ public final class RemotingConnection implements Connection, Client {
     private final HostAddress peer;
     private final String remoteAddress;
     private final PendingCalls calls = new PendingCalls();
-    private final Queue<Completion> awaitingWritable = new ArrayDeque<>();
+    private final Queue<Runnable> awaitingWritable = new ArrayDeque<>();
+    private final ShardSession session;
     private final ClientThrottles throttles;
     private final MemoryLimit.Share outbound;
     private final BiConsumer<RemotingConnection, RemotingFrame> receiver;
@@ -92,6 +91,11 @@ public final class RemotingConnection implements Connection, Client {
         this.remoteAddress = peer.toString();
         this.throttles = new ClientThrottles(loop.admission().limits().sends(), 0);
         this.outbound = loop.admission().outbound().newShare();
+        this.session = loop.shard().session(this);
+    }
+
+    public ShardSession session() {
+        return session;
     }
 
     /** Returns the client's address. */
@@ -133,16 +137,18 @@ public final class RemotingConnection implements Connection, Client {
     }
 
     /** Runs the work now or as soon as the channel is writable; never after the client has disconnected. */
-    public void whenWritable(Completion work) {
-        if (isWritable()) {
-            work.finish();
+    @Override
+    public void whenReady(Runnable work) {
+        if (isReady()) {
+            work.run();
         } else {
             awaitingWritable.add(work);
         }
     }
 
     /** Returns whether the channel is writable and no work is queued for it. */
-    public boolean isWritable() {
+    @Override
+    public boolean isReady() {
         return channel.isWritable() && awaitingWritable.isEmpty();
     }
 
@@ -152,8 +158,8 @@ public final class RemotingConnection implements Connection, Client {
     }
 
     @Override
-    public void later(long delayMs, Completion work) {
-        Future<?> unused = schedule(work::finish, delayMs);
+    public void later(long delayMs, Runnable work) {
+        Future<?> unused = schedule(work, delayMs);
     }
 
     /** Processes a frame in order, after any frames deferred by throttling or an unwritable channel. */
@@ -171,12 +177,11 @@ public final class RemotingConnection implements Connection, Client {
      */
     @Override
     public void onSent(int messages, long bytes, long nowMs) {
-        Throttle sending = throttles.sending();
-        if (sending == Throttle.UNLIMITED) {
+        if (!throttles.limitsSends()) {
             return;
         }
-        sending.charge(messages, bytes, nowMs);
-        long waitMs = sending.waitMs(nowMs);
+        throttles.chargeSend(messages, bytes, nowMs);
+        long waitMs = throttles.sendWaitMs(nowMs);
         if (waitMs > 0) {
             pauseReading();
             endSendPause();
@@ -222,23 +227,8 @@ public final class RemotingConnection implements Connection, Client {
     }
 
     @Override
-    public boolean isReady() {
-        return isWritable();
-    }
-
-    @Override
-    public void whenReady(Completion step) {
-        whenWritable(step);
-    }
-
-    @Override
-    public boolean submit(Command command) {
-        return loop.submit(command);
-    }
-
-    @Override
-    public LoopReplies replies() {
-        return loop.replies();
+    public CallerLoop callerLoop() {
+        return loop.callerLoop();
     }
 
     @Override
@@ -373,7 +363,7 @@ public final class RemotingConnection implements Connection, Client {
         if (channel.isWritable()) {
             stalledMs = 0;
             while (channel.isWritable() && !awaitingWritable.isEmpty()) {
-                awaitingWritable.remove().finish();
+                awaitingWritable.remove().run();
             }
             notifyMembershipChanges();
             processDeferred();
@@ -419,7 +409,7 @@ public final class RemotingConnection implements Connection, Client {
         if (!outbound.tryHold(waitingBytes)) {
             return false;
         }
-        whenWritable(() -> {
+        whenReady(() -> {
             outbound.release(waitingBytes);
             send(begin.get(), call);
         });

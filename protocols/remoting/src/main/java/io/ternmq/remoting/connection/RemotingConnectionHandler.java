@@ -4,7 +4,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.DecoderException;
 import io.ternmq.broker.core.RateLimitedLog;
-import io.ternmq.broker.member.Membership;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.remoting.MalformedFrameException;
@@ -27,7 +26,7 @@ public final class RemotingConnectionHandler extends ChannelInboundHandlerAdapte
 
     private final LoopContext loop;
     private final RemotingFrameDecoder decoder;
-    private final Membership membership;
+
     private final RateLimitedLog warnings;
     private @Nullable RemotingConnection connection;
     private long unparsedBytes;
@@ -38,11 +37,10 @@ public final class RemotingConnectionHandler extends ChannelInboundHandlerAdapte
      * @param loop the channel's event loop
      * @param decoder the decoder that precedes this handler in the pipeline
      */
-    public RemotingConnectionHandler(
-            LoopContext loop, RemotingFrameDecoder decoder, Membership membership, RateLimitedLog warnings) {
+    public RemotingConnectionHandler(LoopContext loop, RemotingFrameDecoder decoder, RateLimitedLog warnings) {
         this.loop = loop;
         this.decoder = decoder;
-        this.membership = membership;
+
         this.warnings = warnings;
     }
 
@@ -66,7 +64,7 @@ public final class RemotingConnectionHandler extends ChannelInboundHandlerAdapte
             loop.admission().releaseConnection();
             loop.closed(connection);
             connection.closed();
-            membership.connectionLost(connection);
+            loop.shard().members().leaveAll(connection);
             connection = null;
             loop.scheduleDrain(); // The last bytes before an abrupt disconnect may have contained a request.
         }

@@ -1,13 +1,12 @@
 package io.ternmq.remoting.lease;
 
 import io.ternmq.broker.receive.Settlement;
-import io.ternmq.broker.receive.SettlementService;
+import io.ternmq.node.messaging.TopicRoutes;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.remoting.connection.Exchange;
 import io.ternmq.remoting.connection.ExchangeCallback;
 import io.ternmq.remoting.connection.RemotingHandler;
-import io.ternmq.remoting.context.RemotingContext;
 import io.ternmq.shard.lease.ChangedLease;
 import io.ternmq.shard.lease.LeaseStatus;
 
@@ -24,12 +23,10 @@ public final class ChangeInvisibleTimeHandler implements RemotingHandler {
     private static final String RETRY_MAX = "maxReconsumeTimes";
     private static final String BROKER_NAME = "bname";
 
-    private final RemotingContext context;
-    private final SettlementService settlementService;
+    private final TopicRoutes routes;
 
-    public ChangeInvisibleTimeHandler(RemotingContext context) {
-        this.context = context;
-        this.settlementService = context.receiving().settlements();
+    public ChangeInvisibleTimeHandler(TopicRoutes routes) {
+        this.routes = routes;
     }
 
     @Override
@@ -40,14 +37,15 @@ public final class ChangeInvisibleTimeHandler implements RemotingHandler {
             exchange.respond(ResponseCode.MESSAGE_ILLEGAL, problem);
             return;
         }
-        RequestedLease requested = RequestedLease.read(request, context, exchange);
+        RequestedLease requested = RequestedLease.read(request, routes, exchange);
         if (requested != null) {
             Settlement settlement = settlement(request, invisibleMs);
-            settlementService.settle(
-                    exchange.connection(),
-                    requested.lease(),
-                    settlement,
-                    new ExchangeCallback<>(exchange, changed -> respond(exchange, requested, invisibleMs, changed)));
+            exchange.session()
+                    .settle(
+                            requested.lease(),
+                            settlement,
+                            new ExchangeCallback<>(
+                                    exchange, changed -> respond(exchange, requested, invisibleMs, changed)));
         }
     }
 

@@ -1,8 +1,8 @@
 package io.ternmq.remoting.lease;
 
+import io.ternmq.node.messaging.Receive;
 import io.ternmq.protocol.remoting.RemotingFrame;
-import io.ternmq.remoting.connection.RemotingConnection;
-import io.ternmq.shard.lease.LaneMember;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,17 +17,13 @@ public final class LaneFields {
     /** Returns an error message if the request's lane is invalid, or else null. */
     public static @Nullable String validate(RemotingFrame request) {
         String lane = request.get(LANE);
-        return lane == null || lane.length() <= LaneMember.LANE_CHARS_MAX
+        return lane == null || lane.length() <= Receive.LANE_CHARS_MAX
                 ? null
-                : LANE + ": " + lane.length() + " characters (expected: at most " + LaneMember.LANE_CHARS_MAX + ")";
+                : LANE + ": " + lane.length() + " characters (expected: at most " + Receive.LANE_CHARS_MAX + ")";
     }
 
-    /**
-     * Returns the sender as a member of the request's lane, or of the base lane if none is given. Validate with
-     * {@link #validate} first.
-     */
-    public static LaneMember member(RemotingFrame request, RemotingConnection connection) {
-        String lane = request.get(LANE);
-        return lane == null || lane.isEmpty() ? LaneMember.BASE : new LaneMember(lane, connection.remoteAddress());
+    /** Returns the request's lane; empty for the base lane. */
+    public static String lane(RemotingFrame request) {
+        return Objects.requireNonNullElse(request.get(LANE), "");
     }
 }

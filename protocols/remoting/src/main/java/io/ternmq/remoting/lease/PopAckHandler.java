@@ -1,7 +1,7 @@
 package io.ternmq.remoting.lease;
 
 import io.ternmq.broker.receive.Settlement;
-import io.ternmq.broker.receive.SettlementService;
+import io.ternmq.node.messaging.TopicRoutes;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
@@ -9,10 +9,8 @@ import io.ternmq.remoting.body.BatchAcknowledgeBody;
 import io.ternmq.remoting.connection.Exchange;
 import io.ternmq.remoting.connection.ExchangeCallback;
 import io.ternmq.remoting.connection.RemotingHandler;
-import io.ternmq.remoting.context.RemotingContext;
 import io.ternmq.shard.lease.LeaseHandle;
 import io.ternmq.shard.lease.LeaseStatus;
-import io.ternmq.shard.lease.QueueRef;
 import java.util.List;
 
 /** Acknowledges leased messages, singly or in batches. */
@@ -21,12 +19,10 @@ public final class PopAckHandler implements RemotingHandler {
             "the receipt handle is stale: the message was redelivered or its lease was renewed";
     private static final String UNKNOWN = "the group has no such message, or it is already acknowledged";
 
-    private final RemotingContext context;
-    private final SettlementService settlementService;
+    private final TopicRoutes routes;
 
-    public PopAckHandler(RemotingContext context) {
-        this.context = context;
-        this.settlementService = context.receiving().settlements();
+    public PopAckHandler(TopicRoutes routes) {
+        this.routes = routes;
     }
 
     @Override
@@ -35,13 +31,13 @@ public final class PopAckHandler implements RemotingHandler {
             acknowledge(exchange, BatchAcknowledgeBody.parse(request.body()));
             return;
         }
-        RequestedLease requested = RequestedLease.read(request, context, exchange);
+        RequestedLease requested = RequestedLease.read(request, routes, exchange);
         if (requested != null) {
-            settlementService.settle(
-                    exchange.connection(),
-                    requested.lease(),
-                    Settlement.ACKNOWLEDGED,
-                    new ExchangeCallback<>(exchange, done -> respond(exchange, done.status())));
+            exchange.session()
+                    .settle(
+                            requested.lease(),
+                            Settlement.ACKNOWLEDGED,
+                            new ExchangeCallback<>(exchange, done -> respond(exchange, done.status())));
         }
     }
 
@@ -55,21 +51,21 @@ public final class PopAckHandler implements RemotingHandler {
         }
         // Expand only after the size check: an offset needs 64 times the memory of its bit.
         List<LeaseHandle> handles = rows.stream().map(PopAckHandler::leases).toList();
-        settlementService.settle(
-                exchange.connection(),
-                handles,
-                Settlement.ACKNOWLEDGED,
-                new ExchangeCallback<>(exchange, all -> respondWithWorst(exchange, all)));
+        exchange.session()
+                .settle(
+                        handles,
+                        Settlement.ACKNOWLEDGED,
+                        new ExchangeCallback<>(exchange, all -> respondWithWorst(exchange, all)));
     }
 
-    private static void respondWithWorst(Exchange exchange, List<SettlementService.Settled> all) {
+    private static void respondWithWorst(Exchange exchange, List<Settlement.Result> all) {
         LeaseStatus worst = LeaseStatus.DONE;
-        for (SettlementService.Settled one : all) {
+        for (Settlement.Result one : all) {
             if (one.rejection() != null) {
                 exchange.reject(one.rejection());
                 return;
             }
-            worst = one.answer() == LeaseStatus.DONE ? worst : one.answer();
+            worst = one.status() == LeaseStatus.DONE ? worst : one.status();
         }
         respond(exchange, worst);
     }
@@ -78,7 +74,7 @@ public final class PopAckHandler implements RemotingHandler {
         String topic = PopRetryTopics.realTopic(row.mark(), row.topic(), row.group());
         long[] offsets =
                 row.offsets().stream().mapToLong(bit -> row.startOffset() + bit).toArray();
-        return new LeaseHandle(new QueueRef(row.group(), topic, row.queueId()), offsets, row.popTimeMs());
+        return LeaseHandle.of(row.group(), topic, row.queueId(), row.popTimeMs(), offsets);
     }
 
     static void respond(Exchange exchange, LeaseStatus result) {

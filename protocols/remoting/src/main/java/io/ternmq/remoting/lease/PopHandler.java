@@ -1,50 +1,58 @@
 package io.ternmq.remoting.lease;
 
 import io.ternmq.broker.member.TopicSubscription;
+import io.ternmq.node.messaging.Profile;
+import io.ternmq.node.messaging.Receive;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.remoting.connection.Exchange;
 import io.ternmq.remoting.connection.RemotingHandler;
-import io.ternmq.remoting.context.RemotingContext;
 import io.ternmq.remoting.pull.SubscriptionCache;
-import io.ternmq.shard.catalog.Topic;
+import java.util.Objects;
 
 /** Handles POP requests, which deliver messages under a lease. */
 public final class PopHandler implements RemotingHandler {
-    private final RemotingContext context;
+    private static final int FROM_LATEST = 1;
+
+    private final String brokerName;
     private final SubscriptionCache subscriptions = new SubscriptionCache();
 
-    public PopHandler(RemotingContext context) {
-        this.context = context;
+    public PopHandler(String brokerName) {
+        this.brokerName = brokerName;
     }
 
     @Override
     public void handle(Exchange exchange, RemotingFrame request) {
-        String laneProblem = LaneFields.validate(request);
-        if (laneProblem != null) {
-            exchange.respond(ResponseCode.MESSAGE_ILLEGAL, laneProblem);
-            return;
+        String group = request.getRequired("consumerGroup");
+        String topic = request.getRequired("topic");
+        int queueId = request.getInt("queueId");
+        int count = request.getInt("maxMsgNums");
+        long invisibleMs = request.getLong("invisibleTime");
+        String problem = LaneFields.validate(request);
+        if (problem == null) {
+            problem = LeaseLimits.validate(invisibleMs, LeaseLimits.INVISIBLE_MS_MIN, Receive.LEASE_MS_MAX);
         }
-        PopRequest pop = PopRequest.read(request, exchange.connection());
-        String problem =
-                LeaseLimits.validate(pop.invisibleMs(), LeaseLimits.INVISIBLE_MS_MIN, LeaseLimits.INVISIBLE_MS_MAX);
         if (problem != null) {
             exchange.respond(ResponseCode.MESSAGE_ILLEGAL, problem);
             return;
         }
-        TopicSubscription topicSubscription = subscriptions.get(pop.topic(), pop.expressionType(), pop.expression());
-        String filterProblem = topicSubscription.problem();
-        if (filterProblem == null) {
-            context.receiving()
-                    .receive(
-                            exchange.connection(),
-                            pop.toBrokerRequest(
-                                    topicSubscription, !context.assignments().readsRetries(pop.group())),
-                            new PopResponseBuilder(
-                                    exchange, pop, context.identity().brokerName()));
-        } else {
-            Topic unused = context.receiving().check(exchange.connection(), pop.group(), pop.topic(), pop.queueId());
-            exchange.respond(ResponseCode.SUBSCRIPTION_PARSE_FAILED, filterProblem);
+        TopicSubscription subscription = subscriptions.get(
+                topic,
+                Objects.requireNonNullElse(request.get("expType"), ""),
+                Objects.requireNonNullElse(request.get("exp"), ""));
+        if (subscription.problem() != null) {
+            exchange.session().check(group, topic, queueId);
+            exchange.respond(ResponseCode.SUBSCRIPTION_PARSE_FAILED, subscription.problem());
+            return;
         }
+        Receive pop = Receive.of(Profile.REMOTING, group, subscription)
+                .partition(queueId)
+                .count(count)
+                .leaseMs(invisibleMs)
+                .waitMs(request.getLong("pollTime", 0)) // not bornTime, which comes from the client's clock
+                .fromLatest(request.getInt("initMode", 0) == FROM_LATEST)
+                .ordered(request.getBoolean("order", false))
+                .lane(LaneFields.lane(request), exchange.connection().remoteAddress());
+        exchange.session().receive(pop, new PopResponseBuilder(exchange, pop, brokerName));
     }
 }

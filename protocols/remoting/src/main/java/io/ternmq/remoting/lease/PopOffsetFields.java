@@ -1,9 +1,6 @@
 package io.ternmq.remoting.lease;
 
-import io.ternmq.shard.lease.DeliveryPlan;
-import io.ternmq.shard.lease.LeasedMessages;
-import java.util.List;
-import org.agrona.collections.LongArrayList;
+import io.ternmq.shard.lease.LeasedMessageSink;
 
 /**
  * The POP response fields from which clients build {@link io.ternmq.protocol.remoting.ReceiptHandle}s. Each has one
@@ -19,13 +16,8 @@ final class PopOffsetFields {
     private final StringBuilder offsets = new StringBuilder();
     private final StringBuilder counts = new StringBuilder();
 
-    PopOffsetFields(List<DeliveryPlan> deliveries) {
-        for (DeliveryPlan deliveryPlan : deliveries) {
-            if (!deliveryPlan.sent().isEmpty()) {
-                add(deliveryPlan);
-            }
-        }
-    }
+    private char mark;
+    private int queueId = -1;
 
     String starts() {
         return starts.toString();
@@ -40,38 +32,31 @@ final class PopOffsetFields {
         return counts.toString();
     }
 
-    private void add(DeliveryPlan deliveryPlan) {
-        LongArrayList sent = deliveryPlan.sent();
-        begin(starts, deliveryPlan.leased()).append(sent.getLong(0));
-        begin(offsets, deliveryPlan.leased());
-        for (int i = 0; i < sent.size(); i++) {
-            offsets.append(i == 0 ? "" : ",").append(sent.getLong(i));
-            if (deliveryPlan.attempts().getInt(i) > 1) {
-                addCount(
-                        deliveryPlan.leased(),
-                        sent.getLong(i),
-                        deliveryPlan.attempts().getInt(i) - 1);
-            }
+    /** Adds a message of the response. Those of one queue follow one another. */
+    void add(LeasedMessageSink.Entry lease) {
+        char newMark = PopRetryTopics.markOf(lease.topic());
+        if (newMark == mark && lease.queueId() == queueId) {
+            offsets.append(',');
+        } else {
+            mark = newMark;
+            queueId = lease.queueId();
+            begin(starts).append(lease.offset());
+            begin(offsets);
+        }
+        offsets.append(lease.offset());
+        if (lease.attempts() > 1) {
+            separate(counts)
+                    .append(mark)
+                    .append(" qo")
+                    .append(queueId)
+                    .append('%')
+                    .append(lease.offset());
+            counts.append(' ').append(lease.attempts() - 1);
         }
     }
 
-    private void addCount(LeasedMessages taken, long offset, int count) {
-        separate(counts)
-                .append(PopRetryTopics.markOf(taken.topic()))
-                .append(" qo")
-                .append(taken.queueId())
-                .append('%')
-                .append(offset)
-                .append(' ')
-                .append(count);
-    }
-
-    private static StringBuilder begin(StringBuilder text, LeasedMessages taken) {
-        return separate(text)
-                .append(PopRetryTopics.markOf(taken.topic()))
-                .append(' ')
-                .append(taken.queueId())
-                .append(' ');
+    private StringBuilder begin(StringBuilder text) {
+        return separate(text).append(mark).append(' ').append(queueId).append(' ');
     }
 
     private static StringBuilder separate(StringBuilder text) {

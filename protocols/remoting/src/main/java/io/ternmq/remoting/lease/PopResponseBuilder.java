@@ -2,6 +2,7 @@ package io.ternmq.remoting.lease;
 
 import io.ternmq.broker.receive.ReceiveCollector;
 import io.ternmq.broker.receive.ReceiveOutcome;
+import io.ternmq.node.messaging.Receive;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.remoting.RemotingFrameEncoder;
@@ -18,13 +19,19 @@ import org.jspecify.annotations.Nullable;
  * messages are rewritten.
  */
 final class PopResponseBuilder implements ReceiveCollector {
+    /** A placeholder for the id of RocketMQ's internal revive queue. */
+    private static final int REVIVE_QUEUE_UNORDERED = 0;
+    /** The revive queue id that signals ordered consumption to clients. */
+    private static final int REVIVE_QUEUE_ORDERED = 999;
+
     private final Exchange exchange;
-    private final PopRequest pop;
+    private final Receive pop;
     private final RetryRecordRewriter retryRewriter;
     private @Nullable RecordBuffer records;
+    private @Nullable PopOffsetFields offsetFields;
     private long popTimeMs;
 
-    PopResponseBuilder(Exchange exchange, PopRequest pop, String brokerName) {
+    PopResponseBuilder(Exchange exchange, Receive pop, String brokerName) {
         this.exchange = exchange;
         this.pop = pop;
         this.retryRewriter = new RetryRecordRewriter(pop, brokerName);
@@ -39,14 +46,26 @@ final class PopResponseBuilder implements ReceiveCollector {
     public LeasedMessageSink begin(int bytesExpected, boolean isQuick) {
         discard();
         RecordBuffer buffer = new RecordBuffer(exchange.connection(), bytesExpected);
+        PopOffsetFields fields = new PopOffsetFields();
         records = buffer;
-        return (record, lease) -> accept(buffer, record, lease);
+        offsetFields = fields;
+        return (record, lease) -> {
+            LeasedMessageSink.Result result = accept(buffer, record, lease);
+            if (result == LeasedMessageSink.Result.TAKEN) {
+                fields.add(lease);
+            }
+            return result;
+        };
+    }
+
+    static int reviveQueueId(Receive pop) {
+        return pop.isOrdered() ? REVIVE_QUEUE_ORDERED : REVIVE_QUEUE_UNORDERED;
     }
 
     private LeasedMessageSink.Result accept(RecordBuffer into, MessageRecord record, LeasedMessageSink.Entry lease) {
-        if (!lease.from().topic().equals(pop.topic())) {
-            UnsafeBuffer copy = retryRewriter.copy(
-                    record, popTimeMs, lease.from().queueId(), lease.offset(), lease.reconsumeTimes());
+        if (!lease.topic().equals(pop.topic())) {
+            UnsafeBuffer copy =
+                    retryRewriter.copy(record, popTimeMs, lease.queueId(), lease.offset(), lease.reconsumeTimes());
             if (copy == null) {
                 return LeasedMessageSink.Result.UNFIT;
             }
@@ -81,16 +100,15 @@ final class PopResponseBuilder implements ReceiveCollector {
     public void onSuccess(ReceiveOutcome end) {
         RemotingFrameEncoder response = exchange.begin(code(end.kind()), null)
                 .field("popTime", end.popTimeMs())
-                .field("invisibleTime", pop.invisibleMs())
-                .field("reviveQid", pop.reviveQueueId())
+                .field("invisibleTime", pop.leaseMs())
+                .field("reviveQid", reviveQueueId(pop))
                 .field("restNum", end.restCount());
-        if (records == null) {
+        if (records == null || offsetFields == null) {
             exchange.end();
             return;
         }
-        PopOffsetFields offsetFields = new PopOffsetFields(end.deliveries());
         response.field("startOffsetInfo", offsetFields.starts()).field("msgOffsetInfo", offsetFields.offsets());
-        if (pop.ordered() && !offsetFields.counts().isEmpty()) {
+        if (pop.isOrdered() && !offsetFields.counts().isEmpty()) {
             response.field("orderCountInfo", offsetFields.counts());
         }
         exchange.end(records.buffer());

@@ -1,12 +1,11 @@
 package io.ternmq.remoting.lease;
 
+import io.ternmq.node.messaging.TopicRoutes;
 import io.ternmq.protocol.remoting.ReceiptHandle;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.remoting.connection.Exchange;
-import io.ternmq.remoting.context.RemotingContext;
 import io.ternmq.shard.lease.LeaseHandle;
-import io.ternmq.shard.lease.QueueRef;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 record RequestedLease(ReceiptHandle handle, LeaseHandle lease) {
     /** Parses the lease, or sends an error response and returns null if the handle or topic is invalid. */
-    static @Nullable RequestedLease read(RemotingFrame request, RemotingContext context, Exchange exchange) {
+    static @Nullable RequestedLease read(RemotingFrame request, TopicRoutes routes, Exchange exchange) {
         String group = request.getRequired("consumerGroup");
         String topic = request.getRequired("topic");
         int queueId = request.getInt("queueId");
@@ -34,19 +33,13 @@ record RequestedLease(ReceiptHandle handle, LeaseHandle lease) {
                     "extraInfo: '" + text + "' (expected: a handle for queueId " + queueId + " and offset " + offset
                             + ")");
         } else {
-            LeaseHandle lease = lease(handle, group, topic);
-            if (context.catalog().topic(lease.queue().topic()) != null) {
-                return new RequestedLease(handle, lease);
+            String realTopic = PopRetryTopics.realTopic(handle.mark(), topic, group);
+            if (routes.exists(realTopic)) {
+                return new RequestedLease(
+                        handle, LeaseHandle.of(group, realTopic, queueId, handle.popTimeMs(), offset));
             }
-            exchange.respond(
-                    ResponseCode.TOPIC_NOT_EXIST, "the topic '" + lease.queue().topic() + "' does not exist");
+            exchange.respond(ResponseCode.TOPIC_NOT_EXIST, "the topic '" + realTopic + "' does not exist");
         }
         return null;
-    }
-
-    private static LeaseHandle lease(ReceiptHandle handle, String group, String topic) {
-        String realTopic = PopRetryTopics.realTopic(handle.mark(), topic, group);
-        QueueRef queue = new QueueRef(group, realTopic, handle.queueId());
-        return new LeaseHandle(queue, new long[] {handle.offset()}, handle.popTimeMs());
     }
 }

@@ -1,12 +1,15 @@
 package io.ternmq.remoting.lease;
 
+import io.ternmq.node.messaging.Receive;
 import io.ternmq.protocol.message.MalformedMessageException;
+import io.ternmq.protocol.message.MessageFields;
+import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.message.MessageRecordEncoder;
 import io.ternmq.protocol.message.MessageRecordPlaceholders;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.remoting.ReceiptHandle;
-import io.ternmq.shard.command.EncodedMessage;
-import io.ternmq.shard.copy.MessageCopier;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -16,11 +19,11 @@ import org.jspecify.annotations.Nullable;
  * handle in a property. Without the property, a client would build a handle for the wrong queue. Not thread-safe.
  */
 final class RetryRecordRewriter {
-    private final MessageCopier copier = new MessageCopier();
-    private final PopRequest pop;
+
+    private final Receive pop;
     private final String brokerName;
 
-    RetryRecordRewriter(PopRequest pop, String brokerName) {
+    RetryRecordRewriter(Receive pop, String brokerName) {
         this.pop = pop;
         this.brokerName = brokerName;
     }
@@ -31,18 +34,25 @@ final class RetryRecordRewriter {
         ReceiptHandle handle = new ReceiptHandle(
                 offset,
                 popTimeMs,
-                pop.invisibleMs(),
-                pop.reviveQueueId(),
+                pop.leaseMs(),
+                PopResponseBuilder.reviveQueueId(pop),
                 ReceiptHandle.OF_RETRY_TOPIC,
                 brokerName,
                 queueId,
                 offset);
-        Map<String, String> properties = MessageCopier.properties(record);
+        Map<String, String> properties =
+                MessageProperties.parse(record.buffer(), record.propertiesIndex(), record.propertiesLength());
         properties.put(PropertyNames.POP_CHECK, handle.encode());
         try {
-            EncodedMessage copy =
-                    copier.copy(record, new MessageCopier.Changes(pop.topic(), queueId, reconsumeTimes, properties));
-            UnsafeBuffer buffer = new UnsafeBuffer(copy.buffer(), copy.index(), copy.length());
+            MessageFields fields = new MessageFields()
+                    .copyOf(record)
+                    .topic(pop.topic().getBytes(StandardCharsets.UTF_8))
+                    .queueId(queueId)
+                    .reconsumeTimes(reconsumeTimes)
+                    .properties(MessageProperties.format(properties));
+            MessageRecordEncoder encoder = new MessageRecordEncoder();
+            UnsafeBuffer buffer = new UnsafeBuffer(new byte[encoder.encodedLength(fields)]);
+            encoder.encode(fields, buffer, 0);
             MessageRecordPlaceholders.fill(buffer, 0, offset, record.position(), record.storeTimestamp());
             return buffer;
         } catch (MalformedMessageException e) {

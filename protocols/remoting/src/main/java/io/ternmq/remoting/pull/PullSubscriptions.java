@@ -1,12 +1,10 @@
 package io.ternmq.remoting.pull;
 
-import io.ternmq.broker.member.Membership;
 import io.ternmq.broker.member.TopicSubscription;
-import io.ternmq.broker.receive.ConsumeService;
+import io.ternmq.node.messaging.GroupMembers;
 import io.ternmq.protocol.remoting.PullRequest;
 import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.remoting.connection.Exchange;
-import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.RejectedException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -16,15 +14,13 @@ import org.jspecify.annotations.Nullable;
  * one event loop.
  */
 final class PullSubscriptions {
-    private final Membership membership;
-    private final ConsumeService consumeService;
+    private final GroupMembers members;
     private final SubscriptionCache recent = new SubscriptionCache();
     private final SubscriptionQueries queries;
 
-    PullSubscriptions(Membership membership, ConsumeService consumeService) {
-        this.membership = membership;
-        this.consumeService = consumeService;
-        this.queries = new SubscriptionQueries(membership);
+    PullSubscriptions(GroupMembers members) {
+        this.members = members;
+        this.queries = new SubscriptionQueries(members);
     }
 
     /**
@@ -105,10 +101,9 @@ final class PullSubscriptions {
     }
 
     /** Rejects the pull. A missing or disabled group or topic takes precedence over the given reason. */
-    private void reject(Exchange exchange, PullRequest pull, int code, String reason) {
+    private static void reject(Exchange exchange, PullRequest pull, int code, String reason) {
         try {
-            Topic unused =
-                    consumeService.check(exchange.connection(), pull.consumerGroup(), pull.topic(), pull.queueId());
+            exchange.session().check(pull.consumerGroup(), pull.topic(), pull.queueId());
             exchange.respond(code, reason);
         } catch (RejectedException rejection) {
             exchange.reject(rejection);
@@ -116,7 +111,7 @@ final class PullSubscriptions {
     }
 
     private @Nullable TopicSubscription ofGroup(PullRequest pull) {
-        return membership.subscription(pull.consumerGroup(), pull.topic());
+        return members.subscription(pull.consumerGroup(), pull.topic());
     }
 
     private static String orEmpty(@Nullable String text) {

@@ -1,9 +1,6 @@
 package io.ternmq.remoting.pull;
 
-import io.ternmq.broker.member.ConsumerGroupView;
-import io.ternmq.broker.member.Member;
-import io.ternmq.broker.member.Membership;
-import io.ternmq.broker.request.Completion;
+import io.ternmq.node.messaging.GroupMembers;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
@@ -26,26 +23,26 @@ import org.slf4j.LoggerFactory;
 final class SubscriptionQueries {
     private static final Logger LOG = LoggerFactory.getLogger(SubscriptionQueries.class);
 
-    private final Membership membership;
-    private final Map<Query, List<Completion>> waiting = new HashMap<>();
+    private final GroupMembers members;
+    private final Map<Query, List<Runnable>> waiting = new HashMap<>();
 
     private record Query(RemotingConnection client, String group) {}
 
-    SubscriptionQueries(Membership membership) {
-        this.membership = membership;
+    SubscriptionQueries(GroupMembers members) {
+        this.members = members;
     }
 
     /** Runs {@code next} once the client responds or times out, or immediately if it is not a member of the group. */
-    void query(RemotingConnection client, String group, Completion next) {
+    void query(RemotingConnection client, String group, Runnable next) {
         Query query = new Query(client, group);
-        List<Completion> others = waiting.get(query);
+        List<Runnable> others = waiting.get(query);
         if (others != null) {
             others.add(next);
             return;
         }
-        String clientId = clientId(client, group);
+        String clientId = members.clientId(client, group);
         if (clientId == null) {
-            next.finish();
+            next.run();
             return;
         }
         waiting.put(query, new ArrayList<>(List.of(next)));
@@ -58,7 +55,7 @@ final class SubscriptionQueries {
     private void onResponse(Query query, @Nullable RemotingFrame response) {
         try {
             if (response != null && response.code() == ResponseCode.SUCCESS) {
-                membership.renewSubscriptions(query.group(), RunningConsumerBody.subscriptionsOf(response.body()));
+                members.renewSubscriptions(query.group(), RunningConsumerBody.subscriptionsOf(response.body()));
             }
         } catch (BodyFormatException e) {
             LOG.debug(
@@ -67,21 +64,10 @@ final class SubscriptionQueries {
                     query.client().remoteAddress(),
                     e.getMessage());
         } finally {
-            List<Completion> all = waiting.remove(query);
+            List<Runnable> all = waiting.remove(query);
             if (all != null) {
-                all.forEach(Completion::finish);
+                all.forEach(Runnable::run);
             }
         }
-    }
-
-    private @Nullable String clientId(RemotingConnection client, String group) {
-        ConsumerGroupView members = membership.consumers(group);
-        return members == null
-                ? null
-                : members.members().stream()
-                        .filter(member -> member.connection() == client)
-                        .map(Member::clientId)
-                        .findAny()
-                        .orElse(null);
     }
 }

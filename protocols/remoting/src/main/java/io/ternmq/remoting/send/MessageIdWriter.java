@@ -22,7 +22,7 @@ final class MessageIdWriter {
             if (i > 0) {
                 buffer.putByte(at++, (byte) ',');
             }
-            at += OffsetMessageId.encode(storeHost, stored.message(i).position(), buffer, at);
+            at += OffsetMessageId.encode(storeHost, stored.position(i), buffer, at);
         }
         return at;
     }

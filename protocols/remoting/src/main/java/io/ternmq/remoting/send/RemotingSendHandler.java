@@ -1,25 +1,24 @@
 package io.ternmq.remoting.send;
 
-import io.ternmq.broker.send.ProduceService;
+import io.ternmq.node.ShardIdentity;
 import io.ternmq.protocol.remoting.NameCache;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.remoting.connection.Exchange;
 import io.ternmq.remoting.connection.RemotingHandler;
-import io.ternmq.remoting.context.BrokerIdentity;
 import io.ternmq.remoting.context.RemotingContext;
 
 /** Handles send requests. */
 public final class RemotingSendHandler implements RemotingHandler {
-    private final ProduceService produceService;
+
     private final TransactionalProducerRegistrar producers;
     private final RemotingProduceRequest produceRequest;
     private final MessageIdWriter ids;
     private final String brokerName;
 
     public RemotingSendHandler(RemotingContext context, NameCache names) {
-        BrokerIdentity identity = context.identity();
-        this.produceService = context.sending();
-        this.producers = new TransactionalProducerRegistrar(context.membership());
+        ShardIdentity identity = context.identity();
+
+        this.producers = new TransactionalProducerRegistrar(context.members());
         this.produceRequest = new RemotingProduceRequest(names);
         this.ids = new MessageIdWriter(identity.storeHost());
         this.brokerName = identity.brokerName();
@@ -31,6 +30,6 @@ public final class RemotingSendHandler implements RemotingHandler {
         if (produceRequest.isTransactional()) {
             producers.prepared(exchange.connection(), request, produceRequest.producerGroup());
         }
-        produceService.send(exchange.connection(), produceRequest, new SendResponder(exchange, ids, brokerName));
+        exchange.session().send(produceRequest, new SendResponder(exchange, ids, brokerName));
     }
 }

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.buffer.ByteBufUtil;
 import io.ternmq.broker.member.Member;
-import io.ternmq.broker.request.Completion;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.remoting.NameCache;
@@ -44,12 +43,12 @@ public final class ReplyHandler implements RemotingHandler {
             exchange.respond(ResponseCode.SYSTEM_ERROR, "the reply has no property " + PropertyNames.REPLY_TO_CLIENT);
             return;
         }
-        Member member = context.membership().producer(clientId);
+        Member member = context.members().producer(clientId);
         if (member == null || !(member.connection() instanceof RemotingConnection requester)) {
             exchange.respond(ResponseCode.SYSTEM_ERROR, "the requesting producer '" + clientId + "' is not online");
             return;
         }
-        if (!context.broker().authorizer().mayDeliverReply(member.principal())) {
+        if (!context.members().mayReceiveReply(member)) {
             exchange.respond(
                     ResponseCode.SYSTEM_ERROR,
                     "the requesting producer '" + clientId + "' is not authorized to receive replies");
@@ -62,7 +61,7 @@ public final class ReplyHandler implements RemotingHandler {
                 fields(exchange, properties, nowMs),
                 ByteBufUtil.getBytes(request.body()));
         int queueId = Math.max(0, send.queueId());
-        requester.call(call, response -> exchange.replies().run(replyResult(exchange, response, clientId, queueId)));
+        requester.call(call, response -> exchange.resume(replyResult(exchange, response, clientId, queueId)));
     }
 
     private Map<String, String> fields(Exchange exchange, Map<String, String> properties, long nowMs) {
@@ -84,7 +83,7 @@ public final class ReplyHandler implements RemotingHandler {
         return fields;
     }
 
-    private static Completion replyResult(
+    private static Runnable replyResult(
             Exchange exchange, @Nullable RemotingFrame response, String clientId, int queueId) {
         if (response == null || response.code() != ResponseCode.SUCCESS) {
             String reason = response == null ? "did not accept the reply in time" : "could not accept the reply";

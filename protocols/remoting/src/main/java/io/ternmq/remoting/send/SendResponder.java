@@ -9,11 +9,7 @@ import io.ternmq.protocol.remoting.RemotingFrameEncoder;
 import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.protocol.remoting.StoredOffset;
 import io.ternmq.remoting.connection.Exchange;
-import io.ternmq.shard.catalog.Names;
-import io.ternmq.shard.command.EncodedMessage;
 import io.ternmq.shard.command.RejectedException;
-import io.ternmq.shard.timer.RecallHandle;
-import io.ternmq.shard.timer.TimerKey;
 import java.util.stream.IntStream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -45,19 +41,19 @@ final class SendResponder implements ProduceCallback {
     @Override
     public void onSuccess(StoredMessages stored) {
         int idBytes = ids.write(stored);
-        EncodedMessage first = stored.message(0);
+
         RemotingFrameEncoder response = exchange.begin(ResponseCode.SUCCESS, null)
                 .field("msgId", ids.buffer(), 0, idBytes)
                 .field("queueId", stored.queueId(0))
-                .field("queueOffset", first.queueOffset())
+                .field("queueOffset", stored.offset(0))
                 .field(
                         PropertyNames.MSG_REGION,
                         PropertyNames.DEFAULT_REGION) // Clients send no traces without this field.
                 .field(PropertyNames.TRACE_ON, "true")
-                .field("recallHandle", recallHandle(stored.timer()))
+                .field("recallHandle", stored.recallHandle(brokerName))
                 .field(StoredOffset.FIELD, stored.areContiguous() ? null : places(stored));
         if (stored.uniqueKeyLength() > 0) {
-            response.field("transactionId", first.buffer(), stored.uniqueKeyIndex(), stored.uniqueKeyLength());
+            response.field("transactionId", stored.buffer(0), stored.uniqueKeyIndex(), stored.uniqueKeyLength());
         }
         release();
         exchange.end();
@@ -69,15 +65,8 @@ final class SendResponder implements ProduceCallback {
      */
     private static String places(StoredMessages stored) {
         return StoredOffset.format(IntStream.range(0, stored.count())
-                .mapToObj(i ->
-                        new StoredOffset(stored.queueId(i), stored.message(i).queueOffset()))
+                .mapToObj(i -> new StoredOffset(stored.queueId(i), stored.offset(i)))
                 .toList());
-    }
-
-    private @Nullable String recallHandle(@Nullable TimerKey timer) {
-        return timer == null || timer.uniqueKey().isEmpty() || Names.isRetryTopic(timer.topic())
-                ? null
-                : new RecallHandle(brokerName, timer).encode();
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.ternmq.remoting.send;
 
 import io.ternmq.broker.member.Member;
-import io.ternmq.broker.member.Membership;
+import io.ternmq.node.messaging.GroupMembers;
 import io.ternmq.protocol.remoting.LanguageCode;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.remoting.connection.RemotingConnection;
@@ -13,18 +13,18 @@ import java.util.Map;
  * 30 seconds after the first message, and until then transaction checks would go to other group members.
  */
 final class TransactionalProducerRegistrar {
-    private final Membership membership;
+    private final GroupMembers members;
 
-    TransactionalProducerRegistrar(Membership membership) {
-        this.membership = membership;
+    TransactionalProducerRegistrar(GroupMembers members) {
+        this.members = members;
     }
 
     void prepared(RemotingConnection connection, RemotingFrame request, String group) {
         String id = connection.id().isEmpty() ? connection.remoteAddress() : connection.id();
-        if (!group.isEmpty() && membership.checkJoinLimits(connection, id, Map.of(), List.of(group)) == null) {
+        if (!group.isEmpty() && members.checkJoinLimits(connection, id, Map.of(), List.of(group)) == null) {
             Member member = new Member(
                     id, LanguageCode.name(request.language()), request.version(), connection, connection.principal());
-            membership.joinProducers(member, group);
+            members.joinProducers(member, group);
         }
     }
 }

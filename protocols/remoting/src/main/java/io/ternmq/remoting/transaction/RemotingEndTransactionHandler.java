@@ -1,25 +1,17 @@
 package io.ternmq.remoting.transaction;
 
-import io.ternmq.broker.send.ProduceService;
 import io.ternmq.protocol.message.SysFlag;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.remoting.connection.Exchange;
 import io.ternmq.remoting.connection.ExchangeCallback;
 import io.ternmq.remoting.connection.RemotingHandler;
-import io.ternmq.remoting.context.RemotingContext;
 import io.ternmq.shard.transaction.TransactionEnd;
 import io.ternmq.shard.transaction.TransactionEnd.Verdict;
 
 /** Commits or rolls back a transaction. Clients usually send this one-way; a two-way request gets a response. */
 public final class RemotingEndTransactionHandler implements RemotingHandler {
     private static final int UNKNOWN = 0;
-
-    private final ProduceService produceService;
-
-    public RemotingEndTransactionHandler(RemotingContext context) {
-        this.produceService = context.sending();
-    }
 
     @Override
     public void handle(Exchange exchange, RemotingFrame request) {
@@ -41,13 +33,12 @@ public final class RemotingEndTransactionHandler implements RemotingHandler {
         }
     }
 
-    private void end(Exchange exchange, RemotingFrame request, Verdict verdict) {
+    private static void end(Exchange exchange, RemotingFrame request, Verdict verdict) {
         TransactionEnd end = new TransactionEnd(
                 request.getLong("commitLogOffset"),
                 request.getLong("tranStateTableOffset"),
                 request.getRequired("producerGroup"),
                 verdict);
-        produceService.endTransaction(
-                exchange.connection(), end, new ExchangeCallback<>(exchange, done -> exchange.succeed()));
+        exchange.session().endTransaction(end, new ExchangeCallback<>(exchange, done -> exchange.succeed()));
     }
 }

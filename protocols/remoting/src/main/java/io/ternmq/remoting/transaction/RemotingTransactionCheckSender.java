@@ -8,7 +8,6 @@ import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.remoting.connection.ClientCall;
 import io.ternmq.remoting.connection.RemotingConnection;
 import io.ternmq.shard.claim.Connection;
-import io.ternmq.shard.record.HalfMessage;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -32,19 +31,20 @@ public final class RemotingTransactionCheckSender implements TransactionCheckTra
     }
 
     @Override
-    public void sendCheck(Connection producer, HalfMessage half, byte[] message, Runnable afterSend) {
+    public void sendCheck(Connection producer, long position, long offset, byte[] message, Runnable afterSend) {
         ((RemotingConnection) producer)
                 .callOneway(
-                        new ClientCall(RequestCode.CHECK_TRANSACTION_STATE, fields(half, message), message), afterSend);
+                        new ClientCall(RequestCode.CHECK_TRANSACTION_STATE, fields(position, offset, message), message),
+                        afterSend);
     }
 
-    private Map<String, String> fields(HalfMessage half, byte[] message) {
+    private Map<String, String> fields(long position, long offset, byte[] message) {
         MessageRecord record = new MessageRecord().wrap(new UnsafeBuffer(message), 0, message.length);
         Map<String, String> fields = new LinkedHashMap<>();
         fields.put("topic", record.topic());
-        fields.put("commitLogOffset", Long.toString(half.id()));
-        fields.put("tranStateTableOffset", Long.toString(half.offset()));
-        fields.put("offsetMsgId", new OffsetMessageId(record.storeHost(), half.id()).encode());
+        fields.put("commitLogOffset", Long.toString(position));
+        fields.put("tranStateTableOffset", Long.toString(offset));
+        fields.put("offsetMsgId", new OffsetMessageId(record.storeHost(), position).encode());
         fields.put("bname", brokerName);
         String uniqueKey = record.property(PropertyNames.UNIQUE_KEY);
         if (uniqueKey != null) {

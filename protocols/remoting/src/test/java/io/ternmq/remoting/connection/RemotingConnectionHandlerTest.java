@@ -8,20 +8,33 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.ternmq.broker.account.Authentication;
+import io.ternmq.broker.core.Broker;
+import io.ternmq.broker.core.CreationRules;
 import io.ternmq.broker.core.RateLimitedLog;
 import io.ternmq.broker.member.Membership;
-import io.ternmq.broker.request.ClientLoop;
 import io.ternmq.broker.request.CommittedReplies;
+import io.ternmq.log.LogSettings;
 import io.ternmq.log.TurnedClock;
+import io.ternmq.log.storage.FaultyDisk;
+import io.ternmq.node.LocalShard;
+import io.ternmq.node.Node;
+import io.ternmq.node.ShardIdentity;
+import io.ternmq.node.messaging.Messaging;
+import io.ternmq.node.messaging.ShardMessaging;
 import io.ternmq.protocol.remoting.HeaderFormat;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RemotingFrameDecoder;
 import io.ternmq.protocol.remoting.RemotingFrameEncoder;
 import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.protocol.remoting.WireLimits;
+import io.ternmq.shard.Shard;
+import io.ternmq.shard.ShardListener;
+import io.ternmq.shard.ShardSettings;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.Rate;
 import io.ternmq.shard.memory.MemoryBudget;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -29,7 +42,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
@@ -44,6 +59,7 @@ class RemotingConnectionHandlerTest {
 
     private final List<Exchange> held = new ArrayList<>();
     private final CommittedReplies replies = new CommittedReplies();
+    private final LocalShard shard = openShard();
     private final AdmissionControl admissionControl =
             new AdmissionControl(limits(), MemoryBudget.ofHeap().open(() -> 0));
     private final EmbeddedChannel channel = connect();
@@ -76,7 +92,7 @@ class RemotingConnectionHandlerTest {
     void whatTheShardHasFinishedIsAnsweredAsOneTask() {
         channel.writeInbound(request(HELD, 1, ""), request(HELD, 2, ""));
         for (Exchange exchange : held) {
-            exchange.replies().add(exchange::succeed);
+            exchange.connection().callerLoop().commands(shard).replies().add(exchange::succeed);
         }
         channel.runPendingTasks();
         assertThat(answers()).isEmpty();
@@ -257,8 +273,8 @@ class RemotingConnectionHandlerTest {
         RemotingConnection connection = held.get(0).connection();
         held.get(1).begin(ResponseCode.SUCCESS, null);
         held.get(1).end(Unpooled.wrappedBuffer(new byte[100_000]));
-        assertThat(connection.isWritable()).isFalse();
-        connection.whenWritable(() -> held.get(0).succeed());
+        assertThat(connection.isReady()).isFalse();
+        connection.whenReady(() -> held.get(0).succeed());
 
         channel.close().syncUninterruptibly();
         channel.runPendingTasks();
@@ -266,6 +282,30 @@ class RemotingConnectionHandlerTest {
 
         held.get(0).endWithoutResponse();
         assertThat(admissionControl.bytesInFlight()).isZero();
+    }
+
+    /** The shard never flushes {@link #replies}, so that a test can. */
+    private LocalShard openShard() {
+        TurnedClock clock = new TurnedClock(0);
+        ShardSettings settings =
+                ShardSettings.of(LogSettings.defaults().withSizes(1 << 20, 16_384, 4_096), ShardSettings.Flush.ASYNC);
+        try {
+            Shard opened = Shard.open(settings, new FaultyDisk(1).root(), clock, clock, new ShardListener() {});
+            Node node = Node.standalone(
+                    new Broker(opened, new Membership(clock), replies, clock),
+                    ShardIdentity.of("c", "broker-a", "127.0.0.1", 10_911, new CreationRules(true, true)));
+            var unused = new Messaging(node);
+            return Objects.requireNonNull(node.router().metadata().local());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @AfterEach
+    void closeShard() {
+        shard.node().close();
+        shard.broker().close();
+        shard.broker().shard().close();
     }
 
     private EmbeddedChannel connect() {
@@ -298,17 +338,11 @@ class RemotingConnectionHandlerTest {
         return new EmbeddedChannel(new ChannelInitializer<Channel>() {
             @Override
             protected void initChannel(Channel opened) {
-                LoopContext loop = new LoopContext(
-                        opened.eventLoop(),
-                        admissionControl,
-                        dispatcher,
-                        flush -> new ClientLoop(opened.eventLoop(), replies, command -> false, () -> {}, flush));
+                LoopContext loop =
+                        new LoopContext(opened.eventLoop(), admissionControl, dispatcher, ShardMessaging.of(shard));
                 RemotingFrameDecoder decoder =
                         new RemotingFrameDecoder(admissionControl.limits().wire());
-                opened.pipeline()
-                        .addLast(
-                                decoder,
-                                new RemotingConnectionHandler(loop, decoder, new Membership(clock), complaints));
+                opened.pipeline().addLast(decoder, new RemotingConnectionHandler(loop, decoder, complaints));
             }
         }) {
             @Override

@@ -22,7 +22,7 @@ enum Contract {
 
     ORDERING_KEY(DeliveryScenarios::ordering, "in order"),
     ORDERING_KEY_AFTER_A_FAILURE(DeliveryScenarios::orderingAcrossFailure, "in order"),
-    ORDERING_KEY_SHARED_WITH_JAVA(DeliveryScenarios::orderingAcrossSenders, "one partition", REMOTING, MQTT, JAVA),
+    ORDERING_KEY_SHARED_WITH_JAVA(DeliveryScenarios::orderingAcrossSenders, "one partition"),
 
     RETRIES(DeliveryScenarios::retries, "attempts [1, 2, 3]"),
     DEAD_LETTER(DeliveryScenarios::deadLetter, "after 3 attempts, and can be redriven"),

@@ -1,0 +1,75 @@
+package io.ternmq.node.messaging;
+
+import io.ternmq.broker.request.Callback;
+import io.ternmq.broker.send.ProduceCallback;
+import io.ternmq.broker.send.StoredMessages;
+import io.ternmq.shard.command.EncodedMessage;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.timer.TimerKey;
+import java.util.List;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** Reports a send that another shard has stored as if this shard had. */
+final class ForwardedSend implements Callback<Sent> {
+    private final ProduceCallback callback;
+
+    ForwardedSend(ProduceCallback callback) {
+        this.callback = callback;
+    }
+
+    @Override
+    public void onSuccess(Sent sent) {
+        callback.onSuccess(new Receipts(sent.receipts()));
+    }
+
+    @Override
+    public void onRejected(RejectedException rejection) {
+        callback.onRejected(rejection);
+    }
+
+    @Override
+    public void onUnknown(String detail) {
+        callback.onUnknown(detail);
+    }
+
+    /** Has partitions, offsets and the recall handle, but neither records nor log positions. */
+    private record Receipts(List<Sent.Receipt> receipts) implements StoredMessages {
+        @Override
+        public int count() {
+            return receipts.size();
+        }
+
+        @Override
+        public EncodedMessage message(int i) {
+            EncodedMessage empty = new EncodedMessage(new UnsafeBuffer(0, 0), 0, 0, 0);
+            empty.appended(receipts.get(i).offset(), -1);
+            return empty;
+        }
+
+        @Override
+        public int queueId(int i) {
+            return receipts.get(i).partition();
+        }
+
+        @Override
+        public int uniqueKeyIndex() {
+            return 0;
+        }
+
+        @Override
+        public int uniqueKeyLength() {
+            return 0;
+        }
+
+        @Override
+        public @Nullable TimerKey timer() {
+            return null;
+        }
+
+        @Override
+        public @Nullable String recallHandle(String brokerName) {
+            return receipts.get(0).recallHandle();
+        }
+    }
+}

@@ -1,0 +1,185 @@
+package io.ternmq.node.messaging;
+
+import io.ternmq.admin.GroupAdmin;
+import io.ternmq.broker.admin.Groups;
+import io.ternmq.broker.core.Broker;
+import io.ternmq.broker.core.ConsumerRequestSender;
+import io.ternmq.broker.core.GroupAutoCreator;
+import io.ternmq.broker.core.TransactionCheckTransport;
+import io.ternmq.broker.member.ConsumerGroupView;
+import io.ternmq.broker.member.ConsumerJoin;
+import io.ternmq.broker.member.ConsumerKind;
+import io.ternmq.broker.member.Member;
+import io.ternmq.broker.member.MemberMemory;
+import io.ternmq.broker.member.Membership;
+import io.ternmq.broker.member.TopicSubscription;
+import io.ternmq.node.CallerLoop;
+import io.ternmq.node.LocalShard;
+import io.ternmq.shard.catalog.GroupConfig;
+import io.ternmq.shard.claim.Connection;
+import io.ternmq.shard.delay.DelayLevels;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The connected producers and consumers of one shard. Thread-safe. */
+public final class GroupMembers {
+    public static final int GROUPS_PER_CONNECTION_MAX = Membership.GROUPS_PER_CONNECTION_MAX;
+    /** The most memory that one connection's groups and subscriptions may take. */
+    public static final long CONNECTION_BYTES_MAX = MemberMemory.DEFAULT.connectionBytesMax();
+
+    private final LocalShard shard;
+    private final Broker broker;
+    private final Membership membership;
+    private final GroupAutoCreator creator;
+
+    GroupMembers(LocalShard shard) {
+        this.shard = shard;
+        this.broker = shard.broker();
+        this.membership = broker.membership();
+        this.creator = new GroupAutoCreator(broker, shard.identity().creation());
+    }
+
+    /** Auto-creates the missing groups with their retry topics, then runs {@code next}. Call on the loop. */
+    public void createGroups(CallerLoop loop, Collection<String> groups, Runnable next) {
+        creator.createMissing(loop.commands(shard).replies(), groups, next::run);
+    }
+
+    /** Returns the group's settings, or the defaults if it does not exist. */
+    public GroupAdmin.Settings settings(String group) {
+        GroupConfig config = broker.catalog().group(group);
+        return Groups.settings(config == null ? GroupConfig.of(group) : config);
+    }
+
+    /** Returns RocketMQ's delay levels, which a group without delays of its own retries by. */
+    public static List<Long> delayLevelsMs() {
+        return DelayLevels.allMs();
+    }
+
+    /** Returns why the connection may not join these further groups, or null if it may. */
+    public @Nullable String checkJoinLimits(
+            Connection connection,
+            String clientId,
+            Map<String, List<TopicSubscription>> consumerGroups,
+            Collection<String> producerGroups) {
+        return membership.checkJoinLimits(connection, clientId, consumerGroups, producerGroups);
+    }
+
+    /**
+     * Adds a consumer to a group or records its heartbeat. Does nothing if the group does not exist.
+     *
+     * @param abridged whether the client omitted its unchanged subscriptions
+     * @param fingerprint a hash of its subscriptions; 0 if it has none
+     * @return whether the client must send its full subscriptions next time
+     */
+    public boolean joinConsumers(
+            Member member,
+            String group,
+            ConsumerKind kind,
+            List<TopicSubscription> subscriptions,
+            boolean abridged,
+            int fingerprint) {
+        GroupConfig config = broker.catalog().group(group);
+        if (config == null) {
+            return false;
+        }
+        boolean notifies = config.notifyMembers() && kind.sharing() == ConsumerKind.Sharing.CLUSTERING;
+        return membership
+                .joinConsumers(member, new ConsumerJoin(group, kind, subscriptions, abridged, fingerprint, notifies))
+                .wantsSubscriptions();
+    }
+
+    /** Joins a consumer that shares the group's messages, and either reads by offset or receives by lease. */
+    public void joinConsumers(Member member, String group, boolean byLease, List<TopicSubscription> subscriptions) {
+        ConsumerKind kind = new ConsumerKind(
+                byLease ? ConsumerKind.Fetch.LEASE : ConsumerKind.Fetch.PULL,
+                ConsumerKind.Sharing.CLUSTERING,
+                ConsumerKind.Start.LAST);
+        boolean unused = joinConsumers(member, group, kind, subscriptions, false, 0);
+    }
+
+    /** Adds a producer to the group that receives transaction checks, or records its heartbeat. */
+    public void joinProducers(Member member, String group) {
+        membership.joinProducers(member, group);
+    }
+
+    public void leaveConsumers(Connection connection, String group) {
+        membership.leaveConsumers(connection, group);
+    }
+
+    public void leaveProducers(Connection connection, String group) {
+        membership.leaveProducers(connection, group);
+    }
+
+    public void leaveAll(Connection connection) {
+        membership.connectionLost(connection);
+    }
+
+    /** Returns the subscription that the group's heartbeats declare, or null. */
+    public @Nullable TopicSubscription subscription(String group, String topic) {
+        return membership.subscription(group, topic);
+    }
+
+    /** Applies newer subscriptions that a member reported between heartbeats. */
+    public void renewSubscriptions(String group, Collection<TopicSubscription> subscriptions) {
+        membership.renewSubscriptions(group, subscriptions);
+    }
+
+    /** Returns the connection's client id in the group; null if it is not a member. */
+    public @Nullable String clientId(Connection connection, String group) {
+        ConsumerGroupView view = membership.consumers(group);
+        return view == null
+                ? null
+                : view.members().stream()
+                        .filter(member -> member.connection() == connection)
+                        .map(Member::clientId)
+                        .findAny()
+                        .orElse(null);
+    }
+
+    /** Returns null if the group has no members. */
+    public @Nullable ConsumerGroupView consumers(String group) {
+        return membership.consumers(group);
+    }
+
+    public @Nullable Member consumer(String group, String clientId) {
+        return membership.consumer(group, clientId);
+    }
+
+    public List<Member> producers(String group) {
+        return membership.producers(group);
+    }
+
+    public Map<String, List<Member>> producerGroups() {
+        return membership.producerGroups();
+    }
+
+    /** Throws unless the member's user may receive the record that an operator sends to it. */
+    public void requireDeliver(Member member, String group, byte[] record) {
+        broker.consumerInspector().requireDeliver(member, group, record);
+    }
+
+    /** Returns a producer of any group with this client id, or null. */
+    public @Nullable Member producer(String clientId) {
+        return membership.producer(clientId);
+    }
+
+    /** Decides by the current rights of the member's user. */
+    public boolean mayReceiveReply(Member requester) {
+        return broker.authorizer().mayDeliverReply(requester.principal());
+    }
+
+    /** Returns whether the member's login is still valid. */
+    public boolean isAuthenticated(Member member) {
+        return broker.authorizer().current(member.principal()).isAuthenticated();
+    }
+
+    public void register(TransactionCheckTransport transport) {
+        broker.transactionChecks().register(transport);
+    }
+
+    public void register(ConsumerRequestSender sender) {
+        broker.consumerInspector().register(sender);
+    }
+}

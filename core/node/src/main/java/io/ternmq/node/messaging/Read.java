@@ -1,0 +1,64 @@
+package io.ternmq.node.messaging;
+
+import io.ternmq.broker.member.TopicSubscription;
+import io.ternmq.broker.receive.OffsetReadRequest;
+
+/** What a client asks for when it reads by offset. Its {@link Profile} decides the rest. */
+public final class Read {
+    private final Profile profile;
+    private final String group;
+    private final TopicSubscription subscription;
+    private final int partition;
+    private final long offset;
+    private int count = 1;
+    private int bytes;
+    private long waitMs;
+    private long committed = OffsetReadRequest.NOTHING_COMMITTED;
+
+    /** Asks for one message, without waiting. */
+    public Read(Profile profile, String group, TopicSubscription subscription, int partition, long offset) {
+        this.profile = profile;
+        this.group = group;
+        this.subscription = subscription;
+        this.partition = partition;
+        this.offset = offset;
+        this.bytes = profile.readBytesMax;
+    }
+
+    public Read count(int requested) {
+        count = Math.max(1, Math.min(requested, profile.readCountMax));
+        return this;
+    }
+
+    /** A single message may exceed the limit. */
+    public Read bytes(int requested) {
+        bytes = Math.max(1, Math.min(requested, profile.readBytesMax));
+        return this;
+    }
+
+    public Read waitMs(long requested) {
+        waitMs = profile.cappedWaitMs(requested);
+        return this;
+    }
+
+    /** Also commits this offset for the group. */
+    public Read commit(long committedOffset) {
+        committed = committedOffset;
+        return this;
+    }
+
+    /** For a host that drives its broker itself, as the embedded engine does. */
+    public OffsetReadRequest toRequest() {
+        return new OffsetReadRequest(
+                group,
+                subscription.topic(),
+                partition,
+                subscription,
+                profile.tags == Profile.Tags.EXACT,
+                offset,
+                count,
+                bytes,
+                waitMs,
+                committed);
+    }
+}

@@ -1,0 +1,153 @@
+package io.ternmq.node.messaging;
+
+import io.ternmq.broker.admin.ShardedTopics;
+import io.ternmq.broker.core.Broker;
+import io.ternmq.broker.core.PeerShard;
+import io.ternmq.node.Caller;
+import io.ternmq.node.LocalShard;
+import io.ternmq.node.ShardIdentity;
+import io.ternmq.shard.catalog.MessageType;
+import io.ternmq.shard.catalog.Names;
+import io.ternmq.shard.catalog.Permission;
+import io.ternmq.shard.catalog.SettingKey;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.catalog.TopicConfig;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Tells clients that address shards themselves where a topic's partitions are, as one shard sees it. Thread-safe. */
+public final class TopicRoutes {
+    /** RocketMQ's permission bits. */
+    public static final int WRITE = Permission.WRITE;
+
+    public static final int ALL_PERMISSIONS = Permission.ALL;
+
+    /** The key-value namespace in which clients store a topic's queue order. */
+    private static final String ORDER_NAMESPACE = "ORDER_TOPIC_CONFIG";
+
+    private final ShardIdentity identity;
+    private final Broker broker;
+    private final ShardedTopics topics;
+
+    /**
+     * A topic's partitions in one shard.
+     *
+     * @param proxyAddress a node that forwards to the shard's leader; empty if there is none
+     * @param portOffset the distance of that shard's ports from this shard's
+     * @param readableQueues at least {@code readQueues}: retired partitions stay readable until they are drained
+     * @param permission as configured, whether or not this shard {@linkplain #offersWrites offers writes}
+     */
+    public record ShardRoute(
+            String brokerName,
+            String address,
+            String proxyAddress,
+            int portOffset,
+            int readQueues,
+            int readableQueues,
+            int writeQueues,
+            int permission) {
+        public boolean isReadable() {
+            return Permission.isReadable(permission);
+        }
+
+        public boolean isWritable() {
+            return Permission.isWritable(permission);
+        }
+    }
+
+    TopicRoutes(LocalShard shard) {
+        this.identity = shard.identity();
+        this.broker = shard.broker();
+        this.topics = new ShardedTopics(broker);
+    }
+
+    /** Runs {@code next} on the caller's loop once every shard has the topic, or after a short while. */
+    public void whenReplicated(String topic, Caller caller, Runnable next) {
+        topics.whenReplicated(topic, (delayMs, step) -> caller.later(delayMs, step::finish), next::run);
+    }
+
+    /** Returns this shard's part; null if it neither has the topic nor will get it. */
+    public @Nullable ShardRoute local(String name) {
+        TopicConfig config = topics.configIn(broker.catalog(), name);
+        if (config == null
+                || (name.equals(Names.TEMPLATE_TOPIC) && !identity.creation().topics())) {
+            return null;
+        }
+        Topic topic = broker.catalog().topic(name);
+        return new ShardRoute(
+                identity.brokerName(),
+                identity.address(),
+                broker.replicas().proxy(),
+                0,
+                config.readQueues(),
+                topic == null ? config.readQueues() : broker.readableQueues(topic),
+                config.writeQueues(),
+                config.permission());
+    }
+
+    /** Returns the other shards' parts. All their retired partitions count as readable, empty or not. */
+    public List<ShardRoute> others(String name) {
+        List<ShardRoute> routes = new ArrayList<>();
+        for (PeerShard shard : broker.peerShards()) {
+            TopicConfig config = topics.configIn(shard.catalog(), name);
+            Topic topic = shard.catalog().topic(name);
+            if (config != null) {
+                routes.add(new ShardRoute(
+                        shard.brokerName(),
+                        shard.address(),
+                        shard.proxyAddress(),
+                        shard.portOffset(),
+                        config.readQueues(),
+                        topic == null ? config.readQueues() : topic.queueCount(),
+                        config.writeQueues(),
+                        config.permission()));
+            }
+        }
+        return routes;
+    }
+
+    /** Returns false while an operator has withdrawn this shard from the producers' routes. */
+    public boolean offersWrites() {
+        return broker.writes().isOpen();
+    }
+
+    /** Returns whether this shard has the topic. */
+    public boolean exists(String topic) {
+        return broker.catalog().topic(topic) != null;
+    }
+
+    /** Returns the message types that the topic accepts; empty if this shard lacks it. */
+    public Set<MessageType> acceptedTypes(String name) {
+        Topic topic = broker.catalog().topic(name);
+        return topic == null ? Set.of() : MessageType.acceptedBy(topic.config());
+    }
+
+    /** Returns the partition order that RocketMQ's tools have stored for the topic, or null. */
+    public @Nullable String partitionOrder(String topic) {
+        return broker.catalog().setting(new SettingKey(ORDER_NAMESPACE, topic));
+    }
+
+    /** Returns the addresses of all shards, sorted by broker name. */
+    public Map<String, String> brokers() {
+        Map<String, String> addresses = new TreeMap<>(Map.of(identity.brokerName(), identity.address()));
+        broker.peerShards().forEach(shard -> addresses.put(shard.brokerName(), shard.address()));
+        return addresses;
+    }
+
+    /** Returns the topics of all shards, sorted. */
+    public List<String> topicNames() {
+        return Stream.concat(
+                        Stream.of(broker.catalog()),
+                        broker.peerShards().stream().map(PeerShard::catalog))
+                .flatMap(catalog -> catalog.topics().stream())
+                .map(Topic::name)
+                .distinct()
+                .sorted()
+                .toList();
+    }
+}

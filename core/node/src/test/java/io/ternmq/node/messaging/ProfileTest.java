@@ -1,0 +1,42 @@
+package io.ternmq.node.messaging;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ternmq.broker.member.TopicSubscription;
+import io.ternmq.broker.receive.LeaseRequest;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class ProfileTest {
+
+    private static Receive receive(Profile profile) {
+        return Receive.of(profile, "g", TopicSubscription.parse("t", "TAG", "*", 0));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"15000,15000", "0,0", "-1,0", "9223372036854775807,60000"})
+    void aRequestWaitsAsLongAsItSaysAndNotForEver(long requestedMs, long expectedMs) {
+        assertThat(receive(Profile.REMOTING).waitMs(requestedMs).waitMs()).isEqualTo(expectedMs);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "REMOTING, false, false, false, 256",
+        "GRPC,     true,  true,  true,  256",
+        "HTTP,     true,  true,  false, 32",
+        "MQTT,     true,  true,  false, 32",
+        "EMBEDDED, false, true,  false, 1000"
+    })
+    void theProfileDecidesWhatTheClientDidNotSay(
+            Profile profile, boolean ordered, boolean exactTags, boolean fromLatest, int count) {
+        LeaseRequest request = receive(profile).count(1_000).toRequest(true, true);
+
+        assertThat(request)
+                .extracting(
+                        LeaseRequest::isOrdered,
+                        LeaseRequest::isExact,
+                        LeaseRequest::fromLatest,
+                        LeaseRequest::countMax)
+                .containsExactly(ordered, exactTags, fromLatest, count);
+    }
+}
