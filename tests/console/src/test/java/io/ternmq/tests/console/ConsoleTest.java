@@ -45,6 +45,9 @@ class ConsoleTest {
                 || (element.matches('html') && element.scrollWidth > innerWidth))
               .map((element) => element.outerHTML.slice(0, 200))""";
 
+    private static final String SIDE_BY_SIDE =
+            "[...document.querySelectorAll('.split')].some((split) => getComputedStyle(split).gridTemplateColumns.includes(' '))";
+
     @TempDir
     private static Path folder;
 
@@ -448,6 +451,9 @@ class ConsoleTest {
             page.size(390, 900);
             page.settles();
             page.eval(OFF_SCREEN).forEach(fault -> faults.add(place + ": not visible on a phone: " + fault));
+            if (page.eval(SIDE_BY_SIDE).asBoolean()) {
+                faults.add(place + ": two columns on a phone");
+            }
             page.size(1280, 900);
             page.eval(CHECK).forEach(fault -> faults.add(place + ": " + fault));
         }
