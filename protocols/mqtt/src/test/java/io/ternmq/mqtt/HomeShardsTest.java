@@ -271,6 +271,29 @@ class HomeShardsTest {
     }
 
     @Test
+    void aMessageWaitsUntilItsShardHasCopiedTheDeletionOfAnEarlierTopic() throws Exception {
+        String name = nameIn(1, "jobs");
+        MqttFixture home = shards.get(1);
+        var epoch = new SettingKey(SettingKey.MQTT, "epoch");
+        try (var client = connected()) {
+            assertThat(client.publish(name, 1, false).next()).isEqualTo(Packet.of(PUBREC, 1));
+            server.<Boolean>commit(outcome -> StateCommands.deleteTopic("jobs", outcome));
+            client.publish(name, 2, false);
+            await().atMost(PATIENCE)
+                    .until(() -> Long.parseLong(home.broker().catalog().setting(epoch)) > 2);
+            assertThat(home.stored("jobs")).as("only the deleted message").isEqualTo(1);
+
+            String deletedAt =
+                    Long.toString(server.broker().catalog().deletedTopics().positionOf("jobs"));
+            home.<Boolean>commit(outcome -> StateCommands.deleteTopic("jobs", outcome));
+            home.<String>commit(outcome ->
+                    StateCommands.putSetting(new SettingKey("TERN_SHARDS", "topics-deleted"), deletedAt, outcome));
+            assertThat(client.next()).isEqualTo(Packet.of(PUBREC, 2));
+        }
+        assertThat(home.stored("jobs")).as("only the new message").isEqualTo(1);
+    }
+
+    @Test
     void retainedMessagesOfADeletedTopicAreFreedInAllShards() throws Exception {
         try (var from = TestClient.connect(server.uri(), "from")) {
             for (int shard = 0; shard < SHARDS; shard++) {

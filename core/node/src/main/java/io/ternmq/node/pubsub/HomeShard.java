@@ -104,9 +104,18 @@ final class HomeShard {
 
     /** A deletion that this shard has yet to copy from the metadata shard would take the new message with it. */
     private boolean awaitsDeletion(HomeChange change) {
-        return change instanceof HomeChange.AppendMessage append
-                && append.deletedAt() >= 0
-                && !MetadataReplicator.hasDeletedTopicsTo(catalog, append.deletedAt());
+        if (!(change instanceof HomeChange.AppendMessage append)
+                || MetadataReplicator.hasDeletedTopicsTo(catalog, append.deletedAt())) {
+            return false;
+        }
+        // A node that has the new topic but does not remember the deletion will never copy it.
+        Catalog source = shard.node().router().metadata().catalog();
+        String name = append.publication().topic();
+        Topic known = source.topic(name);
+        return known == null
+                || TopicDirectory.id(known) < append.topicId()
+                || !MetadataReplicator.hasDeletedTopicsTo(
+                        catalog, source.deletedTopics().positionOf(name));
     }
 
     /** Creates a topic in this shard, as its first message would. */

@@ -1,7 +1,9 @@
 package io.ternmq.node.pubsub;
 
 import io.ternmq.broker.account.Principal;
+import io.ternmq.broker.admin.MetadataReplicator;
 import io.ternmq.broker.request.Callback;
+import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.Partitioner;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.RejectedException;
@@ -63,7 +65,17 @@ public final class Publisher {
     public boolean mayCreate(String topic, String name) {
         Topic known = context.catalog().topic(topic);
         int home = known == null ? 0 : home(known, name);
-        return known == null || (home > 0 && link(home).shard().catalog().topic(topic) == null);
+        return known == null || (home > 0 && !hasCopied(home, topic));
+    }
+
+    /** Returns whether the shard is known to have the topic, rather than none or a deleted one of that name. */
+    private boolean hasCopied(int shard, String topic) {
+        Catalog copy = link(shard).shard().catalog();
+        return copy.topic(topic) != null && MetadataReplicator.hasDeletedTopicsTo(copy, deletedAt(topic));
+    }
+
+    private long deletedAt(String topic) {
+        return context.catalog().deletedTopics().positionOf(topic);
     }
 
     private int home(Topic topic, String name) {
@@ -117,8 +129,8 @@ public final class Publisher {
                 : new HomeChange.AppendMessage(
                         publication,
                         TopicDirectory.id(topic),
-                        link(home).shard().catalog().topic(topic.name()) == null ? topic.config() : null,
-                        context.catalog().deletedTopics().positionOf(topic.name()));
+                        hasCopied(home, topic.name()) ? null : topic.config(),
+                        deletedAt(topic.name()));
         write(
                 home,
                 clientId,
