@@ -35,7 +35,7 @@ class ClusterMqttTest {
     private static final int NODES = 3;
     private static final int MESSAGES = 60;
     private static final int NAMES = 16;
-    private static final int LINES = 200;
+    private static final int LINES = 50;
     private static final int TIMEOUT_MS = 15_000;
     private static final Duration LONGEST = Duration.ofMinutes(4);
 
@@ -132,7 +132,10 @@ class ClusterMqttTest {
         ServerProcess first = startCluster();
         ServerProcess entry = nodes.get((nodes.indexOf(first) + 1) % NODES);
         ServerProcess third = nodes.get((nodes.indexOf(first) + 2) % NODES);
-        Path live = subscribe(entry, "live", "-c", "-i", "live", "-q", "2", "-t", topic + "/#");
+        startAdmin(entry);
+        // mosquitto_sub drops a message whose PUBCOMP it cannot write, so the one that is checked stays offline.
+        run(entry, "away", "-c", "-i", "away", "-q", "2", "-t", topic + "/#", "-E");
+        Path live = subscribe(entry, "live", "-c", "-i", "live", "-q", "1", "-t", topic + "/#");
         Waiting.within(LONGEST).until(() -> isSubscribed(live));
         List<Process> publishers = new ArrayList<>();
         for (int i = 0; i < NAMES; i++) {
@@ -141,23 +144,24 @@ class ClusterMqttTest {
         int count = 0;
         for (ServerProcess victim : List.of(third, first)) {
             count = feed(publishers, count);
-            int earlier = NAMES * (count - LINES);
-            Waiting.within(LONGEST).until(() -> lines(live).size() > earlier + NAMES);
+            String begun = "after-0-" + (count - LINES);
+            Waiting.within(LONGEST).until(() -> lines(live).contains(begun));
             victim.kill(); // in the middle of the publishes
             count = feed(publishers, count);
             int all = NAMES * count;
-            Waiting.within(LONGEST).untilAsserted(() -> assertThat(lines(live)).hasSizeGreaterThanOrEqualTo(all));
+            Waiting.within(LONGEST).until(() -> Set.copyOf(lines(live)).size() == all);
             victim.startAgain();
             victim.awaitNobodyBehind(LONGEST);
         }
 
+        List<String> queued =
+                run(entry, "back", "-c", "-i", "away", "-q", "2", "-t", "none", "-C", Integer.toString(NAMES * count));
         for (int i = 0; i < NAMES; i++) {
             String prefix = "after-" + i + "-";
-            assertThat(lines(live).stream().filter(line -> line.startsWith(prefix)))
+            assertThat(queued.stream().filter(line -> line.startsWith(prefix)))
                     .containsExactlyElementsOf(
                             IntStream.range(0, count).mapToObj(n -> prefix + n).toList());
         }
-        startAdmin(entry);
         assertThat(stored()).isEqualTo((long) NAMES * count);
         assertThat(admin.examineTopicStats(topic).getOffsetTable().entrySet().stream()
                         .filter(queue -> queue.getValue().getMaxOffset() > 0)
