@@ -22,6 +22,7 @@ import io.ternmq.protocol.codec.RecordCodec;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.ShardListener;
+import io.ternmq.shard.ShardLog;
 import io.ternmq.shard.ShardSettings;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
@@ -30,6 +31,7 @@ import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.command.StateCommands;
+import io.ternmq.shard.dedup.RecentSends;
 import io.ternmq.shard.lease.Leases;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -88,18 +90,22 @@ final class MessagingFixture implements AutoCloseable {
     private static Broker open(int number) {
         CommittedReplies replies = new CommittedReplies();
         try {
-            Shard shard = Shard.open(
-                    ShardSettings.of(
-                            LogSettings.defaults().withSizes(1 << 20, 16_384, 4_096), ShardSettings.Flush.ASYNC),
+            ShardSettings settings = ShardSettings.of(
+                    LogSettings.defaults().withSizes(1 << 20, 16_384, 4_096), ShardSettings.Flush.ASYNC);
+            ShardListener listener = new ShardListener() {
+                @Override
+                public void batchCompleted() {
+                    replies.flush();
+                }
+            };
+            // with the table of recent sends, as in a cluster
+            ShardLog log = ShardLog.open(
+                    settings,
                     new FaultyDisk(number).root(),
                     System::currentTimeMillis,
-                    System::nanoTime,
-                    new ShardListener() {
-                        @Override
-                        public void batchCompleted() {
-                            replies.flush();
-                        }
-                    });
+                    listener,
+                    RecentSends.forHeap(1 << 20));
+            Shard shard = Shard.lead(settings, log, System::currentTimeMillis, System::nanoTime, listener);
             shard.start();
             return new Broker(shard, new Membership(System::nanoTime), replies, System::currentTimeMillis);
         } catch (IOException e) {

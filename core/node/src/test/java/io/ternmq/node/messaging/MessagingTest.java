@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ternmq.broker.member.TopicSubscription;
 import io.ternmq.broker.receive.Settlement;
+import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.PropertyNames;
-import io.ternmq.shard.catalog.Deduplication;
 import io.ternmq.shard.catalog.Partitioner;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
@@ -225,8 +225,7 @@ final class MessagingTest {
     @ValueSource(ints = {1, 2, 1_000})
     void aSendWhoseResponsesAreLostStaysInOneShard(int lost) {
         try (var node = new MessagingFixture(3, true)) {
-            // these shards are not replicated, so the topic's window recognizes the retry
-            node.topic(new TopicConfig("orders", 4, 4, 6, false, Map.of(Deduplication.WINDOW, "1m")));
+            node.topic(ORDERS);
             node.responsesToLose.set(lost);
 
             CompletableFuture<Sent> sent = start(node, send("m", Map.of()));
@@ -237,6 +236,24 @@ final class MessagingTest {
                 assertFails(sent, ErrorCode.OUTCOME_UNKNOWN);
             }
             assertThat(node.stored("orders")).containsExactlyInAnyOrder(1L, 0L, 0L);
+        }
+    }
+
+    @Test
+    void aDirectSendIsRepeatedFromItsRecordAndStoredOnce() {
+        try (var node = new MessagingFixture(3, true)) {
+            node.topic(ORDERS);
+            Sent first =
+                    start(node, sendTo(0, "m", Map.of(PropertyNames.TAGS, "t"))).join();
+            MessageRecord record =
+                    start(node, receive("*")).join().deliveries().get(0).view();
+
+            Sent again = node.<Sent>run((messaging, caller, callback) ->
+                            messaging.directSender(caller, Profile.HTTP).afterUnknown(record, "lost", callback))
+                    .join();
+
+            assertThat(again).isEqualTo(first);
+            assertThat(node.stored("orders")).containsExactly(1L, 0L, 0L);
         }
     }
 
