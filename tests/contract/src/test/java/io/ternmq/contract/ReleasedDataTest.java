@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.ternmq.Credentials;
 import io.ternmq.Message;
 import io.ternmq.TernMQ;
@@ -13,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -67,11 +69,28 @@ class ReleasedDataTest {
                 String response = request[0].equals("tern")
                         ? server.runTern(request[1] + " --json")
                         : server.request(request[0], request[1], "");
-                softly.assertThat(differences("", values(parts[1]), values(response)))
+                softly.assertThat(differences("", corrected(parts[0], values(parts[1])), values(response)))
                         .as(parts[0])
                         .isEmpty();
             }
         }
+    }
+
+    /** Applies the deliberate changes since the release to a recorded response. */
+    private static JsonNode corrected(String request, JsonNode recorded) {
+        if (request.equals("tern topic list")) {
+            // The release listed MQTT's internal topics without --all.
+            ((ArrayNode) recorded.get(0)).removeIf(topic -> topic.get("topic").asText().startsWith("TERN_MQTT_"));
+        } else if (request.startsWith("GET groups")) {
+            // With several shards, the release listed a group's topics by shard instead of by name.
+            for (JsonNode topics : recorded.findValues("topics")) {
+                List<JsonNode> sorted = topics.valueStream()
+                        .sorted(Comparator.comparing(topic -> topic.get("topic").asText()))
+                        .toList();
+                ((ArrayNode) topics).removeAll().addAll(sorted);
+            }
+        }
+        return recorded;
     }
 
     private static void groupsResumeAtTheirOffsets(ReleasedServer server) throws Exception {
