@@ -27,14 +27,14 @@ class FaultTest {
 
     private static List<String> live(long seed) {
         try {
-            return new FaultyLife(seed).run();
+            return new LogSimulation(seed).run();
         } catch (RuntimeException | AssertionError e) {
             throw new AssertionError("replay with -Dternmq.seed=" + seed + ": " + e.getMessage(), e);
         }
     }
 
     @Test
-    void aLifeIsTheSameEachTime() {
-        assertThat(new FaultyLife(42).run()).isEqualTo(new FaultyLife(42).run());
+    void aSimulationIsDeterministic() {
+        assertThat(new LogSimulation(42).run()).isEqualTo(new LogSimulation(42).run());
     }
 }

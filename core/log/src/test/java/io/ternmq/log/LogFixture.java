@@ -10,7 +10,7 @@ import java.util.List;
 import org.agrona.concurrent.CachedEpochClock;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** A log on a {@link FaultyDisk} that does its background work when told, with a clock that the test turns. */
+/** A log on a {@link FaultyDisk}, with a manual clock and background work that runs only on request. */
 final class LogFixture {
     private static final long LOG_ID = 4711;
     private static final long BEGIN_MS = 1_700_000_000_000L;
@@ -98,7 +98,7 @@ final class LogFixture {
         return this;
     }
 
-    /** Appends, forces and publishes one message. */
+    /** Appends, fsyncs and publishes one message. */
     long send(int queueNo, long number) {
         return send(queueNo, number, Long.BYTES);
     }
@@ -117,7 +117,7 @@ final class LogFixture {
         return log.appendMessage(records.buffer(), 0, records.length(), queueNo, (int) number, new long[] {number}, 1);
     }
 
-    /** Moves messages of a queue to the log's head; what is left of them before may then be trimmed. */
+    /** Copies messages of a queue to the end of the log, so that retention may delete the originals. */
     void move(int queueNo, long... offsets) {
         log.beginBatch(clock.time());
         for (long offset : offsets) {
@@ -190,7 +190,7 @@ final class LogFixture {
         return log.checkpointNow(clock.time());
     }
 
-    /** @return the numbers of all messages of the queue, in order; damaged ones are left out */
+    /** Returns the numbers of the queue's messages in order, without the corrupt ones. */
     List<Long> messages(int queueNo) {
         List<Long> numbers = new ArrayList<>();
         long offset = log.queues().minOffset(queueNo);

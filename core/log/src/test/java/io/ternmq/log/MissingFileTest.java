@@ -67,7 +67,7 @@ class MissingFileTest {
         loseAFile(2);
         List<String> seen = new ArrayList<>();
         try (LogDump dump = LogDump.open(fixture.disk.root())) {
-            dump.visit(0, new SeenInDump(seen));
+            dump.visit(0, new RecordingDumpVisitor(seen));
         }
         assertThat(seen).containsOnlyOnce("damaged").contains("message 0", "message " + (COUNT - 1));
     }

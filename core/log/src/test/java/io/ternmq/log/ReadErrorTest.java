@@ -218,7 +218,7 @@ class ReadErrorTest {
         failReads(positions.get(2) - 2, 1);
         List<String> seen = new ArrayList<>();
         try (LogDump dump = LogDump.open(fixture.disk.root())) {
-            dump.visit(0, new SeenInDump(seen));
+            dump.visit(0, new RecordingDumpVisitor(seen));
         }
         assertThat(seen).containsExactly("entry 0", "message 0", "damaged", "entry 3", "message 3");
     }

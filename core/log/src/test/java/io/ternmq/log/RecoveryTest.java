@@ -127,7 +127,7 @@ class RecoveryTest {
     void makesTheIndexAnewInItsOldRoomWhenTheDiskIsFull() {
         sendMany(3);
         fixture.kill();
-        fixture.disk.keepDeletedRoom();
+        fixture.disk.keepDeletedSpace();
         fixture.disk.capacity(fixture.disk.usedBytes());
         fixture.open();
         assertThat(fixture.messages(0)).containsExactly(0L, 1L, 2L);
@@ -190,7 +190,7 @@ class RecoveryTest {
         fixture.disk.flipBit(FIRST, positions.get(1) - EntryLayout.HEADER_BYTES + EntryLayout.TIME, 0);
         List<String> seen = new ArrayList<>();
         try (LogDump dump = LogDump.open(fixture.disk.root())) {
-            dump.visit(0, new SeenInDump(seen));
+            dump.visit(0, new RecordingDumpVisitor(seen));
         }
         assertThat(seen)
                 .containsExactly("entry 0", "message 0", "damaged", "entry 2", "message 2", "entry 3", "control 7");

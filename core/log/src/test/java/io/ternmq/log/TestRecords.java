@@ -19,7 +19,7 @@ final class TestRecords {
     private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[128 * 1024]);
     private int length;
 
-    /** Makes a record with holes in {@link #buffer}. */
+    /** Encodes a record with placeholders into {@link #buffer}. */
     TestRecords make(long number, int bodyBytes) {
         UnsafeBuffer body = new UnsafeBuffer(new byte[Math.max(Long.BYTES, bodyBytes)]);
         for (int i = Long.BYTES; i < body.capacity(); i++) {

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.agrona.DirectBuffer;
 
-/** State made of the numbers that control records hold, in two slices: the even and the odd ones. */
+/** A state that collects the numbers in control records, in two slices: even and odd. */
 final class TestState implements LogState {
     static final int KIND = 7;
     static final int TRIM_KIND = 8;

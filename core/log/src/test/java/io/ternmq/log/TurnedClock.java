@@ -5,13 +5,13 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
 
-/** A clock that the test turns: by time that passes, or by setting it as operators and time servers do. Thread-safe. */
+/** A manual clock. Time can elapse, or the wall clock can jump as it does when NTP corrects it. Thread-safe. */
 public final class TurnedClock implements EpochClock, NanoClock {
     private final AtomicReference<Reading> reading;
 
     private record Reading(long timeMs, long passedMs) {}
 
-    /** @param timeMs what it shows, in milliseconds since 1970 */
+    /** @param timeMs the initial time, in epoch milliseconds */
     public TurnedClock(long timeMs) {
         this.reading = new AtomicReference<>(new Reading(timeMs, 0));
     }
@@ -26,17 +26,17 @@ public final class TurnedClock implements EpochClock, NanoClock {
         return TimeUnit.MILLISECONDS.toNanos(reading.get().passedMs);
     }
 
-    /** So much time passes. */
+    /** Lets time elapse. */
     public void advance(long millis) {
         reading.updateAndGet(now -> new Reading(now.timeMs + millis, now.passedMs + millis));
     }
 
-    /** Time passes until the clock shows that. */
+    /** Lets time elapse until the wall clock shows {@code timeMs}. */
     public void update(long timeMs) {
         reading.updateAndGet(now -> new Reading(timeMs, now.passedMs + timeMs - now.timeMs));
     }
 
-    /** It is set forward, or back where that is negative, though no time passes. */
+    /** Moves the wall clock forward, or back if negative, without any time elapsing. */
     public void step(long millis) {
         reading.updateAndGet(now -> new Reading(now.timeMs + millis, now.passedMs));
     }

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** A group that takes messages by lease from a shard that the test turns. */
+/** A consumer group that receives by lease from a manually driven shard. */
 final class Consuming {
     static final long INVISIBLE_MS = 30_000;
 
@@ -45,17 +45,17 @@ final class Consuming {
         return new Consuming(fixture, config.name(), topic);
     }
 
-    /** What a group holds of one message. */
+    /** A leased message. */
     record Held(String topic, int queueId, long offset, int attempts, long popTimeMs, String body) {}
 
-    /** Takes at most so many, and does not wait. */
+    /** Receives up to {@code countMax} messages without waiting. */
     List<Held> take(int countMax) {
         Take take = ask(countMax, INVISIBLE_MS, 0);
         fixture.work();
         return take.held();
     }
 
-    /** Takes, or waits so long. */
+    /** Starts a long poll. */
     Take ask(int countMax, long invisibleMs, long waitMs) {
         Take take = new Take(request(waitMs), new AcquireLeases.Options(countMax, 1 << 20, invisibleMs));
         assertThat(fixture.shard().submit(take)).isTrue();
@@ -63,7 +63,7 @@ final class Consuming {
         return take;
     }
 
-    /** Takes at most so many under these terms. */
+    /** Receives with these options. */
     List<Held> take(AcquireLeases.Options options) {
         Take take = new Take(request(0), options);
         assertThat(fixture.shard().submit(take)).isTrue();
@@ -71,7 +71,7 @@ final class Consuming {
         return take.held();
     }
 
-    /** Waits so long for something to take, and takes nothing. */
+    /** Waits until a message is available, without leasing it. */
     Notice notice(long waitMs) {
         Notice notice = new Notice(request(waitMs));
         assertThat(fixture.shard().submit(notice)).isTrue();
@@ -92,7 +92,7 @@ final class Consuming {
                 member);
     }
 
-    /** Another consumer of the group, in a lane. */
+    /** Returns another consumer of the group, in a lane. */
     Consuming inLane(String lane, String name) {
         Consuming consuming = new Consuming(fixture, group, topic);
         consuming.ordered = ordered;
@@ -100,12 +100,12 @@ final class Consuming {
         return consuming;
     }
 
-    /** Says that it will ask for nothing more. */
+    /** Leaves the group. */
     void leave() {
         fixture.<Boolean>ask(outcome -> fixture.shard().leases().leave(group, member.name(), outcome));
     }
 
-    /** Says that it will ask for nothing more of its topic in its lane. */
+    /** Leaves the lane of this topic. */
     void leaveLane() {
         fixture.<Boolean>ask(outcome -> fixture.shard().leases().leaveLane(group, topic, member, outcome));
     }
@@ -126,7 +126,7 @@ final class Consuming {
         fixture.<ChangedLease>ask(outcome -> fixture.shard().leases().nack(handle(held), delayMs, retryMax, outcome));
     }
 
-    /** Acknowledges without turning the shard. */
+    /** Builds an acknowledgement without running the shard. */
     Command acknowledgement(Held held, ShardFixture.Answer<LeaseStatus> answer) {
         return fixture.shard().leases().acknowledge(handle(held), answer);
     }
@@ -162,7 +162,7 @@ final class Consuming {
         return new LeaseHandle(queue, new long[] {held.offset}, held.popTimeMs);
     }
 
-    /** One request to be told. */
+    /** A request for a notification. */
     final class Notice extends AwaitLeasable {
         boolean answered;
 
@@ -186,7 +186,7 @@ final class Consuming {
         }
     }
 
-    /** One request to take. */
+    /** A request for leases. */
     final class Take extends AcquireLeases {
         boolean answered;
         boolean abandoned;

@@ -111,7 +111,7 @@ class DeduplicationTest {
             if (random.nextBoolean()) {
                 shard.maintain();
             }
-            shard.endLife(random, disk);
+            shard.restartRandomly(random, disk);
             for (int earlier = 0; earlier <= life; earlier++) {
                 send(0, "m" + earlier);
             }

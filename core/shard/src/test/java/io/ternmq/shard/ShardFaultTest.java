@@ -11,7 +11,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Shards on failing disks. {@code -Dternmq.seeds=2000} says how many seeded lives there are, {@code -Dternmq.seed=17}
+ * Shards on failing disks. {@code -Dternmq.seeds=2000} says how many seeded simulations run, {@code -Dternmq.seed=17}
  * replays one.
  */
 class ShardFaultTest {
@@ -65,10 +65,10 @@ class ShardFaultTest {
     @Test
     void whateverTheDiskDoesNothingAcknowledgedIsLostAndNothingComesTwice() {
         AtomicLong damaged = new AtomicLong();
-        seeds().forEach(seed -> live(seed, () -> {
-            ShardLife life = new ShardLife(seed);
-            life.run();
-            damaged.addAndGet(life.damagedCount());
+        seeds().forEach(seed -> simulate(seed, () -> {
+            ShardSimulation simulation = new ShardSimulation(seed);
+            simulation.run();
+            damaged.addAndGet(simulation.damagedCount());
         }));
         assertThat(damaged.get()).as("messages that a flipped bit took").isPositive();
     }
@@ -76,44 +76,44 @@ class ShardFaultTest {
     @Test
     void whateverTheDiskDoesAndRetentionTakesTheDecidedStaysDecidedAndTheUndecidedUndecided() {
         AtomicLong trimmed = new AtomicLong();
-        seeds().forEach(seed -> live(seed, () -> {
-            TransactionLife life = new TransactionLife(seed);
-            life.run();
-            trimmed.addAndGet(life.firstPositionKept());
+        seeds().forEach(seed -> simulate(seed, () -> {
+            TransactionSimulation simulation = new TransactionSimulation(seed);
+            simulation.run();
+            trimmed.addAndGet(simulation.firstPositionKept());
         }));
         assertThat(trimmed.get()).as("retention took something").isPositive();
     }
 
     @Test
     void whateverTheDiskDoesEveryTimerComesOnceUnlessItWasRecalled() {
-        seeds().forEach(seed -> live(seed, () -> new TimerLife(seed).run()));
+        seeds().forEach(seed -> simulate(seed, () -> new TimerSimulation(seed).run()));
     }
 
     @Test
     void whateverTheDiskDoesALeaseHasOneHolderAndNothingLeasedIsLost() {
-        seeds().forEach(seed -> live(seed, () -> new LeaseLife(seed).run()));
+        seeds().forEach(seed -> simulate(seed, () -> new LeaseSimulation(seed).run()));
     }
 
     @Test
     void whateverTheDiskDoesAndWhoeverComesAndGoesALanesMessagesAreItsConsumers() {
-        AtomicLong handedToLanes = new AtomicLong();
-        seeds().forEach(seed -> live(seed, () -> {
-            LaneLife life = new LaneLife(seed);
-            life.run();
-            handedToLanes.addAndGet(life.handedToLanes());
+        AtomicLong deliveredToLanes = new AtomicLong();
+        seeds().forEach(seed -> simulate(seed, () -> {
+            LaneSimulation simulation = new LaneSimulation(seed);
+            simulation.run();
+            deliveredToLanes.addAndGet(simulation.deliveredToLanes());
         }));
-        assertThat(handedToLanes.get()).as("messages handed to lanes").isPositive();
+        assertThat(deliveredToLanes.get()).as("messages handed to lanes").isPositive();
     }
 
     @Test
     void whateverTheDiskDoesTheNewestMessageOfEachKeyIsThereAtItsOffset() {
         AtomicLong moved = new AtomicLong();
         AtomicLong gone = new AtomicLong();
-        seeds().forEach(seed -> live(seed, () -> {
-            CompactionLife life = new CompactionLife(seed);
-            life.run();
-            moved.addAndGet(life.movedCount());
-            gone.addAndGet(life.goneCount());
+        seeds().forEach(seed -> simulate(seed, () -> {
+            CompactionSimulation simulation = new CompactionSimulation(seed);
+            simulation.run();
+            moved.addAndGet(simulation.movedCount());
+            gone.addAndGet(simulation.goneCount());
         }));
         assertThat(moved.get()).as("messages that were moved").isPositive();
         assertThat(gone.get()).as("messages that were compacted away").isPositive();
@@ -124,9 +124,9 @@ class ShardFaultTest {
         return only == null ? LongStream.range(0, Long.getLong("ternmq.seeds", 40)) : LongStream.of(only);
     }
 
-    private static void live(long seed, Runnable life) {
+    private static void simulate(long seed, Runnable simulation) {
         try {
-            life.run();
+            simulation.run();
         } catch (RuntimeException | AssertionError e) {
             throw new AssertionError("replay with -Dternmq.seed=" + seed + ": " + e.getMessage(), e);
         }

@@ -58,13 +58,13 @@ import java.util.function.Predicate;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** A shard whose clock and rounds the test turns; it runs on the test's own thread. */
+/** A shard with a manual clock, which runs on the test's thread one round at a time. */
 final class ShardFixture implements AutoCloseable {
     static final HostAddress HOST = HostAddress.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 10911));
 
     final TurnedClock clock = new TurnedClock(1_700_000_000_000L);
     final List<String> events = new ArrayList<>();
-    /** Whoever hears that a delayed message of that topic is dropped fails. */
+    /** The listener throws when a delayed message of this topic is dropped. */
     String failingTopic = "";
 
     private final Folder directory;
@@ -78,12 +78,12 @@ final class ShardFixture implements AutoCloseable {
     private @Nullable RecentSends recentSends;
     private Shard shard;
 
-    /** @param directory gives the same folder anew for each start */
+    /** @param directory reopens the same directory for each start */
     ShardFixture(Folder directory) {
         this(directory, LogSettings.defaults());
     }
 
-    /** @param logSettings the log's sizes and bounds; it gets no thread of its own */
+    /** @param logSettings the log's sizes and limits; the log gets no background thread */
     ShardFixture(Folder directory, LogSettings logSettings) {
         this.directory = directory;
         this.settings = logSettings.withoutBackgroundThread(77);
@@ -106,14 +106,14 @@ final class ShardFixture implements AutoCloseable {
         return this;
     }
 
-    /** Restarts it with room for so many open messages. */
+    /** Restarts the shard with this limit on in-flight messages. */
     ShardFixture withOpenMessagesMax(int countMax) {
         openMessagesMax = countMax;
         restart();
         return this;
     }
 
-    /** From now on it tells repeated sends, as nodes of a cluster do; each restart is like a change of the leader. */
+    /** Enables send deduplication as on a cluster node. Each restart then acts like a leader change. */
     ShardFixture inCluster() {
         recentSends = RecentSends.forHeap(1 << 20);
         restart();
@@ -139,7 +139,7 @@ final class ShardFixture implements AutoCloseable {
         shard = open();
     }
 
-    /** Opens it anew after the disk has taken its process away. */
+    /** Reopens the shard after a simulated crash or kill. */
     void reopenAfterCrash() {
         try {
             shard.close();
@@ -149,22 +149,22 @@ final class ShardFixture implements AutoCloseable {
         shard = open();
     }
 
-    /** Stops it cleanly. */
+    /** Stops the shard cleanly. */
     void stop() {
         shard.close();
     }
 
-    /** Stops it cleanly, unless the disk is about to fail. */
+    /** Stops the shard cleanly, unless a disk fault is pending. */
     void stop(FaultyDisk disk) {
-        if (disk.failureIsDue()) {
+        if (disk.hasPendingFailure()) {
             disk.kill();
         } else {
             stop();
         }
     }
 
-    /** A power cut, a kill or a clean stop, and another start. */
-    void endLife(Random random, FaultyDisk disk) {
+    /** Restarts the shard after a power loss, a kill or a clean stop. */
+    void restartRandomly(Random random, FaultyDisk disk) {
         switch (random.nextInt(3)) {
             case 0 -> disk.crash();
             case 1 -> disk.kill();
@@ -174,7 +174,7 @@ final class ShardFixture implements AutoCloseable {
         work();
     }
 
-    /** Stops it, cleanly if the disk lets it. */
+    /** Stops the shard, cleanly if the disk allows it. */
     void stopQuietly() {
         try {
             shard.close();
@@ -183,20 +183,20 @@ final class ShardFixture implements AutoCloseable {
         }
     }
 
-    /** Whether the shard has nothing that it could not write or force, after {@link #maintain}. */
+    /** Returns whether everything is written and fsynced, after {@link #maintain}. */
     boolean isForced() {
         Answer<Long> answer = tell(outcome -> StateCommands.locateHalfMessage(0, outcome));
         return answer.errorCode == null;
     }
 
-    /** Lets the log do its background work, all there is. */
+    /** Runs all of the log's background work. */
     void maintain() {
         for (int rounds = 0; shard.maintain(); rounds++) {
             assertThat(rounds).as("rounds of background work").isLessThan(10_000);
         }
     }
 
-    /** Rounds until there is nothing to do. */
+    /** Runs rounds until the shard is idle. */
     void work() {
         for (int rounds = 0; shard.doWork() > 0; rounds++) {
             assertThat(rounds).as("rounds until the shard rests").isLessThan(10_000);
@@ -212,7 +212,7 @@ final class ShardFixture implements AutoCloseable {
         return ask(outcome -> StateCommands.putTopic(TopicConfig.of(name, queues), outcome));
     }
 
-    /** Makes a topic, or changes it to be one, of which retention keeps what the policy says. */
+    /** Creates or updates a topic with a cleanup policy. */
     Topic topic(String name, int queues, String cleanupPolicy) {
         Map<String, String> attributes = Map.of("cleanup.policy", cleanupPolicy);
         int permission = TopicConfig.of(name, queues).permission();
@@ -220,7 +220,7 @@ final class ShardFixture implements AutoCloseable {
                 StateCommands.putTopic(new TopicConfig(name, queues, queues, permission, false, attributes), outcome));
     }
 
-    /** @return the command's answer; fails when it was refused */
+    /** Returns the command's result, and fails if it is rejected. */
     <T> T ask(Function<Outcome<T>, Command> command) {
         Answer<T> answer = tell(command);
         assertThat(answer.errorCode).as(answer.detail).isNull();
@@ -241,7 +241,7 @@ final class ShardFixture implements AutoCloseable {
         return sent;
     }
 
-    /** Sends a half message of the group 'producers'. */
+    /** Sends a half message of the producer group 'producers'. */
     Sent prepare(String topic, int queueId, String body, Map<String, String> properties) {
         Map<String, String> noted = new LinkedHashMap<>(properties);
         noted.put(PropertyNames.TRANSACTION_PREPARED, "true");
@@ -262,14 +262,14 @@ final class ShardFixture implements AutoCloseable {
         return endAs(null, half, verdict);
     }
 
-    /** By somebody who may decide about some topics only. */
+    /** Ends a transaction as a caller with rights on some topics only. */
     Answer<TransactionEnd> endAs(@Nullable Predicate<String> mayDecide, Sent half, Verdict verdict) {
         EncodedMessage message = half.message(0);
         TransactionEnd end = new TransactionEnd(message.position(), message.queueOffset(), "producers", verdict);
         return tell(outcome -> shard.transactions().end(end, mayDecide, outcome));
     }
 
-    /** Sends a message that is its own unique key, to come at a time. */
+    /** Sends a timed message whose unique key is its body. */
     Sent sendTimed(String topic, int queueId, String body, long dueMs) {
         return sendTimed(topic, queueId, body, dueMs, Map.of());
     }
@@ -287,7 +287,7 @@ final class ShardFixture implements AutoCloseable {
         return sent;
     }
 
-    /** @return how many timers are cancelled by it */
+    /** Returns how many timers were cancelled. */
     int recall(String topic, String body, long dueMs) {
         return this.<Integer>ask(outcome -> recallCommand(topic, body, dueMs, outcome));
     }
@@ -296,16 +296,16 @@ final class ShardFixture implements AutoCloseable {
         return new RecallTimer(shard.reader(), shard.queues(), new TimerKey(topic, body, dueMs), outcome);
     }
 
-    /** @return the bodies of the timers that come next, in their order */
+    /** Returns the bodies of the next timers, in order. */
     List<String> nextTimers(String topic, int countMax) {
         NextTimers.Found found = this.<NextTimers.Found>ask(outcome ->
                 new NextTimers(shard.reader(), shard.queues(), new NextTimers.Wanted(topic, "", countMax), outcome));
         return found.timers().stream()
-                .map(timer -> timer.key().uniqueKey()) // it is the body here
+                .map(timer -> timer.key().uniqueKey()) // the unique key is the body
                 .toList();
     }
 
-    /** @return how many timers wait, by topic */
+    /** Returns the number of pending timers by topic. */
     Map<String, Long> pendingTimers() {
         return ask(StateCommands::countTimers);
     }
@@ -316,12 +316,12 @@ final class ShardFixture implements AutoCloseable {
         return sent;
     }
 
-    /** @return a message without properties, born at the beginning of time */
+    /** Returns a message without properties and with a born time of 0. */
     static EncodedMessage encode(String topic, int queueId, String body) {
         return encode(new MessageRecordEncoder(), topic, queueId, body, Map.of());
     }
 
-    /** @return a message that so many keys would find */
+    /** Returns a message with this many keys. */
     static EncodedMessage withKeys(String topic, int keyCount) {
         EncodedMessage plain = encode(topic, 0, "keys");
         return new EncodedMessage(plain.buffer(), plain.index(), plain.length(), 0, new long[keyCount]);
@@ -355,7 +355,7 @@ final class ShardFixture implements AutoCloseable {
         return readFrom(topic, queueId, 0, part);
     }
 
-    /** @return the body of the message at that offset */
+    /** Returns the body of the message at the offset. */
     String readOne(String topic, int queueId, long offset) {
         String[] body = {""};
         MessageRecord record = new MessageRecord();
@@ -377,7 +377,7 @@ final class ShardFixture implements AutoCloseable {
         return body[0];
     }
 
-    /** @return the bodies of all messages from an offset on, or from the first there is */
+    /** Returns the bodies of all retained messages from an offset on. */
     List<String> readFrom(String topic, int queueId, long fromOffset) {
         return readFrom(topic, queueId, fromOffset, record -> new String(record.body(), StandardCharsets.UTF_8));
     }
@@ -428,7 +428,7 @@ final class ShardFixture implements AutoCloseable {
         scratch.close();
     }
 
-    /** Opens the shard's folder. */
+    /** Opens the shard's directory. */
     @FunctionalInterface
     interface Folder {
         LogDirectory open() throws IOException;

@@ -15,23 +15,23 @@ import java.util.List;
 import java.util.Objects;
 import java.util.zip.CRC32C;
 
-/** For tests of the modules above: a shard without its thread, worked on round by round. */
+/** Drives a shard without its thread, one round at a time. For the tests of other modules. */
 public final class SteppedShard {
     private SteppedShard() {}
 
-    /** What became of a send. */
+    /** The outcome of a send. */
     public enum Fate {
-        /** Nobody has said yet. */
+        /** No response yet. */
         OPEN,
         /** Acknowledged. */
         STORED,
-        /** Nothing was changed. */
+        /** Rejected; nothing was stored. */
         REFUSED,
-        /** It may be there or not. */
+        /** It may or may not be stored. */
         UNKNOWN
     }
 
-    /** A send under way. */
+    /** A send in flight. */
     public static final class Send extends AppendCommand {
         private Fate fate = Fate.OPEN;
 
@@ -39,7 +39,6 @@ public final class SteppedShard {
             super(queueNo, ShardFixture.encode(topic, queueId, body));
         }
 
-        /** @return what is known of it */
         public Fate fate() {
             return fate;
         }
@@ -60,7 +59,7 @@ public final class SteppedShard {
         }
     }
 
-    /** One round. @return how much was done */
+    /** Runs one round, and returns the amount of work done. */
     public static int work(Shard shard) {
         return shard.doWork();
     }
@@ -75,7 +74,7 @@ public final class SteppedShard {
         return send;
     }
 
-    /** @return the bodies of all messages of the queue */
+    /** Returns the bodies of all messages in the queue. */
     public static List<String> bodies(Shard shard, String topic, int queueId) {
         int queueNo =
                 Objects.requireNonNull(shard.catalog().topic(topic), topic).queueNo(queueId);
@@ -101,7 +100,7 @@ public final class SteppedShard {
         return bodies;
     }
 
-    /** @return the same for two logs whose control records have made the same state */
+    /** Returns a digest that is equal for logs whose control records produce the same state. */
     public static int digest(ShardLog log) {
         var crc = new CRC32C();
         var out = new RecordOutput();

@@ -48,7 +48,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the API promises of consuming by its less common settings, whatever is under it. Each test uses topics and groups of its own. */
+/**
+ * The API's guarantees for the less common consumer settings, on every engine. Each test has its own topics and groups.
+ */
 abstract class ConsumeContract {
 
     private static final Duration LEASE = Duration.ofSeconds(30);
@@ -64,7 +66,7 @@ abstract class ConsumeContract {
     String topic = "";
     String group = "";
 
-    /** Begins to open the queue that is tested. */
+    /** Returns a builder for the instance under test. */
     abstract TernMQBuilder queue();
 
     @BeforeEach
@@ -76,7 +78,7 @@ abstract class ConsumeContract {
 
     @AfterEach
     void close() {
-        if (mq != null) { // not where the database is missing
+        if (mq != null) { // null if the database is not installed
             mq.close();
         }
         threads.shutdownNow();
@@ -115,7 +117,7 @@ abstract class ConsumeContract {
         List<String> failed = new CopyOnWriteArrayList<>();
         consumer.apply(message -> {
                     if (message.text().equals("m3")) {
-                        Thread.currentThread().interrupt(); // as who watches for handlers that hang
+                        Thread.currentThread().interrupt(); // as a watchdog for hung handlers would
                     }
                     try {
                         works(Duration.ofMillis(1));
@@ -533,7 +535,7 @@ abstract class ConsumeContract {
                 .untilAsserted(() -> assertThat(received).hasSize(2));
     }
 
-    /** What a handler does that takes so long. */
+    /** Simulates a slow handler. */
     private static void works(Duration time) throws InterruptedException {
         assertThat(new CountDownLatch(1).await(time.toMillis(), TimeUnit.MILLISECONDS))
                 .isFalse();

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** What is promised of topics that declare what they are for. */
+/** The API's guarantees for topics with attributes. */
 abstract class DeclaredTopicContract extends TopicContract {
 
     private static final Duration SOON = Duration.ofSeconds(30);

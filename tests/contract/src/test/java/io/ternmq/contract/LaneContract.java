@@ -18,14 +18,14 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** What is promised of lanes, whatever is under the API: two versions of a consumer side by side in one group. */
+/** The API's guarantees for lanes, on every engine: two versions of a consumer run in one group. */
 abstract class LaneContract extends TopicContract {
 
     LaneContract() {
         super(4);
     }
 
-    /** What one version of a consumer was given. */
+    /** The messages that one version of a consumer received. */
     private static final class Version {
         final List<String> received = new CopyOnWriteArrayList<>();
 

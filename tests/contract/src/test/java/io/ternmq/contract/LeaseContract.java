@@ -24,7 +24,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 
-/** What the API promises of leases and of the attempts that they count, whatever is under it. Each test uses a topic and a group of its own. */
+/** The API's guarantees for leases and attempt counts, on every engine. Each test has its own topic and group. */
 abstract class LeaseContract extends TopicContract {
 
     private static final Duration SOON = Duration.ofMillis(20);
@@ -151,7 +151,7 @@ abstract class LeaseContract extends TopicContract {
         }
     }
 
-    /** What one consumer does not want counts as consumed: so either all want the same, or each gets its own. */
+    /** A filtered-out message counts as consumed, so members must share one filter or each get their own messages. */
     @Test
     void consumersWithDifferentFiltersTakeNothingFromOneAnother() {
         List<String> received = new CopyOnWriteArrayList<>();

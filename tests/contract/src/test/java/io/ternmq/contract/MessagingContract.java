@@ -48,7 +48,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the API promises, whatever is under it. Each test uses topics and groups of its own. */
+/** The API's basic guarantees, on every engine. Each test has its own topics and groups. */
 abstract class MessagingContract {
 
     private static final Duration LEASE = Duration.ofSeconds(30);
@@ -60,7 +60,7 @@ abstract class MessagingContract {
     private String topic = "";
     private String group = "";
 
-    /** Begins to open the queue that is tested; each call in one test means the same one. */
+    /** Returns a builder for the instance under test; all calls in one test refer to the same data. */
     abstract TernMQBuilder queue();
 
     @BeforeEach
@@ -73,7 +73,7 @@ abstract class MessagingContract {
 
     @AfterEach
     void close() {
-        if (mq != null) { // not where the database is missing
+        if (mq != null) { // null if the database is not installed
             mq.close();
         }
     }
@@ -248,7 +248,7 @@ abstract class MessagingContract {
         assertThat(attemptsOf(Retry.every(Duration.ofMillis(5)))).isEqualTo(17);
     }
 
-    /** How often a message was tried by the time that it is a dead letter. */
+    /** Returns the number of attempts before a message becomes a dead letter. */
     private int attemptsOf(Retry retry) {
         AtomicInteger attempts = new AtomicInteger();
         mq.consumer(group)

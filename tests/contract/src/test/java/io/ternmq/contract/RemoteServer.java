@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** A server in the test's process, with a folder of its own and on ports that are free; for all tests of a class. */
+/** An in-process server with its own directory and free ports, shared by the tests of a class. */
 final class RemoteServer implements BeforeAllCallback, AfterAllCallback {
 
     private final Map<Setting<?>, String> settings;
@@ -28,7 +28,7 @@ final class RemoteServer implements BeforeAllCallback, AfterAllCallback {
         this(Map.of());
     }
 
-    /** @param settings what is set besides folder and ports */
+    /** @param settings settings other than the directory and ports */
     RemoteServer(Map<Setting<?>, String> settings) {
         this.settings = settings;
     }
@@ -58,7 +58,7 @@ final class RemoteServer implements BeforeAllCallback, AfterAllCallback {
         }
     }
 
-    /** What {@code TernMQ.open} is given. */
+    /** Returns the address for {@code TernMQ.open}. */
     String address() {
         return "tern://127.0.0.1:" + Objects.requireNonNull(server, "server").nameServerPort();
     }

@@ -52,7 +52,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What the API promises of sends of every kind, whatever is under it. Each test uses topics and groups of its own. */
+/** The API's guarantees for every kind of send, on every engine. Each test has its own topics and groups. */
 abstract class SendContract {
 
     private static final Duration LONG = Duration.ofSeconds(10);
@@ -60,13 +60,13 @@ abstract class SendContract {
     @TempDir
     Path folder;
 
-    private final Noting noting = new Noting();
-    private final Noting inner = new Noting();
+    private final RecordingInterceptor noting = new RecordingInterceptor();
+    private final RecordingInterceptor inner = new RecordingInterceptor();
     private TernMQ mq;
     private String topic = "";
     private String group = "";
 
-    /** Begins to open the queue that is tested. */
+    /** Returns a builder for the instance under test. */
     abstract TernMQBuilder queue();
 
     @BeforeEach
@@ -82,7 +82,7 @@ abstract class SendContract {
 
     @AfterEach
     void close() {
-        if (mq != null) { // not where the database is missing
+        if (mq != null) { // null if the database is not installed
             mq.close();
         }
     }
@@ -147,8 +147,8 @@ abstract class SendContract {
         }
     }
 
-    /** Notes what it sees, and throws when it is told to. */
-    private static final class Noting implements SendInterceptor {
+    /** Records its calls, and throws on request. */
+    private static final class RecordingInterceptor implements SendInterceptor {
         final List<Message> before = new CopyOnWriteArrayList<>();
         final List<Told> after = new CopyOnWriteArrayList<>();
         volatile boolean throwing;
@@ -181,7 +181,7 @@ abstract class SendContract {
 
         assertThat(noting.before).hasSize(1);
         await().untilAsserted(() -> assertThat(noting.after).hasSize(1));
-        Noting.Told told = noting.after.get(0);
+        RecordingInterceptor.Told told = noting.after.get(0);
         assertThat(told.message().topic()).isEqualTo(topic);
         assertThat(told.failure()).isNull();
         assertThat(told.receipt() != null).isEqualTo(kind.givesAReceipt());
@@ -205,7 +205,7 @@ abstract class SendContract {
     void whoSawAMessageIsToldThatItsBodyCannotBeSent(Kind kind) {
         assertThat(thrownBy(() -> kind.send(mq, Message.to(topic).body(new Object()))))
                 .isInstanceOf(BodyConversionException.class);
-        for (Noting each : List.of(noting, inner)) {
+        for (RecordingInterceptor each : List.of(noting, inner)) {
             assertThat(each.before).hasSize(1);
             assertThat(each.after).hasSize(1);
             assertThat(each.after.get(0).failure()).isInstanceOf(BodyConversionException.class);
@@ -223,7 +223,7 @@ abstract class SendContract {
                 .allSatisfy(told -> assertThat(told.failure()).isInstanceOf(BodyConversionException.class));
     }
 
-    /** A topic that must be made first, and a server that nobody is connected to yet, are no excuse. */
+    /** Also if the topic must be created first, or no connection exists yet. */
     @Test
     void closingWaitsForWhatWasSent() {
         List<CompletableFuture<SendReceipt>> sent = IntStream.range(0, 100)
@@ -233,7 +233,7 @@ abstract class SendContract {
         assertThat(sent).allSatisfy(each -> assertThat(each).isCompleted());
     }
 
-    /** For queues that outlive their closing. */
+    /** For engines whose data survives closing. */
     final void requireOneWaysKept() {
         IntStream.range(0, 100).forEach(i -> mq.sendOneWay(Message.to(topic).body("x")));
         mq.close();

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Gives each test a queue, with a topic and a group of its own. */
+/** Gives each test an open instance, and its own topic and group. */
 abstract class TopicContract {
 
     @TempDir
@@ -23,7 +23,7 @@ abstract class TopicContract {
         this.partitions = partitions;
     }
 
-    /** Begins to open the queue that is tested. */
+    /** Returns a builder for the instance under test. */
     abstract TernMQBuilder queue();
 
     @BeforeEach
@@ -36,7 +36,7 @@ abstract class TopicContract {
 
     @AfterEach
     void close() {
-        if (mq != null) { // not where the database is missing
+        if (mq != null) { // null if the database is not installed
             mq.close();
         }
     }

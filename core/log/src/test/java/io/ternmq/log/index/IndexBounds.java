@@ -1,6 +1,6 @@
 package io.ternmq.log.index;
 
-/** Bounds that the test moves; at first everything is retained and committed. */
+/** Log bounds that a test sets. Initially everything is retained and committed. */
 final class IndexBounds implements LogBounds {
     volatile long startPosition;
     volatile long committedPosition = Long.MAX_VALUE;

@@ -13,7 +13,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A folder on the disk for index files, and bounds that the test moves. */
+/** A directory on disk for index files, and log bounds that a test sets. */
 final class IndexFixture implements AutoCloseable {
     final Path path;
     final LogDirectory directory;
@@ -28,7 +28,7 @@ final class IndexFixture implements AutoCloseable {
         }
     }
 
-    /** A whole checkpoint, kept at once. */
+    /** Writes a complete checkpoint and commits it immediately. */
     static List<SliceOutput> checkpoint(QueueIndex index, long number) throws IOException {
         index.checkpointBegun(number);
         List<SliceOutput> slices = new ArrayList<>();

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** A folder in memory that never fails and keeps everything, for thousands of short lives of an index. */
+/** An in-memory directory that never fails, fast enough for thousands of simulated runs of an index. */
 final class MemoryDirectory implements LogDirectory {
     private final Map<String, Bytes> files = new ConcurrentSkipListMap<>();
 
@@ -21,7 +21,7 @@ final class MemoryDirectory implements LogDirectory {
         private byte[] content = {};
         private int size;
 
-        /** Doubles, since a new block file grows by many small writes. */
+        /** Doubles the capacity, because a new block file grows by many small writes. */
         void growTo(int end) {
             if (end > content.length) {
                 content = Arrays.copyOf(content, Math.max(end, 2 * content.length));

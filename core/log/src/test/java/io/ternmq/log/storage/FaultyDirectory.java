@@ -6,21 +6,21 @@ import java.nio.file.NoSuchFileException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A folder of a {@link FaultyDisk}, for as long as one process lives. */
+/** A directory on a {@link FaultyDisk}, valid until the simulated process dies. */
 final class FaultyDirectory implements LogDirectory {
     private final FaultyDisk disk;
     private final String path;
-    private final int life;
+    private final int generation;
 
-    FaultyDirectory(FaultyDisk disk, String path, int life) {
+    FaultyDirectory(FaultyDisk disk, String path, int generation) {
         this.disk = disk;
         this.path = path;
-        this.life = life;
+        this.generation = generation;
     }
 
     @Override
     public StorageFile open(String name, OpenMode mode) throws IOException {
-        disk.requireAlive(life);
+        disk.requireAlive(generation);
         @Nullable FaultyFile file = disk.find(path + name);
         if (mode == OpenMode.CREATE) {
             if (file == null) {
@@ -32,17 +32,17 @@ final class FaultyDirectory implements LogDirectory {
         if (file == null) {
             throw new NoSuchFileException(path + name);
         }
-        return new FaultyHandle(disk, file, life);
+        return new FaultyHandle(disk, file, generation);
     }
 
     @Override
     public LogDirectory child(String name) {
-        return new FaultyDirectory(disk, path + name + "/", life);
+        return new FaultyDirectory(disk, path + name + "/", generation);
     }
 
     @Override
     public List<String> list() throws IOException {
-        disk.requireAlive(life);
+        disk.requireAlive(generation);
         return disk.paths().stream()
                 .filter(file -> file.startsWith(path) && file.indexOf('/', path.length()) < 0)
                 .map(file -> file.substring(path.length()))
@@ -51,7 +51,7 @@ final class FaultyDirectory implements LogDirectory {
 
     @Override
     public void delete(String name) throws IOException {
-        disk.requireAlive(life);
+        disk.requireAlive(generation);
         if (disk.nextDeleteFails()) {
             throw new IOException("injected: a file could not be deleted");
         }
@@ -60,7 +60,7 @@ final class FaultyDirectory implements LogDirectory {
 
     @Override
     public void rename(String from, String to) throws IOException {
-        disk.requireAlive(life);
+        disk.requireAlive(generation);
         if (disk.find(path + from) == null) {
             throw new NoSuchFileException(path + from);
         }
@@ -69,7 +69,7 @@ final class FaultyDirectory implements LogDirectory {
 
     @Override
     public void fsync() throws IOException {
-        disk.requireAlive(life);
+        disk.requireAlive(generation);
         disk.forceNames();
     }
 
@@ -80,12 +80,12 @@ final class FaultyDirectory implements LogDirectory {
 
     @Override
     public Closeable lock(String name) throws IOException {
-        disk.requireAlive(life);
+        disk.requireAlive(generation);
         if (!disk.lock(path + name)) {
             throw new DirectoryLockedException(path + name + " is locked by this process");
         }
         return () -> {
-            if (life == disk.life()) {
+            if (generation == disk.generation()) {
                 disk.unlock(path + name);
             }
         };

@@ -12,8 +12,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A disk in memory that fails as disks do, all from one seed: a power cut loses or tears what was not forced and forgets
- * names that were not; forces and writes fail when told; it has a size. For one thread at a time.
+ * An in-memory disk with seeded faults: a power loss drops or tears data and directory entries that were not fsynced,
+ * writes and fsyncs fail on request, and its capacity is limited. Not thread-safe.
  */
 public final class FaultyDisk {
     private sealed interface NameChange {
@@ -35,28 +35,28 @@ public final class FaultyDisk {
     private int failingDeletes;
     private boolean keepsDeletedRoom;
     private long keptBytes;
-    private int life;
+    private int generation;
 
-    /** @param seed everything that happens by chance follows from it */
+    /** @param seed determines every random choice */
     public FaultyDisk(long seed) {
         this.random = new Random(seed);
     }
 
-    /** @return the disk's root folder, as a process sees it that starts now; dead after the next crash or kill */
+    /** Returns the root directory as a new process sees it; invalid after the next crash or kill. */
     public LogDirectory root() {
-        return new FaultyDirectory(this, "", life);
+        return new FaultyDirectory(this, "", generation);
     }
 
-    /** The process dies; what it wrote is in the page cache. */
+    /** Kills the process. Its writes stay in the page cache. */
     public void kill() {
-        life++;
+        generation++;
         locks.clear();
         writesUntilFailure = -1;
         forcesUntilFailure = -1;
         failingDeletes = 0;
     }
 
-    /** The power goes. */
+    /** Simulates a power loss. */
     public void crash() {
         kill();
         NavigableMap<String, FaultyFile> survived = new TreeMap<>(storedNames);
@@ -69,78 +69,77 @@ public final class FaultyDisk {
         names.values().forEach(file -> file.crash(random));
     }
 
-    /** @param bytes how much the disk holds in all */
+    /** Sets the total size of the disk. */
     public void capacity(long bytes) {
         capacityBytes = bytes;
     }
 
-    /** From now on the room of deleted files is not given back, as on file systems that do so late. */
-    public void keepDeletedRoom() {
+    /** Stops reclaiming the space of deleted files, like a file system that does so lazily. */
+    public void keepDeletedSpace() {
         keepsDeletedRoom = true;
     }
 
-    /** @return bytes of all files */
+    /** Returns the total size of all files. */
     public long usedBytes() {
         return keptBytes + names.values().stream().mapToLong(FaultyFile::size).sum();
     }
 
-    /** The write after {@code count} more writes only part of its bytes, and fails. */
+    /** After {@code count} more writes, the next one is partial and fails. */
     public void failWriteAfter(int count) {
         writesUntilFailure = count;
     }
 
-    /** The force after {@code count} more fails, and some pages are lost without ever looking dirty again. */
+    /** After {@code count} more fsyncs, the next one fails and marks some unwritten pages clean. */
     public void failForceAfter(int count) {
         forcesUntilFailure = count;
     }
 
-    /** @return whether {@link #failWriteAfter} or {@link #failForceAfter} waits for its moment */
-    public boolean failureIsDue() {
+    /** Returns whether a failure from {@link #failWriteAfter} or {@link #failForceAfter} is still pending. */
+    public boolean hasPendingFailure() {
         return writesUntilFailure >= 0 || forcesUntilFailure >= 0;
     }
 
-    /** Flips a bit, in the cache and on the platter. */
+    /** Flips a bit, in the page cache and on disk. */
     public void flipBit(String path, long at, int bit) {
         file(path).flipBit(at, bit);
     }
 
     /**
-     * From now on reads of that part of a file fail, and of no other part; of none when {@code from} is {@code to}. What is
-     * written there can be read again, as on a disk that has sectors to spare.
+     * Makes reads of this range fail, replacing any earlier range; an empty range ends the fault. Rewritten sectors
+     * become readable again, as on a disk that remaps them.
      */
     public void failReads(String path, long from, long to) {
         file(path).unreadable(from, to, Integer.MAX_VALUE);
     }
 
-    /** The next {@code count} reads of that part of a file fail, and of no other part. */
+    /** Makes the next {@code count} reads of this range fail, replacing any earlier range. */
     public void failReads(String path, long from, long to, int count) {
         file(path).unreadable(from, to, count);
     }
 
-    /** The next {@code count} files that are to be deleted are not. */
+    /** Makes the next {@code count} deletions fail. */
     public void failDeletes(int count) {
         failingDeletes = count;
     }
 
-    /** Cuts a file behind the process's back. */
+    /** Truncates a file without the process noticing. */
     public void truncate(String path, long size) {
         FaultyFile file = file(path);
         file.truncate(size);
         file.force();
     }
 
-    /** Deletes a file behind the process's back. */
+    /** Deletes a file without the process noticing. */
     public void lose(String path) {
         names.remove(path);
         storedNames.remove(path);
     }
 
-    /** @return paths of all files, sorted */
+    /** Returns the paths of all files, sorted. */
     public List<String> paths() {
         return List.copyOf(names.keySet());
     }
 
-    /** @return size of a file */
     public long size(String path) {
         return file(path).size();
     }
@@ -153,10 +152,10 @@ public final class FaultyDisk {
         return file;
     }
 
-    // ---- for the folder and its files
+    // ---- for FaultyDirectory and FaultyHandle
 
-    int life() {
-        return life;
+    int generation() {
+        return generation;
     }
 
     Random random() {
@@ -207,7 +206,7 @@ public final class FaultyDisk {
         }
     }
 
-    /** Names of all folders become durable; a test that wants to lose only one folder's is too clever. */
+    /** Makes the entries of all directories durable; they are not tracked separately. */
     void forceNames() {
         storedNames = new TreeMap<>(names);
         unforcedChanges.clear();
@@ -237,8 +236,8 @@ public final class FaultyDisk {
         return failingDeletes > 0 && failingDeletes-- > 0;
     }
 
-    void requireAlive(int ownLife) throws IOException {
-        if (ownLife != life) {
+    void requireAlive(int ownGeneration) throws IOException {
+        if (ownGeneration != generation) {
             throw new IOException("this process is dead");
         }
     }

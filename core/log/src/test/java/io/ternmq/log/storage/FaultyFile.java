@@ -9,14 +9,14 @@ import java.util.Random;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** What a file holds in the page cache and on the platter, page by page. A page that was never written is no object. */
+/** A file's pages in the page cache and on disk. Pages that were never written are not allocated. */
 final class FaultyFile {
     static final int PAGE_BYTES = 4096;
     private static final int SECTOR_BYTES = 512;
     private static final byte[] ZEROS = new byte[PAGE_BYTES];
     private static final ByteBuffer ZERO_BUFFER = ByteBuffer.wrap(ZEROS);
 
-    /** A page of the cache: a part of an array, since a mapping needs many pages in one. */
+    /** A cached page: a slice of an array, because a mapping needs contiguous pages. */
     @SuppressWarnings("ArrayRecordComponent")
     private record Page(byte[] array, int at) {}
 
@@ -47,7 +47,7 @@ final class FaultyFile {
         return at < unreadableTo && at + bytes > unreadableFrom && failingReads > 0 && failingReads-- > 0;
     }
 
-    /** What is written lies on sectors that are good. */
+    /** Marks rewritten sectors as readable. */
     private void written(long from, long to) {
         if (from <= unreadableFrom) {
             unreadableFrom = Math.max(unreadableFrom, Math.min(to, unreadableTo));
@@ -160,7 +160,7 @@ final class FaultyFile {
         return new UnsafeBuffer(array);
     }
 
-    /** Pages that the platter does not know: written ones, and those that were changed through a mapping. */
+    /** Returns the dirty pages: those written, and those changed through a mapping. */
     private BitSet unforced() {
         BitSet pages = (BitSet) dirty.clone();
         for (Mapping mapping : mappings) {
@@ -186,8 +186,8 @@ final class FaultyFile {
         storedSize = size;
     }
 
-    /** Some pages reach the platter; the others look clean afterwards, and no later force writes them. */
-    void forceBadly(Random random) {
+    /** Writes only some dirty pages, and marks the rest clean so that no later fsync writes them. */
+    void fsyncPartially(Random random) {
         unforced().stream().filter(number -> random.nextBoolean()).forEach(this::store);
         dirty.clear();
     }
@@ -199,7 +199,7 @@ final class FaultyFile {
         }
     }
 
-    /** The power goes: of each page that was not forced the platter has the old, the new, or some sectors of each. */
+    /** Simulates a power loss: each dirty page ends up old, new, or torn between sectors. */
     void crash(Random random) {
         unforced().stream().forEach(number -> {
             Page page = page(number);
@@ -243,7 +243,7 @@ final class FaultyFile {
         }
     }
 
-    /** Flips a bit in the cache and on the platter. */
+    /** Flips a bit, in the page cache and on disk. */
     void flipBit(long at, int bit) {
         ByteBuffer one = ByteBuffer.allocate(1);
         read(one, at);

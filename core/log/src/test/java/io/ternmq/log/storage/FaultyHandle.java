@@ -8,17 +8,17 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class FaultyHandle implements StorageFile {
     private final FaultyDisk disk;
     private final FaultyFile file;
-    private final int life;
+    private final int generation;
 
-    FaultyHandle(FaultyDisk disk, FaultyFile file, int life) {
+    FaultyHandle(FaultyDisk disk, FaultyFile file, int generation) {
         this.disk = disk;
         this.file = file;
-        this.life = life;
+        this.generation = generation;
     }
 
     @Override
     public int read(ByteBuffer dst, long at) throws IOException {
-        disk.requireAlive(life);
+        disk.requireAlive(generation);
         if (file.nextReadFails(at, dst.remaining())) {
             throw new IOException("injected: a read failed");
         }
@@ -27,7 +27,7 @@ final class FaultyHandle implements StorageFile {
 
     @Override
     public void write(ByteBuffer src, long at) throws IOException {
-        disk.requireAlive(life);
+        disk.requireAlive(generation);
         int count = src.remaining();
         if (disk.nextWriteFails()) {
             file.write(src, disk.random().nextInt(count + 1), at);
@@ -44,9 +44,9 @@ final class FaultyHandle implements StorageFile {
 
     @Override
     public void fsync() throws IOException {
-        disk.requireAlive(life);
+        disk.requireAlive(generation);
         if (disk.nextForceFails()) {
-            file.forceBadly(disk.random());
+            file.fsyncPartially(disk.random());
             throw new IOException("injected: a force failed");
         }
         file.force();
@@ -54,19 +54,19 @@ final class FaultyHandle implements StorageFile {
 
     @Override
     public long size() throws IOException {
-        disk.requireAlive(life);
+        disk.requireAlive(generation);
         return file.size();
     }
 
     @Override
     public void truncate(long size) throws IOException {
-        disk.requireAlive(life);
+        disk.requireAlive(generation);
         file.truncate(size);
     }
 
     @Override
     public MappedRegion map(long at, int length) throws IOException {
-        disk.requireAlive(life);
+        disk.requireAlive(generation);
         UnsafeBuffer memory = file.map(at, length);
         return new MappedRegion() {
             @Override

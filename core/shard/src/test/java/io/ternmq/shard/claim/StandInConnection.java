@@ -1,6 +1,6 @@
 package io.ternmq.shard.claim;
 
-/** Open, from somewhere, and deaf. */
+/** An open connection that ignores everything sent to it. */
 public class StandInConnection implements Connection {
     @Override
     public String remoteAddress() {

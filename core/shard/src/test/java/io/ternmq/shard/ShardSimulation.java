@@ -19,10 +19,10 @@ import java.util.Random;
 import java.util.Set;
 
 /**
- * A shard's life on a failing disk, all of it from one seed: sends, delays, commits, kills, power cuts, failed forces and
- * writes, a full disk, flipped bits. It forces before it answers, or later: then a power cut may take what was not forced.
+ * A seeded simulation of a shard on a faulty disk: sends, delays, commits, kills, power losses, failed writes and
+ * fsyncs, a full disk and flipped bits. With asynchronous flush, a power loss may drop what was not fsynced.
  */
-final class ShardLife {
+final class ShardSimulation {
     private static final String TOPIC = "orders";
     private static final String LATER = "later";
     private static final int QUEUES = 3;
@@ -31,11 +31,11 @@ final class ShardLife {
     private final Random random;
     private final FaultyDisk disk;
     private final ShardFixture shard;
-    private final DiskTroubles troubles;
-    private final boolean lateForces;
+    private final DiskFaults troubles;
+    private final boolean asyncFlush;
     private final Map<String, ShardFixture.Sent> sends = new HashMap<>();
     private final List<List<String>> acknowledged = new ArrayList<>();
-    /** So many of each queue's are on the disk for sure. */
+    /** The number of messages in each queue that are certainly fsynced. */
     private final int[] forcedCounts = new int[QUEUES];
 
     private final Set<String> delayed = new HashSet<>();
@@ -46,17 +46,17 @@ final class ShardLife {
     private boolean hasFailed;
     private int damagedCount;
 
-    ShardLife(long seed) {
+    ShardSimulation(long seed) {
         random = new Random(seed);
         disk = new FaultyDisk(seed);
         shard = ShardFaultTest.fixture(disk);
-        troubles = new DiskTroubles(random, disk, shard);
-        lateForces = random.nextInt(3) == 0;
+        troubles = new DiskFaults(random, disk, shard);
+        asyncFlush = random.nextInt(3) == 0;
     }
 
     void run() {
         try (shard) {
-            if (lateForces) {
+            if (asyncFlush) {
                 shard.flushing(Flush.ASYNC);
             }
             shard.topic(TOPIC, QUEUES);
@@ -64,9 +64,9 @@ final class ShardLife {
             for (int queueId = 0; queueId < QUEUES; queueId++) {
                 acknowledged.add(new ArrayList<>());
             }
-            letBeForced();
-            int lives = 2 + random.nextInt(3);
-            for (int i = 0; i < lives; i++) {
+            awaitFsync();
+            int runs = 2 + random.nextInt(3);
+            for (int i = 0; i < runs; i++) {
                 live();
                 end();
                 check();
@@ -87,7 +87,7 @@ final class ShardLife {
                 troubles.fail();
             }
             if (isFullAtTimes && random.nextInt(5) == 0) {
-                troubles.changeRoom();
+                troubles.changeFreeSpace();
             }
             step();
         }
@@ -99,13 +99,13 @@ final class ShardLife {
             case 1 -> shard.advance(random.nextInt(8_000));
             case 2 -> sendDelayed();
             case 3 -> commit();
-            case 4 -> letBeForced();
+            case 4 -> awaitFsync();
             default -> sendSome();
         }
     }
 
-    /** What was acknowledged before is forced now, unless the shard has stopped or waits for room. */
-    private void letBeForced() {
+    /** Waits until all acknowledged messages are fsynced, unless the shard has stopped or the disk is full. */
+    private void awaitFsync() {
         shard.advance(FORCED_MS);
         shard.maintain();
         if (shard.isForced()) {
@@ -160,17 +160,17 @@ final class ShardLife {
         }
     }
 
-    /** A power cut, a kill or a clean stop, and another start. */
+    /** Restarts the shard after a power loss, a kill or a clean stop. */
     private void end() {
         switch (random.nextInt(3)) {
             case 0 -> crash();
             case 1 -> {
                 disk.kill();
-                flipSome();
+                corruptRandomMessage();
             }
             default -> {
                 shard.stop(disk);
-                flipSome();
+                corruptRandomMessage();
             }
         }
         troubles.end();
@@ -180,7 +180,7 @@ final class ShardLife {
 
     private void crash() {
         disk.crash();
-        if (lateForces) {
+        if (asyncFlush) {
             for (int queueId = 0; queueId < QUEUES; queueId++) {
                 List<String> known = acknowledged.get(queueId);
                 known.subList(forcedCounts[queueId], known.size()).clear();
@@ -190,13 +190,13 @@ final class ShardLife {
         }
     }
 
-    /** Only of what is known to be forced: a tail with a flipped bit looks torn. */
-    private void flipSome() {
+    /** Corrupts only fsynced messages, because a corrupt tail looks like a torn write. */
+    private void corruptRandomMessage() {
         int count = hasFailed ? 0 : random.nextInt(4) - 1;
         for (int i = 0; i < count; i++) {
             int queueId = random.nextInt(QUEUES);
             List<String> known = acknowledged.get(queueId);
-            int forcedCount = lateForces ? forcedCounts[queueId] : known.size();
+            int forcedCount = asyncFlush ? forcedCounts[queueId] : known.size();
             if (forcedCount > 0) {
                 troubles.flip(sends.get(known.remove(random.nextInt(forcedCount))));
                 forcedCounts[queueId] = Math.max(0, forcedCount - 1);
@@ -214,11 +214,11 @@ final class ShardLife {
             assertThat(known)
                     .as("queue %d: acknowledged messages, in order", queueId)
                     .isEqualTo(acknowledged.get(queueId));
-            acknowledged.set(queueId, new ArrayList<>(found)); // what is there now stays there
+            acknowledged.set(queueId, new ArrayList<>(found)); // what survived this recovery must survive the next
         }
         long offset = shard.<Long>ask(
                 outcome -> StateCommands.readProgress(progress -> progress.get("billing", TOPIC, 0), outcome));
-        if (lateForces) {
+        if (asyncFlush) {
             assertThat(offset).as("committed offset").isGreaterThanOrEqualTo(committedOffset);
         } else {
             assertThat(offset).as("committed offset").isBetween(committedOffset, committedOffset + 1);
@@ -228,7 +228,7 @@ final class ShardLife {
         noteForced();
     }
 
-    /** @return how many messages were damaged, and found to be gone alone */
+    /** Returns how many messages were corrupted and lost without affecting others. */
     int damagedCount() {
         return damagedCount;
     }

@@ -5,8 +5,8 @@ import static java.nio.ByteOrder.BIG_ENDIAN;
 import java.util.List;
 import org.agrona.DirectBuffer;
 
-/** Lists what a dump shows. */
-record SeenInDump(List<String> seen) implements LogDump.Visitor {
+/** Records what a dump visits. */
+record RecordingDumpVisitor(List<String> seen) implements LogDump.Visitor {
     @Override
     public boolean entry(LogDump.Entry entry) {
         return seen.add("entry " + entry.entryIndex());

@@ -19,10 +19,10 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Transactions on a failing disk whose log keeps little, all of it from one seed: what was acknowledged as decided stays
- * decided, what was not stays undecided, over kills, power cuts, failed forces and writes, a full disk and retention.
+ * A seeded simulation of transactions with short retention on a faulty disk. Acknowledged decisions hold and pending
+ * transactions stay pending through kills, power losses, failed writes and fsyncs, and a full disk.
  */
-final class TransactionLife {
+final class TransactionSimulation {
     private static final String TOPIC = "orders";
     private static final LogSettings SETTINGS = LogSettings.defaults()
             .withSizes(65_536, 16_384, 4_096)
@@ -32,33 +32,33 @@ final class TransactionLife {
     private final Random random;
     private final FaultyDisk disk;
     private final ShardFixture shard;
-    private final DiskTroubles troubles;
+    private final DiskFaults troubles;
     private final TreeMap<String, ShardFixture.Sent> undecided = new TreeMap<>();
-    /** Nobody was told what became of these. */
+    /** Transactions whose outcome is unknown. */
     private final TreeMap<String, ShardFixture.Sent> uncertain = new TreeMap<>();
 
     private final Set<String> neverSeen = new HashSet<>();
-    /** Up to where the log was when a message was committed. */
+    /** The end of the log when each message was committed. */
     private final Map<String, Long> committed = new HashMap<>();
 
     private int nextBody;
     private long firstPositionKept;
 
-    TransactionLife(long seed) {
+    TransactionSimulation(long seed) {
         random = new Random(seed);
         disk = new FaultyDisk(seed);
         shard = new ShardFixture(disk::root, SETTINGS);
-        troubles = new DiskTroubles(random, disk, shard);
+        troubles = new DiskFaults(random, disk, shard);
     }
 
     void run() {
         try (shard) {
             shard.topic(TOPIC, 1);
             shard.topic("filler", 1);
-            int lives = 2 + random.nextInt(4);
-            for (int i = 0; i < lives; i++) {
+            int runs = 2 + random.nextInt(4);
+            for (int i = 0; i < runs; i++) {
                 live();
-                troubles.endLife();
+                troubles.restartRandomly();
                 check();
             }
             decideAll();
@@ -66,7 +66,7 @@ final class TransactionLife {
         }
     }
 
-    /** @return where the log began at the end of its lives */
+    /** Returns the start position of the log at the end of the simulation. */
     long firstPositionKept() {
         return firstPositionKept;
     }
@@ -80,7 +80,7 @@ final class TransactionLife {
                 troubles.fail();
             }
             if (isFullAtTimes && random.nextInt(6) == 0) {
-                troubles.changeRoom();
+                troubles.changeFreeSpace();
             }
             step();
         }

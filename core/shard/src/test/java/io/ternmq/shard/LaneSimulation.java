@@ -17,19 +17,19 @@ import java.util.Map;
 import java.util.Random;
 
 /**
- * A group with a base and two lanes whose consumers come, go and hang, over kills and power cuts, all of it from one seed:
- * nobody gets a message of a lane but its consumers while it surely has one, nobody gets what another one holds, the order of each
- * key holds across lanes, and each message stored is handled.
+ * A seeded simulation of a group with a base and two lanes, whose consumers join, leave and hang through kills and
+ * power losses. While a lane has a consumer only that lane gets its messages, no message is leased twice at a time,
+ * each key stays in order across lanes, and every stored message is handled.
  */
-final class LaneLife {
+final class LaneSimulation {
     private static final String TOPIC = "orders";
     private static final int QUEUES = 2;
     private static final int KEYS = 4;
     private static final int RETRY_MAX = 4;
     private static final long LEASE_MS = 10_000;
     private static final long ALIVE_MS = 30_000;
-    /** Progress is noted each second; a round and a timer's tick may come on top. */
-    private static final long NOTED_MS = 1_100;
+    /** Offsets are persisted every second, plus one round and one timer tick. */
+    private static final long PERSISTED_MS = 1_100;
 
     private static final List<String> LANES = List.of("", "", "blue", "green", "red");
 
@@ -37,7 +37,7 @@ final class LaneLife {
             .withSizes(65_536, 16_384, 4_096)
             .withCheckpoint(new LogSettings.CheckpointInterval(30_000, 3_600_000));
 
-    /** A consumer, and until when its lane surely counts it as there. */
+    /** A consumer, and the time until which its lane certainly counts it as a member. */
     private static final class Consumer {
         final Consuming consuming;
         long untilMs;
@@ -56,14 +56,14 @@ final class LaneLife {
     private final ShardFixture shard;
     private final List<Consumer> consumers = new ArrayList<>();
     private final Map<String, String> laneOf = new HashMap<>();
-    /** Who got it last. */
+    /** The last consumer of each message. */
     private final Map<String, Consumer> takenBy = new HashMap<>();
 
-    private final LeaseBook book;
+    private final LeaseModel book;
     private int nextBody;
-    private int handedToLanes;
+    private int deliveredToLanes;
 
-    LaneLife(long seed) {
+    LaneSimulation(long seed) {
         random = new Random(seed);
         disk = new FaultyDisk(seed);
         shard = new ShardFixture(disk::root, SETTINGS);
@@ -72,28 +72,28 @@ final class LaneLife {
                 new GroupConfig("billing", true, true, false, 1, RETRY_MAX, true, Map.of(), RetryPolicy.CLASSIC);
         Consuming base = Consuming.of(shard, config, TOPIC);
         base.ordered = random.nextBoolean();
-        book = new LeaseBook(shard, "billing", RETRY_MAX + 1, base.ordered);
+        book = new LeaseModel(shard, "billing", RETRY_MAX + 1, base.ordered);
         consumers.add(new Consumer(base));
         consumers.add(new Consumer(base.inLane("blue", "blue-1")));
         consumers.add(new Consumer(base.inLane("blue", "blue-2")));
         consumers.add(new Consumer(base.inLane("green", "green-1")));
     }
 
-    /** @return how many messages were handed to consumers of lanes */
-    int handedToLanes() {
-        return handedToLanes;
+    /** Returns how many messages were delivered to consumers in lanes. */
+    int deliveredToLanes() {
+        return deliveredToLanes;
     }
 
     void run() {
         try (shard) {
-            int lives = 1 + random.nextInt(3);
-            for (int i = 0; i < lives; i++) {
+            int runs = 1 + random.nextInt(3);
+            for (int i = 0; i < runs; i++) {
                 for (int steps = 20 + random.nextInt(120); steps > 0; steps--) {
                     step();
                 }
                 end();
             }
-            takeTheRest();
+            drainAndCheck();
         }
     }
 
@@ -145,7 +145,7 @@ final class LaneLife {
                     .isFalse();
         } else {
             assertThat(lane).as("lane of %s", held).isEqualTo(by.lane());
-            handedToLanes++;
+            deliveredToLanes++;
         }
     }
 
@@ -176,7 +176,7 @@ final class LaneLife {
         }
     }
 
-    /** It says so, or is never heard of again until it takes. */
+    /** The consumer leaves explicitly, or goes silent until its next receive. */
     private void maybeLeave(Consumer consumer) {
         if (!consumer.lane().isEmpty() && random.nextInt(3) == 0) {
             consumer.consuming.leave();
@@ -197,18 +197,18 @@ final class LaneLife {
         }
         book.restarted();
         if (!clean) {
-            book.crashed(nowMs - NOTED_MS);
+            book.crashed(nowMs - PERSISTED_MS);
         }
         shard.reopenAfterCrash();
         shard.work();
         consumers.forEach(consumer -> consumer.untilMs = 0);
     }
 
-    /** The base alone is left, and gets all that is not done. */
-    private void takeTheRest() {
+    /** With only the base left, receives everything that is unacknowledged. */
+    private void drainAndCheck() {
         consumers.stream().filter(each -> !each.lane().isEmpty()).forEach(each -> each.consuming.leave());
         Consuming base = consumers.get(0).consuming;
         shard.advance(ALIVE_MS + LEASE_MS + 20_000);
-        book.takeTheRest(base, 8);
+        book.drainAndCheck(base, 8);
     }
 }

@@ -8,29 +8,29 @@ import java.util.Random;
 import java.util.Set;
 import org.agrona.DirectBuffer;
 
-/** Flips a bit of a log that nobody has open, or makes a page of it unreadable, and knows which records that may cost. */
-final class LifeDamage {
+/** Flips a bit in a closed log or makes one of its pages unreadable, and reports which records that may cost. */
+final class LogCorrupter {
     private static final int PAGE_BYTES = 4_096;
 
     private final Random random;
     private final LogFixture fixture;
     private String unreadable = "";
 
-    /** An entry as the dump shows it. */
+    /** An entry as the dump lists it. */
     private record Entry(long position, List<Long> numbers) {}
 
-    LifeDamage(Random random, LogFixture fixture) {
+    LogCorrupter(Random random, LogFixture fixture) {
         this.random = random;
         this.fixture = fixture;
     }
 
-    /** @return the numbers of the records that lie where a bit was flipped; none when nothing was */
+    /** Returns the numbers of the affected records; empty if no bit was flipped. */
     Set<Long> flipBit() {
         List<Entry> entries = entries();
         if (entries.size() < 2) {
             return Set.of();
         }
-        int hit = random.nextInt(entries.size() - 1); // the last is spared: without it the log ends earlier
+        int hit = random.nextInt(entries.size() - 1); // not the last entry, which would look like a torn tail
         long begin = entries.get(hit).position();
         long end = entries.get(hit + 1).position();
         long position = begin + random.nextInt((int) (end - begin));
@@ -40,7 +40,7 @@ final class LifeDamage {
         return new HashSet<>(entries.get(hit).numbers());
     }
 
-    /** @return the numbers of the records that lie on the page that cannot be read from now on; none when there is none */
+    /** Returns the numbers of the records on the page that is now unreadable; empty if there is no such page. */
     Set<Long> failReads() {
         List<Entry> entries = entries();
         if (entries.size() < 2) {
@@ -69,7 +69,7 @@ final class LifeDamage {
         return hit;
     }
 
-    /** The disk gives all of it again. */
+    /** Makes all pages readable again. */
     void heal() {
         if (fixture.disk.paths().contains(unreadable)) {
             fixture.disk.failReads(unreadable, 0, 0);
@@ -122,7 +122,7 @@ final class LifeDamage {
 
         @Override
         public boolean corrupt(long position, long bytes, String reason) {
-            return true; // since an earlier life
+            return true; // since an earlier run
         }
     }
 }

@@ -4,13 +4,13 @@ import io.ternmq.log.storage.FaultyDisk;
 import java.util.Random;
 
 /**
- * What goes wrong with the disk of a shard's life, as its seed will have it: forces and writes that fail, writes that do half of
- * it, less room than the reserve, none at all, room again, and a bit that flips.
+ * The seeded disk faults of a shard simulation: failed fsyncs, failed and partial writes, low and no free space, and
+ * flipped bits.
  */
-final class DiskTroubles {
+final class DiskFaults {
     private static final long PLENTY = Long.MAX_VALUE / 2;
-    /** Progress that waits is noted within a second, once there is room; a round and a timer's tick may come on top. */
-    private static final long NOTED_MS = 1_100;
+    /** Pending offsets are persisted within a second if there is space, plus one round and one timer tick. */
+    private static final long PERSISTED_MS = 1_100;
 
     private final Random random;
     private final FaultyDisk disk;
@@ -19,13 +19,13 @@ final class DiskTroubles {
     private long shortSinceMs = Long.MAX_VALUE;
     private long roomSinceMs;
 
-    DiskTroubles(Random random, FaultyDisk disk, ShardFixture shard) {
+    DiskFaults(Random random, FaultyDisk disk, ShardFixture shard) {
         this.random = random;
         this.disk = disk;
         this.shard = shard;
     }
 
-    /** One of the next forces or writes fails. */
+    /** Makes one of the next fsyncs or writes fail. */
     void fail() {
         if (random.nextBoolean()) {
             disk.failForceAfter(random.nextInt(4));
@@ -34,8 +34,8 @@ final class DiskTroubles {
         }
     }
 
-    /** Somebody else fills the disk, a little less than that, or makes room. */
-    void changeRoom() {
+    /** Fills the disk completely or nearly, or frees space. */
+    void changeFreeSpace() {
         switch (random.nextInt(6)) {
             case 0 -> limit(0);
             case 1 -> limit(random.nextInt(64 * 1024));
@@ -60,8 +60,8 @@ final class DiskTroubles {
         }
     }
 
-    /** A power cut, a kill or a clean stop, and another start on a disk that is well. */
-    void endLife() {
+    /** Restarts the shard on a healthy disk after a power loss, a kill or a clean stop. */
+    void restartRandomly() {
         switch (random.nextInt(3)) {
             case 0 -> disk.crash();
             case 1 -> disk.kill();
@@ -72,28 +72,28 @@ final class DiskTroubles {
         shard.work();
     }
 
-    /** Whatever was wrong is over, but for what has come of it. */
+    /** Ends all faults; their effects remain. */
     void end() {
         disk.failForceAfter(-1);
         disk.failWriteAfter(-1);
         makeRoom();
     }
 
-    /** Whether somebody has filled the disk, more or less. */
+    /** Returns whether the disk is full or nearly full. */
     boolean isShort() {
         return isShort;
     }
 
-    /** @return by when at the latest everything that was gathered is in the log, as of now */
-    long notedMs() {
+    /** Returns the time by which everything now pending will be in the log. */
+    long persistedMs() {
         long nowMs = shard.clock.time();
-        if (!isShort && nowMs - roomSinceMs > 2 * NOTED_MS) {
+        if (!isShort && nowMs - roomSinceMs > 2 * PERSISTED_MS) {
             shortSinceMs = Long.MAX_VALUE;
         }
-        return Math.min(nowMs, shortSinceMs) - NOTED_MS;
+        return Math.min(nowMs, shortSinceMs) - PERSISTED_MS;
     }
 
-    /** A bit of a message that was stored flips: nobody can read it any more. The shard is down, and was not killed by a power cut. */
+    /** Corrupts a stored message. The shard must be stopped, and not by a power loss. */
     void flip(ShardFixture.Sent sent) {
         long position = sent.message(0).position();
         String path = disk.paths().stream()
@@ -102,7 +102,7 @@ final class DiskTroubles {
                 .max(String::compareTo)
                 .orElse("");
         if (path.isEmpty()) {
-            return; // retention was there before
+            return; // already deleted by retention
         }
         long at = position - begin(path) + random.nextInt(sent.message(0).length());
         disk.flipBit(path, at, random.nextInt(8));

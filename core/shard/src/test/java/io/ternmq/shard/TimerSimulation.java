@@ -15,10 +15,10 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The timers of a shard with a short retention on a failing disk, all of it from one seed: sends, recalls, jumps of the
- * clock, kills, power cuts, failed forces and writes, a full disk. Deliveries are watched after every step.
+ * A seeded simulation of timers with short retention on a faulty disk: sends, recalls, clock jumps, kills, power
+ * losses, failed writes and fsyncs, and a full disk. Deliveries are checked after every step.
  */
-final class TimerLife {
+final class TimerSimulation {
     private static final String TOPIC = "orders";
     private static final String FILL = "fill";
     private static final long[] DELAYS_MS = {
@@ -32,7 +32,7 @@ final class TimerLife {
     private final Random random;
     private final FaultyDisk disk;
     private final ShardFixture shard;
-    private final DiskTroubles troubles;
+    private final DiskFaults troubles;
     private final Map<String, Long> dueMs = new HashMap<>();
     private final Set<String> acknowledged = new HashSet<>();
     private final Set<String> recalled = new HashSet<>();
@@ -41,11 +41,11 @@ final class TimerLife {
     private long latestMs;
     private int nextBody;
 
-    TimerLife(long seed) {
+    TimerSimulation(long seed) {
         random = new Random(seed);
         disk = new FaultyDisk(seed);
         shard = new ShardFixture(disk::root, SETTINGS);
-        troubles = new DiskTroubles(random, disk, shard);
+        troubles = new DiskFaults(random, disk, shard);
         latestMs = shard.clock.time();
     }
 
@@ -53,10 +53,10 @@ final class TimerLife {
         try (shard) {
             shard.topic(TOPIC, 1);
             shard.topic(FILL, 1);
-            int lives = 2 + random.nextInt(4);
-            for (int i = 0; i < lives; i++) {
+            int runs = 2 + random.nextInt(4);
+            for (int i = 0; i < runs; i++) {
                 live();
-                troubles.endLife();
+                troubles.restartRandomly();
                 watch();
             }
             go(TimeUnit.DAYS.toMillis(31));
@@ -75,7 +75,7 @@ final class TimerLife {
                 troubles.fail();
             }
             if (isFullAtTimes && random.nextInt(6) == 0) {
-                troubles.changeRoom();
+                troubles.changeFreeSpace();
             }
             step();
             watch();
@@ -152,7 +152,7 @@ final class TimerLife {
         } else if (count != null && acknowledged.contains(body) && !recalled.contains(body)) {
             assertThat(delivered).as("not to be recalled, since it came").contains(body);
         } else if (count == null) {
-            dueMs.remove(body); // cancelled or not: nobody was told
+            dueMs.remove(body); // the outcome of the recall is unknown
             acknowledged.remove(body);
         }
     }

@@ -7,12 +7,12 @@ import java.util.NavigableSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Holds what retention does to what it says: nothing goes that is young and within the size, nothing stays that is neither, but for a segment. */
-final class LifeRetention {
+/** Checks retention: it deletes nothing within the time and size limits, and keeps at most one segment beyond them. */
+final class RetentionChecker {
     private final LogFixture fixture;
     private final TreeMap<Long, Long> times = new TreeMap<>();
 
-    LifeRetention(LogFixture fixture) {
+    RetentionChecker(LogFixture fixture) {
         this.fixture = fixture;
     }
 
@@ -20,12 +20,12 @@ final class LifeRetention {
         times.put(position, fixture.log.lastTimeMs());
     }
 
-    /** What lies at or behind the log's end was lost. */
+    /** Forgets the records at or after the end of the recovered log. */
     void opened() {
         times.tailMap(fixture.log.endPosition(), true).clear();
     }
 
-    /** Checks where retention wants the log to begin. */
+    /** Checks the start position that retention chose. */
     void checkCut(long cut, long nowMs) {
         LogSettings.RetentionPolicy retentionPolicy = fixture.settings.retention();
         Long segment = segments().floor(cut);
@@ -39,7 +39,7 @@ final class LifeRetention {
                 .isTrue();
     }
 
-    /** @param limit two checkpoints know everything before it */
+    /** @param limit the position that two checkpoints cover */
     void checkRest(long begin, long limit, long nowMs) {
         LogSettings.RetentionPolicy retentionPolicy = fixture.settings.retention();
         Long second = segments().higher(begin);

@@ -13,10 +13,11 @@ import java.util.Map;
 import java.util.Random;
 
 /**
- * A group that takes by lease on a failing disk, all of it from one seed: over kills, power cuts, failed forces and writes and a full disk nobody
- * gets what another one holds, nothing stored is lost, and of what was acknowledged only the last second's comes again.
+ * A seeded simulation of a group that receives by lease on a faulty disk. Through kills, power losses, failed writes
+ * and fsyncs and a full disk, no message is leased twice at a time, none is lost, and only acknowledgements of the last
+ * second are undone.
  */
-final class LeaseLife {
+final class LeaseSimulation {
     private static final String TOPIC = "orders";
     private static final int QUEUES = 2;
     private static final int KEYS = 3;
@@ -30,33 +31,33 @@ final class LeaseLife {
     private final Random random;
     private final FaultyDisk disk;
     private final ShardFixture shard;
-    private final DiskTroubles troubles;
+    private final DiskFaults troubles;
     private final Consuming group;
-    private final LeaseBook book;
+    private final LeaseModel book;
     private int nextBody;
     private long beginMs;
 
-    LeaseLife(long seed) {
+    LeaseSimulation(long seed) {
         random = new Random(seed);
         disk = new FaultyDisk(seed);
         shard = new ShardFixture(disk::root, SETTINGS);
-        troubles = new DiskTroubles(random, disk, shard);
+        troubles = new DiskFaults(random, disk, shard);
         shard.topic(TOPIC, QUEUES);
         GroupConfig config =
                 new GroupConfig("billing", true, true, false, 1, RETRY_MAX, true, Map.of(), RetryPolicy.CLASSIC);
         group = Consuming.of(shard, config, TOPIC);
         group.ordered = random.nextBoolean();
-        book = new LeaseBook(shard, "billing", RETRY_MAX + 1, group.ordered);
+        book = new LeaseModel(shard, "billing", RETRY_MAX + 1, group.ordered);
     }
 
     void run() {
         try (shard) {
-            int lives = 2 + random.nextInt(4);
-            for (int i = 0; i < lives; i++) {
+            int runs = 2 + random.nextInt(4);
+            for (int i = 0; i < runs; i++) {
                 live();
                 end();
             }
-            book.takeTheRest(group, 6);
+            book.drainAndCheck(group, 6);
         }
     }
 
@@ -70,7 +71,7 @@ final class LeaseLife {
                 troubles.fail();
             }
             if (isFullAtTimes && random.nextInt(6) == 0) {
-                troubles.changeRoom();
+                troubles.changeFreeSpace();
             }
             step();
         }
@@ -97,14 +98,14 @@ final class LeaseLife {
             if (sent.stored) {
                 book.stored(queueId, key, body);
             } else {
-                book.perhapsStored(queueId, key, body);
+                book.possiblyStored(queueId, key, body);
             }
         }
     }
 
     private void take(int countMax) {
         Consuming.Take take = group.ask(countMax, LEASE_MS, 0);
-        if (take.answered) { // on a full disk it may be decided and not yet written, which a stop forgets
+        if (take.answered) { // on a full disk the lease may be granted but unwritten, and a stop loses it
             book.handedOut(take.held(), LEASE_MS);
         }
     }
@@ -133,9 +134,9 @@ final class LeaseLife {
         Held held = book.held(body);
         long forMs = 1L + random.nextInt(20_000);
         if (random.nextBoolean()) {
-            long delayMs = forMs * 5; // some wait on the disk
+            long delayMs = forMs * 5; // long enough to move some to the retry topic
             shard.<ChangedLease>tell(outcome -> shard.shard().leases().nack(group.handle(held), delayMs, 0, outcome));
-            book.givenBack(body);
+            book.released(body);
             return;
         }
         ShardFixture.Answer<ChangedLease> answer =
@@ -146,7 +147,7 @@ final class LeaseLife {
     }
 
     private void end() {
-        long notedMs = troubles.notedMs();
+        long persistedMs = troubles.persistedMs();
         boolean clean = false;
         switch (random.nextInt(3)) {
             case 0 -> disk.crash();
@@ -158,7 +159,7 @@ final class LeaseLife {
         }
         book.restarted();
         if (!clean) {
-            book.crashed(isWorking() ? notedMs : beginMs);
+            book.crashed(isWorking() ? persistedMs : beginMs);
         }
         troubles.end();
         shard.events.clear();
@@ -166,7 +167,7 @@ final class LeaseLife {
         shard.work();
     }
 
-    /** A stopped shard notes nothing. */
+    /** A stopped shard persists nothing. */
     private boolean isWorking() {
         return shard.events.stream().noneMatch(event -> event.startsWith("stopped"));
     }

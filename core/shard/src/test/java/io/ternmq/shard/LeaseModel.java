@@ -12,10 +12,10 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What a test knows of a group that takes by lease: what is stored, who holds what until when, what is done. By it each hand-out is checked: nobody
- * gets what another one holds, nor what is done, and a key's messages come in their order.
+ * A model of a group that receives by lease: stored, leased and acknowledged messages. It checks every delivery: the
+ * message is neither leased nor acknowledged, and its key is in order.
  */
-final class LeaseBook {
+final class LeaseModel {
     private record Holding(Held held, long untilMs) {}
 
     private final ShardFixture shard;
@@ -23,24 +23,24 @@ final class LeaseBook {
     private final int attemptsMax;
     private final boolean ordered;
     private final Set<String> stored = new HashSet<>();
-    /** The stored ones by queue and key. */
+    /** Stored messages by queue and key. */
     private final Map<String, List<String>> inOrder = new HashMap<>();
 
     private final Map<String, Holding> holdings = new HashMap<>();
     private final Map<String, Long> acknowledgedMs = new HashMap<>();
-    /** What must not come again: acknowledged, and either noted since, or there was no crash. */
+    /** Must not be redelivered: the acknowledgement was persisted, or no crash followed it. */
     private final Set<String> done = new HashSet<>();
     /** Acknowledged before an earlier message of their key. */
     private final Set<String> tooEarly = new HashSet<>();
-    /** Held when the shard was restarted. */
-    private final Set<String> heldSinceBefore = new HashSet<>();
-    /** Nobody was told what became of them, or of their acknowledgement. */
+    /** Leased when the shard restarted. */
+    private final Set<String> leasedAtRestart = new HashSet<>();
+    /** The outcome of their send or acknowledgement is unknown. */
     private final Set<String> uncertain = new HashSet<>();
 
     private int restarts;
 
-    /** @param ordered whether messages of a key come one after the other */
-    LeaseBook(ShardFixture shard, String group, int attemptsMax, boolean ordered) {
+    /** @param ordered whether the messages of a key are delivered sequentially */
+    LeaseModel(ShardFixture shard, String group, int attemptsMax, boolean ordered) {
         this.shard = shard;
         this.group = group;
         this.attemptsMax = attemptsMax;
@@ -52,13 +52,13 @@ final class LeaseBook {
         inOrder.computeIfAbsent(queueId + key, k -> new ArrayList<>()).add(body);
     }
 
-    /** Nobody was told what became of it: it may be there, and hold up the later ones of its key. */
-    void perhapsStored(int queueId, String key, String body) {
+    /** Records a send with an unknown outcome. The message may exist and block later ones of its key. */
+    void possiblyStored(int queueId, String key, String body) {
         uncertain.add(body);
         inOrder.computeIfAbsent(queueId + key, k -> new ArrayList<>()).add(body);
     }
 
-    /** Notes what somebody got, and checks it. */
+    /** Records and checks a delivery. */
     void handedOut(List<Held> taken, long leaseMs) {
         long nowMs = shard.clock.time();
         if (ordered) {
@@ -71,14 +71,14 @@ final class LeaseBook {
             }
             assertThat(done).as("acknowledged").doesNotContain(held.body());
             tooEarly.remove(held.body());
-            acknowledgedMs.remove(held.body()); // a crash forgot it, or it comes again with what is before it
-            heldSinceBefore.remove(held.body());
-            // What was delayed when the shard was restarted is tried once more.
+            acknowledgedMs.remove(held.body()); // a crash lost the acknowledgement, or it is redelivered with its predecessor
+            leasedAtRestart.remove(held.body());
+            // A message that was waiting for its retry at a restart gets one more attempt.
             assertThat(held.attempts()).as("attempts of %s", held).isBetween(1, attemptsMax + restarts);
         }
     }
 
-    /** Whatever is given, what comes before it in its key is done, or given with it. */
+    /** Checks that the predecessors of each message are acknowledged or in the same batch. */
     private void checkOrder(List<String> given) {
         Set<String> deadLetters = new HashSet<>(deadLetters());
         for (List<String> ofKey : inOrder.values()) {
@@ -103,7 +103,7 @@ final class LeaseBook {
         return shard.shard().catalog().topic(topic) == null ? List.of() : shard.read(topic);
     }
 
-    /** What somebody holds; a copy. */
+    /** Returns a copy of the leased messages. */
     List<String> held() {
         return new ArrayList<>(holdings.keySet());
     }
@@ -115,18 +115,18 @@ final class LeaseBook {
     void acknowledged(String body) {
         holdings.remove(body);
         acknowledgedMs.put(body, shard.clock.time());
-        if (ordered && heldSinceBefore.contains(body)) {
-            uncertain.add(body); // until somebody asks in order again, the shard does not know of any
+        if (ordered && leasedAtRestart.contains(body)) {
+            uncertain.add(body); // the shard learns that the group is ordered from its next ordered request
         } else if (ordered) {
             tooEarly.add(body);
-            inOrder.values().stream().filter(ofKey -> ofKey.contains(body)).forEach(this::doneInOrder);
+            inOrder.values().stream().filter(ofKey -> ofKey.contains(body)).forEach(this::completeInOrder);
         } else {
             done.add(body);
         }
     }
 
-    /** In order a message is done once all before it are. */
-    private void doneInOrder(List<String> ofKey) {
+    /** In an ordered group a message is complete once all its predecessors are. */
+    private void completeInOrder(List<String> ofKey) {
         Set<String> deadLetters = new HashSet<>(deadLetters());
         boolean isCertain = true;
         for (String body : ofKey) {
@@ -143,17 +143,17 @@ final class LeaseBook {
         }
     }
 
-    /** Its holder has given it back, to come again some time. */
-    void givenBack(String body) {
+    /** Records that the consumer released the message for redelivery. */
+    void released(String body) {
         holdings.remove(body);
     }
 
-    /** It was to be acknowledged, and nobody said what came of it. */
+    /** Records an acknowledgement with an unknown outcome. */
     void uncertain(String body) {
         uncertain.add(body);
     }
 
-    /** Its lease has another deadline, which is not promised over a crash of the next second. */
+    /** Records a new deadline, which a crash within the next second may lose. */
     void renewed(String body, long popTimeMs) {
         Held held = held(body);
         holdings.put(
@@ -162,22 +162,22 @@ final class LeaseBook {
                         new Held(held.topic(), held.queueId(), held.offset(), held.attempts(), popTimeMs, body), 0));
     }
 
-    /** What was acknowledged before an earlier message of its key comes again with that, unless that one has become a dead letter. */
+    /** A message acknowledged before its predecessor is redelivered with it, unless that one became a dead letter. */
     void restarted() {
         restarts++;
-        heldSinceBefore.addAll(holdings.keySet());
+        leasedAtRestart.addAll(holdings.keySet());
         acknowledgedMs.keySet().removeAll(tooEarly);
         uncertain.addAll(tooEarly);
         tooEarly.clear();
     }
 
-    /** Acknowledgements from then on may be forgotten. */
-    void crashed(long notedMs) {
-        done.removeIf(body -> acknowledgedMs.getOrDefault(body, 0L) >= notedMs);
+    /** Acknowledgements since the given time may be lost. */
+    void crashed(long persistedMs) {
+        done.removeIf(body -> acknowledgedMs.getOrDefault(body, 0L) >= persistedMs);
     }
 
-    /** Checks that all that was stored is done, is taken now by the one who is left, or is a dead letter. */
-    void takeTheRest(Consuming by, int rounds) {
+    /** Checks that every stored message is acknowledged, delivered to the remaining consumer, or a dead letter. */
+    void drainAndCheck(Consuming by, int rounds) {
         Set<String> seen = new HashSet<>(acknowledgedMs.keySet());
         seen.addAll(uncertain);
         for (int i = 0; i < rounds; i++) {

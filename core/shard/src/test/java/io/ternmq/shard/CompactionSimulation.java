@@ -18,10 +18,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * A compacted topic on a failing disk whose log keeps little, all of it from one seed: of each key the newest message is
- * there after every life, at the offset it was given, over kills, power cuts, failed forces and writes, a full disk, lost index files and retention.
+ * A seeded simulation of a compacted topic with short retention on a faulty disk. The newest message of each key must
+ * survive at its offset through kills, power losses, failed writes and fsyncs, a full disk and lost index files.
  */
-final class CompactionLife {
+final class CompactionSimulation {
     private static final String TOPIC = "state";
     private static final int QUEUES = 2;
     private static final int KEYS = 25;
@@ -35,10 +35,12 @@ final class CompactionLife {
     private final Random random;
     private final FaultyDisk disk;
     private final ShardFixture shard;
-    private final DiskTroubles troubles;
-    /** Then a power cut may take what was acknowledged, so there is none. */
-    private final boolean lateForces;
-    /** Which values may be a key's newest: the last one acknowledged, and those sent since of which nobody knows. */
+    private final DiskFaults troubles;
+    /** With asynchronous flush a power loss may drop acknowledged messages, so none is simulated. */
+    private final boolean asyncFlush;
+    /**
+     * The candidates for each key's newest value: the last acknowledged one, and later ones with an unknown outcome.
+     */
     private final Map<String, Set<String>> newest = new TreeMap<>();
 
     private final List<Map<Long, String>> valueAt = new ArrayList<>();
@@ -46,17 +48,17 @@ final class CompactionLife {
     private int movedCount;
     private int goneCount;
 
-    CompactionLife(long seed) {
+    CompactionSimulation(long seed) {
         random = new Random(seed);
         disk = new FaultyDisk(seed);
         shard = new ShardFixture(disk::root, SETTINGS);
-        troubles = new DiskTroubles(random, disk, shard);
-        lateForces = random.nextInt(3) == 0;
+        troubles = new DiskFaults(random, disk, shard);
+        asyncFlush = random.nextInt(3) == 0;
     }
 
     void run() {
         try (shard) {
-            if (lateForces) {
+            if (asyncFlush) {
                 shard.flushing(Flush.ASYNC);
             }
             shard.topic(TOPIC, QUEUES, random.nextBoolean() ? "COMPACTION" : "compact");
@@ -64,8 +66,8 @@ final class CompactionLife {
             for (int queueId = 0; queueId < QUEUES; queueId++) {
                 valueAt.add(new HashMap<>());
             }
-            int lives = 2 + random.nextInt(4);
-            for (int i = 0; i < lives; i++) {
+            int runs = 2 + random.nextInt(4);
+            for (int i = 0; i < runs; i++) {
                 live();
                 end();
                 check();
@@ -73,12 +75,12 @@ final class CompactionLife {
         }
     }
 
-    /** @return how many messages were found behind a later one of their queue */
+    /** Returns how many messages were found after a later message of their queue. */
     int movedCount() {
         return movedCount;
     }
 
-    /** @return how many messages were found to be gone */
+    /** Returns how many messages compaction has removed. */
     int goneCount() {
         return goneCount;
     }
@@ -92,7 +94,7 @@ final class CompactionLife {
                 troubles.fail();
             }
             if (isFullAtTimes && random.nextInt(10) == 0) {
-                troubles.changeRoom();
+                troubles.changeFreeSpace();
             }
             step();
         }
@@ -108,11 +110,11 @@ final class CompactionLife {
         }
     }
 
-    /** Now and then until the next look at retention, or a moment: a step of what it does. */
+    /** Advances the clock to the next retention check, or by one step of it. */
     private void advance() {
         shard.advance(random.nextInt(3) == 0 ? 10_000 : random.nextInt(30));
         for (int i = random.nextInt(40); i > 0; i--) {
-            shard.maintain(); // a checkpoint takes many
+            shard.maintain(); // a checkpoint takes many steps
             shard.work();
         }
     }
@@ -164,7 +166,7 @@ final class CompactionLife {
     }
 
     private void cut() {
-        if (lateForces) {
+        if (asyncFlush) {
             disk.kill();
         } else {
             disk.crash();
@@ -191,11 +193,11 @@ final class CompactionLife {
             String value = found.getOrDefault(key, NOTHING);
             assertThat(values).as("newest value of %s", key).contains(value);
             values.clear();
-            values.add(value); // what is there now stays there
+            values.add(value); // what survived this recovery must survive the next
         });
     }
 
-    /** @return the key of a message that is what was stored at its offset */
+    /** Checks that the record is the one stored at its offset, and returns its key. */
     private String checked(MessageRecord record, String topic) {
         assertThat(record.topic()).isEqualTo(topic);
         String known = valueAt.get(record.queueId()).putIfAbsent(record.queueOffset(), body(record));

@@ -9,33 +9,33 @@ import java.util.Random;
 import java.util.Set;
 
 /**
- * A log that is written, fails and is opened again, several times, beside a model: the list of everything appended. After
- * each opening the log must hold a prefix of the model that has at least everything published, and ends with a command. Bits
- * are flipped and pages become unreadable between two openings: that may cost the records that lie there, and no other.
+ * A seeded simulation that writes, crashes and reopens a log several times, against a model of everything appended.
+ * After each recovery the log must hold a prefix of the model that includes all published records and ends at a command
+ * boundary. Corruption between two runs may cost only the records at the corrupt position.
  */
-final class FaultyLife {
+final class LogSimulation {
     private static final int QUEUES = 3;
     private static final int CONTROL = -1;
     private static final int LOST = -2;
     private static final long RESERVE_BYTES = 64L * 1024 * 1024;
     private static final int BATCH_BYTES_MAX = 12 * 9500;
 
-    /** One record of the model; the last of its command or not. */
+    /** One record of the model. */
     private record Appended(int queueNo, long number, boolean endsCommand) {}
 
     private final Random random;
     private final LogFixture fixture;
     private final List<Appended> model = new ArrayList<>();
-    /** Messages that lie where something is damaged. */
+    /** Messages stored at a corrupt position. */
     private final Set<Long> atRisk = new HashSet<>();
 
-    private final LifeDamage damage;
-    private final LifeRetention retention;
+    private final LogCorrupter damage;
+    private final RetentionChecker retention;
     private int publishedCount;
     private long nextNumber;
     private long trimmedPosition;
 
-    FaultyLife(long seed) {
+    LogSimulation(long seed) {
         random = new Random(seed);
         fixture = new LogFixture(seed);
         fixture.settings = fixture.settings.withSizes(
@@ -45,11 +45,11 @@ final class FaultyLife {
         fixture.settings = fixture.settings
                 .withSpace(new LogSettings.RetentionPolicy(ageMs, bytesMax), RESERVE_BYTES)
                 .withScrub(random.nextBoolean() ? 0 : 1 << 20);
-        damage = new LifeDamage(random, fixture);
-        retention = new LifeRetention(fixture);
+        damage = new LogCorrupter(random, fixture);
+        retention = new RetentionChecker(fixture);
     }
 
-    /** @return what was said on the way */
+    /** Returns the events that the log reported. */
     List<String> run() {
         int rounds = 2 + random.nextInt(3);
         for (int i = 0; i < rounds; i++) {
@@ -69,7 +69,7 @@ final class FaultyLife {
         check();
     }
 
-    /** All is on the disk and checked when it happens. */
+    /** Corrupts the log after everything is fsynced and verified. */
     private void damage() {
         switch (random.nextInt(6)) {
             case 0 -> {
@@ -92,7 +92,7 @@ final class FaultyLife {
         fixture.open();
         if (fixture.log.readOnlyReason() == null && random.nextBoolean()) {
             check();
-            return; // it stays unreadable while the life goes on
+            return; // it stays unreadable for the rest of the simulation
         }
         if (fixture.log.readOnlyReason() == null || random.nextBoolean()) {
             fixture.kill();
@@ -118,7 +118,7 @@ final class FaultyLife {
         check();
     }
 
-    /** What is gone now stays so. */
+    /** Removes the lost records from the model. */
     private void accept() {
         fixture.log.acceptCorruption();
         Set<Long> state = Set.copyOf(fixture.state.values());
@@ -214,12 +214,12 @@ final class FaultyLife {
             retention.checkRest(position, limit, nowMs);
         }
         if (position > begin) {
-            trimmedPosition = position; // even when its record's force fails, the record may be there
+            trimmedPosition = position; // even if the fsync fails, the record may be on disk
             fixture.trim(position);
         }
     }
 
-    /** The disk has all the room there is, or next to none but the reserve. */
+    /** Sets the disk's free space to unlimited, or to little more than the reserve. */
     private void changeCapacity() {
         boolean full = random.nextBoolean();
         fixture.disk.capacity(
@@ -237,7 +237,7 @@ final class FaultyLife {
         }
         long end = fixture.log.write();
         if (random.nextInt(8) == 0) {
-            return; // appended, not forced
+            return; // appended, not fsynced
         }
         fixture.log.fsync();
         fixture.log.publish(end);
@@ -281,7 +281,7 @@ final class FaultyLife {
         fixture.kill();
     }
 
-    /** The log is a prefix of the model, and what it lost was never published. */
+    /** Checks that the log is a prefix of the model, and that nothing published was lost. */
     private void check() {
         assertThat(fixture.log.readOnlyReason()).isNull();
         assertThat(fixture.log.startPosition()).isLessThanOrEqualTo(trimmedPosition);
@@ -307,7 +307,7 @@ final class FaultyLife {
         }
     }
 
-    /** @return how long a prefix of the model is there */
+    /** Returns the length of the model's prefix that the log contains. */
     private int found() {
         long total = fixture.state.values().size();
         for (int queueNo = 0; queueNo < QUEUES; queueNo++) {
