@@ -71,7 +71,8 @@ final class LeaseModel {
             }
             assertThat(done).as("acknowledged").doesNotContain(held.body());
             tooEarly.remove(held.body());
-            acknowledgedMs.remove(held.body()); // a crash lost the acknowledgement, or it is redelivered with its predecessor
+            acknowledgedMs.remove(
+                    held.body()); // a crash lost the acknowledgement, or it is redelivered with its predecessor
             leasedAtRestart.remove(held.body());
             // A message that was waiting for its retry at a restart gets one more attempt.
             assertThat(held.attempts()).as("attempts of %s", held).isBetween(1, attemptsMax + restarts);

@@ -80,7 +80,8 @@ class ReleasedDataTest {
     private static JsonNode corrected(String request, JsonNode recorded) {
         if (request.equals("tern topic list")) {
             // The release listed MQTT's internal topics without --all.
-            ((ArrayNode) recorded.get(0)).removeIf(topic -> topic.get("topic").asText().startsWith("TERN_MQTT_"));
+            ((ArrayNode) recorded.get(0))
+                    .removeIf(topic -> topic.get("topic").asText().startsWith("TERN_MQTT_"));
         } else if (request.startsWith("GET groups")) {
             // With several shards, the release listed a group's topics by shard instead of by name.
             for (JsonNode topics : recorded.findValues("topics")) {

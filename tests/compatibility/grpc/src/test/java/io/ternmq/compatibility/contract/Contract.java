@@ -18,7 +18,7 @@ enum Contract {
     MESSAGES_OF_EVERY_PROTOCOL(DeliveryScenarios::fromEveryProtocol, "intact and acknowledged"),
     BACKLOG_OF_A_NEW_GROUP(DeliveryScenarios::backlog, "delivered"),
     TWO_GROUPS(DeliveryScenarios::twoGroups, "each gets every message once"),
-    SENDS_WITHOUT_KEY(DeliveryScenarios::spread, "use every shard", REMOTING, GRPC, HTTP, JAVA),
+    SENDS_WITHOUT_KEY(DeliveryScenarios::spread, "use every shard"),
 
     ORDERING_KEY(DeliveryScenarios::ordering, "in order"),
     ORDERING_KEY_AFTER_A_FAILURE(DeliveryScenarios::orderingAcrossFailure, "in order"),
@@ -49,7 +49,8 @@ enum Contract {
     RIGHT_REVOKED_WHILE_WAITING(AccessScenarios::revokedWhileWaiting, "nothing more is delivered"),
     CHANGE_WITHOUT_RIGHT(AccessScenarios::changeWithoutRight, forbidden()),
 
-    AUDIT_OF_CHANGES(AccessScenarios::changesAreAudited, "audited with user and subject", GRPC, MQTT, HTTP),
+    AUDIT_OF_CHANGES(AccessScenarios::changesAreAudited, "audited with user and subject"),
+    AUDIT_OF_COMMANDS(AccessScenarios::commandsAreAudited, "audited with user and subject", REMOTING),
     AUDIT_OF_MESSAGING(AccessScenarios::messagingIsNotAudited, "0 entries");
 
     static final String UNSUPPORTED = "unsupported";

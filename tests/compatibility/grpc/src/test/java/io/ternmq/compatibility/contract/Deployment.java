@@ -48,7 +48,7 @@ record Deployment(
         String token = session.call("POST", "tokens", "{'user': 'root', 'label': 'contract'}")
                 .text("token", "");
         retry(() -> session.call("PUT", "users/root", "{'secret': 'secret-of-root'}"));
-        Endpoints entry = entry(servers.endpoints(), session);
+        Endpoints entry = entry(servers.endpoints(), new Rest(first, token));
         Rest operator = new Rest(entry.http(), token);
         User user = User.create(operator, "shop", "'send', 'receive'", "'receive'");
         Map<Protocol, ProtocolClient> senders = new EnumMap<>(Protocol.class);

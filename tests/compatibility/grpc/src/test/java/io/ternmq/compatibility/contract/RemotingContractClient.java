@@ -45,8 +45,9 @@ final class RemotingContractClient implements ProtocolClient {
         signer = new AclClientRPCHook(new SessionCredentials(user.name(), user.secret()));
     }
 
+    /** One at a time: a route lookup that waits three seconds for another falls back to the template topic's route. */
     @Override
-    public void send(Outgoing outgoing) throws Exception {
+    public synchronized void send(Outgoing outgoing) throws Exception {
         Message message = new Message(outgoing.topic(), outgoing.tag(), outgoing.body());
         if (outgoing.region() != null) {
             message.putUserProperty("region", outgoing.region());
@@ -63,7 +64,7 @@ final class RemotingContractClient implements ProtocolClient {
         });
     }
 
-    private synchronized DefaultMQProducer producer() throws MQClientException {
+    private DefaultMQProducer producer() throws MQClientException {
         if (producer == null) {
             producer = configured(new DefaultMQProducer("producers", signer));
             producer.setSendMsgTimeout(TIMEOUT_MS);
