@@ -44,7 +44,7 @@ final class TopicListCommand implements Callable<Integer> {
             for (String broker : admin.shards()) { // retry and dead-letter topics need not exist in every shard
                 for (TopicView topic : Lookups.topics(admin.shard(broker), all)) {
                     topics.putIfAbsent(topic.name(), topic);
-                    queueCounts.merge(topic.name(), topic.partitions(), Integer::sum);
+                    queueCounts.merge(topic.name(), topic.readable() ? topic.partitions() : 0, Integer::sum);
                 }
             }
             var listing = new Listing(

@@ -14,10 +14,10 @@ import java.util.stream.Collectors;
  * A message is identified by its offset and its log position, which is never reused, so a mark that outlives its
  * message matches nothing. The floor is validated by the fence: the last redriven message below it. Not thread-safe.
  */
-public final class RedriveMarks {
+final class RedriveMarks {
 
     /** The maximum number of individual marks above the floor. */
-    public static final int AHEAD_MAX = 1_000;
+    static final int AHEAD_MAX = 1_000;
 
     private static final long NO_OFFSET = -1;
 
@@ -34,7 +34,7 @@ public final class RedriveMarks {
      * @param text the result of {@link #text}; empty for no marks
      * @throws IllegalArgumentException if the text is malformed
      */
-    public static RedriveMarks parse(String text) {
+    static RedriveMarks parse(String text) {
         var marks = new RedriveMarks();
         try {
             if (!text.isEmpty()) {
@@ -71,7 +71,7 @@ public final class RedriveMarks {
     }
 
     /** Returns the stored form. */
-    public String text() {
+    String text() {
         String fence = fenceOffset == NO_OFFSET ? "" : fenceOffset + ":" + fencePosition;
         return floor + "|" + fence + "|"
                 + positionAhead.entrySet().stream().map(RedriveMarks::text).collect(Collectors.joining(","));
@@ -82,7 +82,7 @@ public final class RedriveMarks {
     }
 
     /** Returns the first offset that is not known to be redriven. */
-    public long floor() {
+    long floor() {
         return floor;
     }
 
@@ -90,38 +90,38 @@ public final class RedriveMarks {
      * Returns the offset of the fence message, which proves that {@link #floor} refers to this queue; negative if
      * there is none.
      */
-    public long fenceOffset() {
+    long fenceOffset() {
         return fenceOffset;
     }
 
     /** Returns the log position of the fence message. */
-    public long fencePosition() {
+    long fencePosition() {
         return fencePosition;
     }
 
     /** Call when the fence does not match, which means that the queue was recreated. */
-    public void resetFloor() {
+    void resetFloor() {
         floor = 0;
         fenceOffset = NO_OFFSET;
     }
 
     /** Returns the number of individual marks above {@link #floor}. */
-    public int aheadCount() {
+    int aheadCount() {
         return positionAhead.size();
     }
 
-    public boolean isRedriven(long offset, long position) {
+    boolean isRedriven(long offset, long position) {
         Long marked = positionAhead.get(offset);
         return offset < floor || (marked != null && marked == position);
     }
 
     /** Returns whether another individual mark fits. */
-    public boolean hasCapacity() {
+    boolean hasCapacity() {
         return positionAhead.size() < AHEAD_MAX;
     }
 
     /** Marks a message as redriven. Also called for an already marked message when the floor reaches it. */
-    public void markRedriven(long offset, long position) {
+    void markRedriven(long offset, long position) {
         if (offset == floor) {
             floor++;
             fenceOffset = offset;
@@ -133,7 +133,7 @@ public final class RedriveMarks {
     }
 
     /** Merges the marks that others have set in the same queue in the meantime. */
-    public void merge(RedriveMarks others) {
+    void merge(RedriveMarks others) {
         if (others.floor > floor) {
             floor = others.floor;
             fenceOffset = others.fenceOffset;
@@ -144,7 +144,7 @@ public final class RedriveMarks {
     }
 
     /** Advances the floor over offsets whose messages no longer exist. */
-    public void advanceFloor(long offset) {
+    void advanceFloor(long offset) {
         floor = Math.max(floor, offset);
         pruneBelowFloor();
     }

@@ -95,16 +95,6 @@ public final class Topics implements TopicAdmin {
                 .toList();
     }
 
-    /** Returns the partitions that are readable or writable, or throws if the topic does not exist. */
-    public List<PartitionView> partitions(String name) {
-        Topic topic = shard.topic(name);
-        int count = Math.max(topic.config().writeQueues(), shard.readableQueues(topic));
-        StoreTimes times = new StoreTimes(shard.shard(), shard.scratch());
-        return IntStream.range(0, count)
-                .mapToObj(queueId -> partition(topic, queueId, times))
-                .toList();
-    }
-
     @Override
     public Page<PartitionView> partitions(String name, Page.Request page) {
         Topic topic = shard.topic(name);

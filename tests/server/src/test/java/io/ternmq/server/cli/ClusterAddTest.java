@@ -43,6 +43,15 @@ class ClusterAddTest {
                     assertThat(tern.err()).isEmpty();
                 }
             }
+
+            await().atMost(LONGEST)
+                    .untilAsserted(
+                            () -> { // without a quorum, the node answers no client
+                                assertThat(tern.run("cluster", "status", "--connect", known, "--timeout", "1"))
+                                        .isEqualTo(1);
+                                assertThat(tern.err()).contains("; trying the node " + known, "there is no leader");
+                                assertThat(tern.out()).contains(known, added, "silent");
+                            });
         }
     }
 

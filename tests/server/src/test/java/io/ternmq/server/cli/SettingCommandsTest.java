@@ -54,6 +54,10 @@ class SettingCommandsTest {
         assertThat(tern.out()).isEqualTo("topic invoices: deduplicate off -> 10m\n");
         tern.succeed("topic describe invoices");
         assertThat(tern.out()).contains("stores each id once within 10m");
+        tern.succeed("topic set invoices --permission write-only");
+        tern.succeed("topic list --json");
+        assertThat(tern.out()).contains("{\"topic\":\"invoices\",\"queues\":0,\"permission\":\"write-only\"}");
+
         tern.fail("topic set invoicse --queues 6");
         assertThat(tern.err()).contains("topic 'invoicse' does not exist; did you mean 'invoices'?");
     }
