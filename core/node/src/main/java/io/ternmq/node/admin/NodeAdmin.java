@@ -93,6 +93,11 @@ public final class NodeAdmin implements AutoCloseable {
                 .callAs(principal, service -> request.apply(new ShardDiagnostics(shard, service))));
     }
 
+    /** Returns whether other machines can connect. Without users, HTTP then requires the server's token. */
+    public boolean isRemotelyReachable() {
+        return settings.isRemotelyReachable();
+    }
+
     /** Returns whether any shard accepts requests. Does not block. */
     public boolean isReady() {
         return node.router().shards().stream().anyMatch(handle -> {

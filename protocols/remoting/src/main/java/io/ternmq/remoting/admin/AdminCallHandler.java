@@ -7,9 +7,24 @@ import io.ternmq.remoting.connection.Exchange;
 import io.ternmq.remoting.connection.RemotingHandler;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
+import java.util.Set;
 
 /** Handles the TernMQ-specific request that carries any operation of the admin interface, for the command line. */
 public final class AdminCallHandler implements RemotingHandler {
+    /** What RocketMQ's requests open to anyone as long as there are no users. The other areas need HTTP's token. */
+    private static final Set<String> OPEN_AREAS = Set.of(
+            "topics",
+            "groups",
+            "members",
+            "offsets",
+            "messages",
+            "deadLetters",
+            "timers",
+            "accounts",
+            "keyValues",
+            "schedules",
+            "audit");
+
     private final AdminExchanges admin;
 
     public AdminCallHandler(AdminExchanges admin) {
@@ -24,14 +39,20 @@ public final class AdminCallHandler implements RemotingHandler {
         } catch (IllegalArgumentException malformed) {
             throw new RejectedException(ErrorCode.ILLEGAL, String.valueOf(malformed.getMessage()));
         }
+        String area = call.operation().split("\\.", 2)[0];
+        if (admin.isStranger(exchange) && !call.operation().isEmpty() && !OPEN_AREAS.contains(area)) {
+            throw new RejectedException(
+                    ErrorCode.NOT_PERMITTED,
+                    area + ": not on this port, since the server has no users and other machines can reach it"
+                            + " (expected: --http with the content of the file http-token as --token, or a user)");
+        }
         var memory = exchange.connection().memory();
         admin.onServer(
                 exchange,
                 call.who(),
                 server -> {
-                    if (!memory
-                            .hasCapacity()) { // a small request may have a response of megabytes, which the client need
-                        // not read
+                    // a small request may have a response of megabytes, which the client need not read
+                    if (!memory.hasCapacity()) {
                         throw RejectedException.busy();
                     }
                     byte[] response = call.execute(server);

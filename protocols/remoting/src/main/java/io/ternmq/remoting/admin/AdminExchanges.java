@@ -33,6 +33,11 @@ public final class AdminExchanges {
         this.shard = shard;
     }
 
+    /** Returns whether the caller may be anyone on the network: there are no users, and other machines can connect. */
+    boolean isStranger(Exchange exchange) {
+        return exchange.connection().principal().name().isEmpty() && admin.isRemotelyReachable();
+    }
+
     /** Runs a request on the whole server. */
     <T> void onServer(Exchange exchange, Function<ServerAdmin, T> request, Consumer<T> next) {
         onServer(exchange, "", request, next);

@@ -1,18 +1,27 @@
 package io.ternmq.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.ternmq.Message;
 import io.ternmq.Retry;
 import io.ternmq.TernMQ;
+import io.ternmq.cli.admin.RemoteAdmin;
+import io.ternmq.cli.client.CliConnection;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.client.json.JsonObject;
+import io.ternmq.client.route.ServerList;
+import io.ternmq.protocol.remoting.HostPort;
 import io.ternmq.server.NodePorts;
 import io.ternmq.server.ServerFixture;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import org.agrona.concurrent.SystemEpochClock;
+import org.agrona.concurrent.SystemNanoClock;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,6 +78,41 @@ class AdminCommandsTest {
         assertThat(tern.err()).contains("nowhere");
         tern.succeed("audit");
         assertThat(tern.out()).containsSubsequence("alert rule set behind", "alert channel set ops");
+    }
+
+    @Test
+    void withoutUsersAReachableServerKeepsBehindItsTokenWhatRocketMqCannotDo() throws Exception {
+        start("server.host=0.0.0.0");
+        tern.succeed("topic create orders");
+        tern.fail("alert channel ops --kind webhook --url http://127.0.0.1:1/hook --off");
+        assertThat(tern.err()).contains("alerts: not on this port", "--token");
+        var options = new CliConnection.Options(
+                ServerList.of(List.of(HostPort.parse(server.address()).orElseThrow())),
+                PATIENCE,
+                SystemEpochClock.INSTANCE,
+                SystemNanoClock.INSTANCE,
+                Optional.empty(),
+                Optional.empty());
+        try (var connection = new CliConnection(options)) {
+            var admin = new RemoteAdmin((request, isChange) -> connection.callAdmin(request, isChange, PATIENCE));
+            List<Runnable> calls = List.of(
+                    () -> admin.shard("broker-a").alerts().channels(),
+                    () -> admin.definitions().export(),
+                    () -> admin.cluster().nodes(),
+                    () -> admin.monitor().metrics(),
+                    () -> admin.transactions().commit(1),
+                    () -> admin.jobs().stop(1));
+            calls.forEach(call -> assertThatThrownBy(call::run).hasMessageContaining("not on this port"));
+        }
+
+        String http = " --http http://127.0.0.1:" + server.server().httpPorts().get(0);
+        assertThat(tern.alone(("alert channels" + http).split(" "))).isEqualTo(ExitStatus.FAILED);
+        String token = Files.readString(folder.resolve("data/http-token")).strip();
+        assertThat(alert("channels --json" + http + " --token=" + token)).isEqualTo("[]\n");
+
+        Path credentials = folder.resolve("admin.credentials");
+        tern.succeed("user create admin --role admin --save " + credentials);
+        tern.succeed("alert channels --credentials " + credentials);
     }
 
     private String alert(String words) {
