@@ -260,12 +260,18 @@ public final class AccountRecords {
         if (updated != null && isAdministrator(updated)) {
             return;
         }
+        Account before = find(decision, name);
+        boolean hasUsers = decision.state().settings().get(Authentication.HAS_USERS) != null;
+        if (hasUsers && (before == null || !isAdministrator(before))) {
+            return; // the search parses every user, on the shard thread
+        }
         boolean[] found = {false};
         decision.state()
                 .settings()
-                .forEach((key, text) -> found[0] |= key.namespace().equals(SettingKey.ACCOUNTS)
-                        && !key.key().equals(name)
-                        && isAdministrator(Account.parse(key.key(), text)));
+                .forEach((key, text) -> found[0] = found[0]
+                        || key.namespace().equals(SettingKey.ACCOUNTS)
+                                && !key.key().equals(name)
+                                && isAdministrator(Account.parse(key.key(), text)));
         if (!found[0]) {
             throw new RejectedException(
                     ErrorCode.ILLEGAL,

@@ -1,5 +1,10 @@
 package io.ternmq.server.memory;
 
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 /**
  * Something that a client can make grow.
  *
@@ -47,6 +52,18 @@ record Dimension(String name, String expected, Push push) {
             }
             return first;
         });
+    }
+
+    /** Runs several steps at a time, for requests that cannot be pipelined. */
+    static String concurrently(Step step) throws Exception {
+        int count = 8;
+        ExecutorService threads = Executors.newFixedThreadPool(count);
+        try {
+            Queue<Future<String>> responses = new ArrayDeque<>();
+            return pipelined(10 * count, i -> responses.add(threads.submit(() -> step.run(i))), i -> responses.remove().get());
+        } finally {
+            threads.shutdownNow();
+        }
     }
 
     @Override

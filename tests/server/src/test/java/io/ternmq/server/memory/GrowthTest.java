@@ -28,6 +28,7 @@ class GrowthTest {
     static final String PROBE = "probe";
     static final String EMPTY = "empty";
     static final String WIDE = "wide";
+    static final String ADMIN = "ada";
     static final String ONCE = "once";
 
     /** Each of these can use up the memory for stored state alone. */
@@ -68,6 +69,51 @@ class GrowthTest {
 
             assertServes(server, server.mqtt("bystander", NONE).subscribed(1, PROBE + "/bystander"));
             assertThat(server.http("DELETE", "topics/" + WIDE, "")).isNull();
+        }
+    }
+
+    static Stream<Dimension> limited() {
+        return Stream.concat(
+                Stream.of(
+                        HttpGrowth.SCHEDULES,
+                        HttpGrowth.SCHEDULE_BODIES,
+                        RemotingGrowth.LOCKS,
+                        RemotingGrowth.UNACKNOWLEDGED),
+                TlsGrowth.TRANSIENT.stream());
+    }
+
+    /** On a server of their own, where they can take all of the shared budget before they reach a limit by count. */
+    @ParameterizedTest
+    @MethodSource("limited")
+    void aLimitIsReachedBeforeTheHeapIsFull(Dimension dimension, @TempDir Path folder) throws Exception {
+        try (SmallServer server = prepared(folder)) {
+            push(server, dimension);
+            server.restart();
+            assertServes(server, server.mqtt("bystander", NONE).subscribed(1, PROBE + "/bystander"));
+        }
+    }
+
+    static List<Dimension> accounts() {
+        return HttpGrowth.ACCOUNTS;
+    }
+
+    @ParameterizedTest
+    @MethodSource("accounts")
+    void accountsAreRejectedAndFitAtTheNextStart(Dimension dimension, @TempDir Path folder)
+            throws Exception {
+        try (SmallServer server = prepared(folder)) {
+            server.createAdministrator(ADMIN);
+            assertThat(dimension.push().untilRejected(server)).containsPattern("(?s)" + dimension.expected());
+            server.assertHealthy();
+            server.restart();
+            assertThat(server.http("GET", "users", ""))
+                    .satisfiesAnyOf(
+                            problem -> assertThat(problem).isNull(),
+                            problem -> assertThat(problem).startsWith("429 ").contains("a smaller page"));
+            assertThat(server.http("GET", "tokens", "")).isNull();
+            assertThat(server.http("POST", "topics/" + PROBE + "/messages", "x"))
+                    .isNull();
+            server.assertHealthy();
         }
     }
 

@@ -26,7 +26,7 @@ import java.util.stream.IntStream;
 /** What a client of RocketMQ's gRPC protocol can make grow, besides the stored state that it shares with remoting. */
 final class GrpcGrowth {
     private static final int CALLS_PER_CONNECTION = 1_000;
-    private static final String PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0";
+    static final String PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0";
 
     static final List<Dimension> TRANSIENT = List.of(
             new Dimension("gRPC connections", "closed", server -> HttpGrowth.connections(server, "grpc", PREFACE)),

@@ -1,6 +1,7 @@
 package io.ternmq.server.memory;
 
 import static io.ternmq.server.memory.Dimension.BUDGET;
+import static io.ternmq.server.memory.Dimension.concurrently;
 import static io.ternmq.server.memory.Dimension.repeat;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -9,6 +10,8 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** What an HTTP client can make grow. {@code HttpOverloadTest} pushes request and response bodies. */
 final class HttpGrowth {
@@ -20,6 +23,27 @@ final class HttpGrowth {
             server -> repeat(i -> server.http("PUT", "topics/many" + i, "{\"partitions\":10000}")));
     static final Dimension DEDUPLICATION_IDS = new Dimension(
             "HTTP deduplication ids", BUSY + "(" + BUDGET + "|ids are tracked)", HttpGrowth::deduplicationIds);
+
+    static final Dimension SCHEDULES =
+            new Dimension("HTTP schedules", BUSY + BUDGET, server -> schedules(server, 8_000, 7_000));
+
+    static final Dimension SCHEDULE_BODIES =
+            new Dimension("HTTP schedule bodies", BUSY + BUDGET, server -> schedules(server, 64_000, 1));
+
+    /** These need an administrator. */
+    static final List<Dimension> ACCOUNTS = List.of(
+            new Dimension(
+                    "HTTP users",
+                    BUSY + "users: 10000",
+                    server -> concurrently(i -> server.http("PUT", "users/" + "u".repeat(100) + i, "{}"))),
+            new Dimension("HTTP grants", BUSY + BUDGET, HttpGrowth::grants),
+            new Dimension(
+                    "HTTP tokens",
+                    BUSY + "tokens: 10000",
+                    server -> concurrently(i -> server.http(
+                            "POST",
+                            "tokens",
+                            "{\"user\":\"" + GrowthTest.ADMIN + "\",\"label\":\"" + "l".repeat(200) + "\"}"))));
 
     static final List<Dimension> TRANSIENT = List.of(new Dimension(
             "HTTP connections",
@@ -40,6 +64,21 @@ final class HttpGrowth {
                 return "closed";
             }
         });
+    }
+
+    private static String schedules(SmallServer server, int bodyChars, int propertyChars) throws Exception {
+        String schedule = "{\"cron\":\"0 3 29 2 *\",\"form\":\"unix\",\"topic\":\"" + GrowthTest.PROBE
+                + "\",\"body\":\"" + "x".repeat(bodyChars) + "\",\"properties\":{\"p\":\""
+                + "v".repeat(propertyChars) + "\"}}";
+        return repeat(i -> server.http("PUT", "schedules/s" + i, schedule));
+    }
+
+    /** Short patterns, which take the most memory once they are parsed. */
+    private static String grants(SmallServer server) throws Exception {
+        String user = IntStream.range(0, 256)
+                .mapToObj(i -> "{\"kind\":\"topic\",\"pattern\":\"t" + i + "\",\"rights\":[\"send\"]}")
+                .collect(Collectors.joining(",", "{\"grants\":[", "]}"));
+        return concurrently(i -> server.http("PUT", "users/granted" + i, user));
     }
 
     private static String deduplicationIds(SmallServer server) throws Exception {

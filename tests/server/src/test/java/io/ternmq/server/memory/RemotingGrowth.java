@@ -3,16 +3,20 @@ package io.ternmq.server.memory;
 import static io.ternmq.server.memory.Dimension.BUDGET;
 import static io.ternmq.server.memory.Dimension.pipelined;
 import static io.ternmq.server.memory.Dimension.repeat;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.protocol.remoting.PullRequest;
 import io.ternmq.protocol.remoting.RequestCode;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** What a client of RocketMQ's remoting protocol can make grow. */
 final class RemotingGrowth {
+    private static final int EMPTY_POP = 210;
+
     static final Dimension GROUPS = new Dimension(
             "remoting groups", BUDGET, server -> many(server, (client, i) -> pull(client, "group" + i, 0)));
     static final Dimension OFFSETS = new Dimension(
@@ -54,6 +58,12 @@ final class RemotingGrowth {
             BUDGET,
             server -> many(server, (client, i) -> pop(client, "leases" + i, GrowthTest.WIDE, 0)));
 
+    static final Dimension LOCKS =
+            new Dimension("remoting queue locks", "too many queues are locked", RemotingGrowth::locks);
+
+    static final Dimension UNACKNOWLEDGED =
+            new Dimension("remoting unacknowledged leases", BUDGET, RemotingGrowth::unacknowledged);
+
     static final List<Dimension> TRANSIENT = List.of(
             new Dimension(
                     "remoting connections",
@@ -82,8 +92,7 @@ final class RemotingGrowth {
         RemotingSocket client = server.remoting();
         return pipelined(200, i -> request.send(client, i), i -> {
             RemotingSocket.Response response = client.read();
-            boolean isEmptyPop = response.code() == 210;
-            return isEmptyPop ? null : response.rejection();
+            return response.code() == EMPTY_POP ? null : response.rejection();
         });
     }
 
@@ -119,6 +128,43 @@ final class RemotingGrowth {
         });
     }
 
+    private static String locks(SmallServer server) throws Exception {
+        int queueCount = 64;
+        String queues = IntStream.range(0, queueCount)
+                .mapToObj(id ->
+                        "{\"topic\":\"" + GrowthTest.WIDE + "\",\"brokerName\":\"broker-a\",\"queueId\":" + id + "}")
+                .collect(Collectors.joining(","));
+        RemotingSocket client = server.remoting();
+        return repeat(i -> {
+            String body = "{\"consumerGroup\":\"" + "g".repeat(100) + i + "\",\"clientId\":\"" + "c".repeat(250) + i
+                    + "\",\"mqSet\":[" + queues + "]}";
+            return client.send(RequestCode.LOCK_BATCH_MQ, body).read().rejection();
+        });
+    }
+
+    /** One group after the other leases the same messages and acknowledges none. */
+    private static String unacknowledged(SmallServer server) throws Exception {
+        int messageCount = 8_000;
+        int perPop = 32;
+        String batch = "{\"messages\":[" + String.join(",", Collections.nCopies(2_000, "{\"body\":\"x\"}")) + "]}";
+        for (int sent = 0; sent < messageCount; sent += 2_000) {
+            assertThat(server.http("POST", "topics/" + GrowthTest.EMPTY + "/messages/batch", batch))
+                    .isNull();
+        }
+        int[] fullPops = {0};
+        RemotingSocket client = server.remoting();
+        String rejection = pipelined(
+                messageCount / perPop,
+                i -> pop(client, "holder" + i / (messageCount / perPop), GrowthTest.EMPTY, 0, perPop, 3_600_000),
+                i -> {
+                    RemotingSocket.Response response = client.read();
+                    fullPops[0] += response.bodyBytes() > 0 ? 1 : 0;
+                    return response.code() == EMPTY_POP ? null : response.rejection();
+                });
+        assertThat(fullPops[0] * perPop).as("leases before the rejection").isGreaterThan(10 * messageCount);
+        return rejection;
+    }
+
     private static void pull(RemotingSocket client, String group, int waitMs) throws IOException {
         int flags = PullRequest.FLAG_SUBSCRIPTION | (waitMs == 0 ? 0 : PullRequest.FLAG_SUSPEND);
         client.send(
@@ -147,6 +193,11 @@ final class RemotingGrowth {
     }
 
     private static void pop(RemotingSocket client, String group, String topic, int waitMs) throws IOException {
+        pop(client, group, topic, waitMs, 1, 60_000);
+    }
+
+    private static void pop(RemotingSocket client, String group, String topic, int waitMs, int count, int leaseMs)
+            throws IOException {
         client.send(
                 RequestCode.POP_MESSAGE,
                 "",
@@ -157,9 +208,9 @@ final class RemotingGrowth {
                 "queueId",
                 -1,
                 "maxMsgNums",
-                1,
+                count,
                 "invisibleTime",
-                60_000,
+                leaseMs,
                 "pollTime",
                 waitMs);
     }

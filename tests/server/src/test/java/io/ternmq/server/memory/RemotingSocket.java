@@ -24,7 +24,7 @@ final class RemotingSocket implements AutoCloseable {
     private final DataOutputStream out;
 
     /** @param code -1 at the end of the connection */
-    record Response(int code, String header) {
+    record Response(int code, String header, int bodyBytes) {
         /** Null unless the server is busy or has closed the connection. */
         String rejection() {
             return code == -1 ? "closed" : code == 0 || code == 19 ? null : header;
@@ -67,14 +67,15 @@ final class RemotingSocket implements AutoCloseable {
                 int length = in.readInt();
                 int headerLength = in.readInt() & 0xFF_FFFF;
                 String header = new String(in.readNBytes(headerLength), UTF_8);
-                in.skipNBytes((long) length - Integer.BYTES - headerLength);
+                int bodyBytes = length - Integer.BYTES - headerLength;
+                in.skipNBytes(bodyBytes);
                 Matcher code = CODE.matcher(header);
                 if (header.contains("\"flag\":1") && code.find()) {
-                    return new Response(Integer.parseInt(code.group(1)), header);
+                    return new Response(Integer.parseInt(code.group(1)), header, bodyBytes);
                 }
             }
         } catch (EOFException | SocketException closed) {
-            return new Response(-1, "");
+            return new Response(-1, "", 0);
         }
     }
 

@@ -20,24 +20,33 @@ import java.util.List;
 /** A server process with 128 MB of heap that exits if it runs out, and the clients that a test has opened to it. */
 final class SmallServer implements AutoCloseable {
     static final Duration PATIENCE = Duration.ofMinutes(3);
+    static final String OWN_CLASS_PATH = System.getProperty("java.class.path");
+
+    private static final String HEAP = "128m";
 
     private final Path folder;
     private final List<AutoCloseable> clients = new ArrayList<>();
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private String authorization = "";
     private Process process;
     private JsonNode addresses;
 
     SmallServer(Path folder) throws IOException {
-        this.folder = folder;
-        start();
+        this(folder, HEAP, OWN_CLASS_PATH);
     }
 
-    private void start() throws IOException {
+    /** Starts with another heap or version; a {@link #restart} is always this version with 128 MB. */
+    SmallServer(Path folder, String heap, String classPath) throws IOException {
+        this.folder = folder;
+        start(heap, classPath);
+    }
+
+    private void start(String heap, String classPath) throws IOException {
         Path out = folder.resolve("out");
         process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx128m",
+                        "-Xmx" + heap,
                         "-XX:MaxDirectMemorySize=96m",
                         "-XX:+UseSerialGC",
                         "-XX:+ExitOnOutOfMemoryError",
@@ -47,7 +56,7 @@ final class SmallServer implements AutoCloseable {
                         "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED",
                         "--add-opens=java.base/java.nio=ALL-UNNAMED",
                         "-cp",
-                        System.getProperty("java.class.path"),
+                        classPath,
                         Main.class.getName(),
                         "server",
                         "--json",
@@ -73,7 +82,7 @@ final class SmallServer implements AutoCloseable {
     /** Kills the process, so that the start also replays the log. */
     void restart() throws Exception {
         close();
-        start();
+        start(HEAP, OWN_CLASS_PATH);
     }
 
     void assertHealthy() throws IOException {
@@ -110,12 +119,38 @@ final class SmallServer implements AutoCloseable {
 
     /** @return the status and body of an error; null for a success */
     String http(String method, String path, String body) throws IOException, InterruptedException {
-        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port("http") + "/api/v1/" + path))
-                .method(method, HttpRequest.BodyPublishers.ofString(body))
-                .timeout(PATIENCE)
-                .build();
-        HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
+        HttpResponse<String> response = request(method, path, body);
         return response.statusCode() < 300 ? null : response.statusCode() + " " + response.body();
+    }
+
+    private HttpResponse<String> request(String method, String path, String body)
+            throws IOException, InterruptedException {
+        HttpRequest.Builder request = HttpRequest.newBuilder(
+                        URI.create("http://127.0.0.1:" + port("http") + "/api/v1/" + path))
+                .method(method, HttpRequest.BodyPublishers.ofString(body))
+                .timeout(PATIENCE);
+        if (!authorization.isEmpty()) {
+            request.header("Authorization", authorization);
+        }
+        return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+    }
+
+    /** Creates the first user, an administrator, and makes later HTTP requests with that user's token. */
+    void createAdministrator(String name) throws IOException, InterruptedException {
+        String password = "\"password\":\"a long enough password\"";
+        assertThat(http("PUT", "users/" + name, "{\"role\":\"admin\"," + password + "}"))
+                .isNull();
+        String cookie = request("POST", "login", "{\"user\":\"" + name + "\"," + password + "}")
+                .headers()
+                .firstValue("Set-Cookie")
+                .orElseThrow();
+        HttpRequest token = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port("http") + "/api/v1/tokens"))
+                .POST(HttpRequest.BodyPublishers.ofString("{\"user\":\"" + name + "\"}"))
+                .header("Cookie", cookie.substring(0, cookie.indexOf(';')))
+                .build();
+        String created = http.send(token, HttpResponse.BodyHandlers.ofString()).body();
+        authorization = "Bearer "
+                + new ObjectMapper().readTree(created).required("token").asText();
     }
 
     void closeClients() throws Exception {
