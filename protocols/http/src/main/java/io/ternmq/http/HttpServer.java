@@ -313,7 +313,20 @@ public final class HttpServer implements AutoCloseable {
     private ChannelHandler firstHandler(Channel connection) {
         boolean isLoopback = connection.remoteAddress() instanceof InetSocketAddress remote
                 && remote.getAddress().isLoopbackAddress();
-        return isLoopback ? tls.newLoopbackHandler() : tls.newHandler();
+        return tls.newHandler(isLoopback, this::admitTls);
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // the listener cannot fail
+    private boolean admitTls(Channel connection) {
+        MemoryAccount memory = node.memory();
+        if (!memory.tryCharge(MemoryUse.CONNECTIONS, TlsDetector.CONNECTION_BYTES)) {
+            String unused = memory.reportRejection(MemoryUse.CONNECTIONS);
+            return false;
+        }
+        connection
+                .closeFuture()
+                .addListener(closed -> memory.release(MemoryUse.CONNECTIONS, TlsDetector.CONNECTION_BYTES));
+        return true;
     }
 
     private void onConnected(HttpConnection connection) {

@@ -70,7 +70,10 @@ public final class RemotingServer implements AutoCloseable {
             LoopContext context = Objects.requireNonNull(contexts.get(channel.eventLoop()));
             var decoder = new RemotingFrameDecoder(settings.limits().wire(), RemotingLimits.FRAME_BYTES_READ_MAX);
             channel.pipeline()
-                    .addLast(tls.newHandler(), decoder, new RemotingConnectionHandler(context, decoder, warnings));
+                    .addLast(
+                            tls.newHandler(false, admissionControl::admitTls),
+                            decoder,
+                            new RemotingConnectionHandler(context, decoder, warnings));
         });
     }
 

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * 369 MB long. Thread-safe.
  */
 public final class TlsDetector {
+    /** What TLS adds to the heap of an idle connection. */
+    public static final int CONNECTION_BYTES = 8 * 1024;
+
     /** The content type in the first byte of a TLS handshake record. */
     private static final int TLS_HANDSHAKE = 22;
 
@@ -70,15 +74,17 @@ public final class TlsDetector {
 
     /** Returns the first handler of a new connection's pipeline; it removes itself after the first byte. */
     public ChannelHandler newHandler() {
-        return new FirstByte(tls.isRequired());
+        return newHandler(false, channel -> true);
     }
 
     /**
-     * Returns the handler for a loopback client, which may always use plain text because its traffic stays on this
-     * machine.
+     * Like {@link #newHandler()}, for a port that charges TLS to a memory budget.
+     *
+     * @param isLoopback whether the client may use plain text although TLS is required
+     * @param admitsTls called before a handshake; false closes the connection
      */
-    public ChannelHandler newLoopbackHandler() {
-        return new FirstByte(false);
+    public ChannelHandler newHandler(boolean isLoopback, Predicate<Channel> admitsTls) {
+        return new FirstByte(tls.isRequired() && !isLoopback, admitsTls);
     }
 
     private synchronized SslContext context() {
@@ -118,8 +124,10 @@ public final class TlsDetector {
     @SuppressWarnings("FutureReturnValueIgnored") // the result of close() is irrelevant
     private final class FirstByte extends ByteToMessageDecoder {
         private final boolean isTlsRequired;
+        private final Predicate<Channel> admitsTls;
 
-        FirstByte(boolean isTlsRequired) {
+        FirstByte(boolean isTlsRequired, Predicate<Channel> admitsTls) {
+            this.admitsTls = admitsTls;
             this.isTlsRequired = isTlsRequired;
         }
 
@@ -128,6 +136,11 @@ public final class TlsDetector {
             Channel channel = ctx.channel();
             if (in.getUnsignedByte(in.readerIndex()) == TLS_HANDSHAKE) {
                 if (!preparation.ensureReady(ctx)) {
+                    return;
+                }
+                if (!admitsTls.test(channel)) {
+                    in.skipBytes(in.readableBytes());
+                    ctx.close();
                     return;
                 }
                 ctx.pipeline().addAfter(ctx.name(), null, context().newHandler(channel.alloc()));

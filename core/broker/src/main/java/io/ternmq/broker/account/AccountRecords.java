@@ -269,9 +269,9 @@ public final class AccountRecords {
         decision.state()
                 .settings()
                 .forEach((key, text) -> found[0] = found[0]
-                        || key.namespace().equals(SettingKey.ACCOUNTS)
+                        || (key.namespace().equals(SettingKey.ACCOUNTS)
                                 && !key.key().equals(name)
-                                && isAdministrator(Account.parse(key.key(), text)));
+                                && isAdministrator(Account.parse(key.key(), text))));
         if (!found[0]) {
             throw new RejectedException(
                     ErrorCode.ILLEGAL,

@@ -1,8 +1,10 @@
 package io.ternmq.remoting.connection;
 
+import io.netty.channel.Channel;
 import io.ternmq.broker.request.MemoryLimit;
 import io.ternmq.shard.memory.MemoryAccount;
 import io.ternmq.shard.memory.MemoryUse;
+import io.ternmq.tls.TlsDetector;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +16,7 @@ public final class AdmissionControl {
      */
     private static final int SHARES = 4;
 
-    /** The heap estimate of an idle connection, with TLS. */
+    /** The heap estimate of an idle connection without TLS. */
     private static final int CONNECTION_BYTES = 6 * 1024;
 
     private final RemotingLimits limits;
@@ -53,6 +55,19 @@ public final class AdmissionControl {
             return memory.reportRejection(MemoryUse.CONNECTIONS);
         }
         return null;
+    }
+
+    /** Charges what TLS adds until the connection closes, and returns whether it fits. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the listener cannot fail
+    public boolean admitTls(Channel connection) {
+        if (!memory.tryCharge(MemoryUse.CONNECTIONS, TlsDetector.CONNECTION_BYTES)) {
+            String unused = memory.reportRejection(MemoryUse.CONNECTIONS);
+            return false;
+        }
+        connection
+                .closeFuture()
+                .addListener(closed -> memory.release(MemoryUse.CONNECTIONS, TlsDetector.CONNECTION_BYTES));
+        return true;
     }
 
     void releaseConnection() {

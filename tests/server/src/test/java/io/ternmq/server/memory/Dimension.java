@@ -5,6 +5,7 @@ import java.util.Queue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+
 /**
  * Something that a client can make grow.
  *
@@ -60,7 +61,10 @@ record Dimension(String name, String expected, Push push) {
         ExecutorService threads = Executors.newFixedThreadPool(count);
         try {
             Queue<Future<String>> responses = new ArrayDeque<>();
-            return pipelined(10 * count, i -> responses.add(threads.submit(() -> step.run(i))), i -> responses.remove().get());
+            return pipelined(
+                    10 * count,
+                    i -> responses.add(threads.submit(() -> step.run(i))),
+                    i -> responses.remove().get());
         } finally {
             threads.shutdownNow();
         }

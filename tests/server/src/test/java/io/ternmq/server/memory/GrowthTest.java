@@ -73,13 +73,8 @@ class GrowthTest {
     }
 
     static Stream<Dimension> limited() {
-        return Stream.concat(
-                Stream.of(
-                        HttpGrowth.SCHEDULES,
-                        HttpGrowth.SCHEDULE_BODIES,
-                        RemotingGrowth.LOCKS,
-                        RemotingGrowth.UNACKNOWLEDGED),
-                TlsGrowth.TRANSIENT.stream());
+        return Stream.of(
+                HttpGrowth.SCHEDULES, HttpGrowth.SCHEDULE_BODIES, RemotingGrowth.LOCKS, RemotingGrowth.UNACKNOWLEDGED);
     }
 
     /** On a server of their own, where they can take all of the shared budget before they reach a limit by count. */
@@ -93,14 +88,25 @@ class GrowthTest {
         }
     }
 
+    static List<Dimension> encrypted() {
+        return TlsGrowth.TRANSIENT;
+    }
+
+    @ParameterizedTest
+    @MethodSource("encrypted")
+    void tlsConnectionsAreChargedWhatTheyTake(Dimension dimension, @TempDir Path folder) throws Exception {
+        try (SmallServer server = prepared(folder)) {
+            push(server, dimension);
+        }
+    }
+
     static List<Dimension> accounts() {
         return HttpGrowth.ACCOUNTS;
     }
 
     @ParameterizedTest
     @MethodSource("accounts")
-    void accountsAreRejectedAndFitAtTheNextStart(Dimension dimension, @TempDir Path folder)
-            throws Exception {
+    void accountsAreRejectedAndFitAtTheNextStart(Dimension dimension, @TempDir Path folder) throws Exception {
         try (SmallServer server = prepared(folder)) {
             server.createAdministrator(ADMIN);
             assertThat(dimension.push().untilRejected(server)).containsPattern("(?s)" + dimension.expected());

@@ -1,5 +1,7 @@
 package io.ternmq.server.memory;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.ternmq.protocol.remoting.RequestCode;
 import java.io.EOFException;
@@ -16,6 +18,9 @@ import javax.net.ssl.SSLSocket;
 
 /** Connections with TLS, which take several times the memory of plain ones. */
 final class TlsGrowth {
+    /** Connections may take 33 MB of the budget, and one with TLS was measured at 11 KB or more. */
+    private static final int COUNT_MAX = 3_000;
+
     /** Includes the reason code of a short CONNACK; a long one has a reason string, and so is a rejection too. */
     private static final int RESPONSE_BYTES = 4;
 
@@ -29,7 +34,9 @@ final class TlsGrowth {
     private static String connections(SmallServer server, String protocol) throws Exception {
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(null, InsecureTrustManagerFactory.INSTANCE.getTrustManagers(), null); // the server signs itself
-        return Dimension.repeat(i -> {
+        int[] count = {0};
+        String rejection = Dimension.repeat(i -> {
+            count[0] = i;
             try {
                 var plain = new Socket(InetAddress.getLoopbackAddress(), server.port(protocol));
                 plain.setSoTimeout((int) SmallServer.PATIENCE.toMillis());
@@ -43,11 +50,13 @@ final class TlsGrowth {
                 byte[] response = socket.getInputStream().readNBytes(RESPONSE_BYTES);
                 boolean isRejected = response.length < RESPONSE_BYTES
                         || (protocol.equals("mqtt") && (response[1] < 0 || response[3] != 0));
-                return isRejected ? "closed" : null;
+                return isRejected ? "closed" : i < COUNT_MAX ? null : "more connections than the budget holds";
             } catch (SocketException | SSLException | EOFException closed) {
                 return "closed";
             }
         });
+        assertThat(count[0]).as("connections before the rejection").isGreaterThan(COUNT_MAX / 3);
+        return rejection;
     }
 
     private static byte[] firstRequest(String protocol, int i) {
