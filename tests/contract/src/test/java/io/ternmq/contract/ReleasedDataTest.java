@@ -185,7 +185,7 @@ class ReleasedDataTest {
     private static JsonNode values(String text) throws IOException {
         return JSON.createArrayNode()
                 .addAll(JSON.readerFor(JsonNode.class)
-                        .<JsonNode>readValues(text)
+                        .<JsonNode>readValues(JSON.createParser(text))
                         .readAll());
     }
 
