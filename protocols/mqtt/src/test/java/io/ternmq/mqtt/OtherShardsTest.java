@@ -162,6 +162,22 @@ class OtherShardsTest {
     }
 
     @Test
+    void aGroupWithoutMembersMissesNothingInAShardThatGetsTheTopicLater() throws Exception {
+        var position = new SettingKey(SettingKey.MQTT, "shared/1/" + GROUP);
+        try (var first = TestClient.connect(server.uri(), "first")) {
+            first.publish(NAME_IN_FIRST_SHARD, "creates the topic", 1);
+            first.client.subscribe("$share/workers/jobs/#", 1);
+            await().atMost(PATIENCE).until(() -> server.broker().catalog().setting(position) == null);
+        }
+        publish("1");
+        try (var next = TestClient.connect(server.uri(), "next")) {
+            next.client.subscribe("$share/workers/jobs/#", 1);
+            until(next, 1);
+            assertThat(next.received).containsExactly("jobs/1=1");
+        }
+    }
+
+    @Test
     void whatAMemberHasNotAcknowledgedInAnotherShardGoesToTheNext() throws Exception {
         try (var hangs = TestClient.connect(server.uri(), "hangs")) {
             hangs.client.setManualAcks(true);

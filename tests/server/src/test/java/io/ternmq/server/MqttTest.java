@@ -66,6 +66,7 @@ class MqttTest {
         String count = Integer.toString(NAMES);
         try (var unused = sharded(shards, base, port)) {
             run("mosquitto_sub", "-p", port, "-i", "away", "-c", "-q", "2", "-t", "jobs/+", "-E");
+            run("mosquitto_pub", "-p", port, "-q", "1", "-t", "jobs", "-m", "creates the topic");
             run("mosquitto_sub", "-p", port, "-q", "1", "-t", "$share/workers/jobs/+", "-E");
             publishToEachName(port, "job");
             assertThat(api.get("topics/jobs/messages?limit=100").findValuesAsText("broker").stream()

@@ -27,6 +27,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -150,6 +151,18 @@ public final class AtomicBatch {
         hasMessages |= conditional.hasMessages;
         change(conditional.bytes, decision -> {
             if (test.test(decision.state().settings().get(StateStore.key(name)))) {
+                conditional.decide(decision);
+            }
+        });
+    }
+
+    /** Adds the changes of another batch, which are applied only if the group then has no offset in the topic. */
+    void ifNotStarted(String group, String topicName, AtomicBatch conditional) {
+        change(conditional.bytes, decision -> {
+            Topic topic = decision.state().topics().get(topicName);
+            if (topic == null
+                    || IntStream.range(0, topic.queueCount())
+                            .allMatch(queueId -> decision.progress().get(group, topicName, queueId) == Progress.NONE)) {
                 conditional.decide(decision);
             }
         });

@@ -54,12 +54,15 @@ public final class GroupStarts {
     /** @param endPosition returns the end of another shard's log */
     void startAtEnd(AtomicBatch batch, String group, String topic, IntToLongFunction endPosition) {
         boolean isNew = context.catalog().group(group) == null;
-        batch.startGroup(group, topic, Decision::nextOffset);
+        AtomicBatch positions = store.newBatch();
         for (int shard = 1; shard < shardCount; shard++) {
             if (isNew || store.get(key(shard, group)) == null) {
-                batch.put(key(shard, group), Long.toString(endPosition.applyAsLong(shard)));
+                positions.put(key(shard, group), Long.toString(endPosition.applyAsLong(shard)));
             }
         }
+        // Once the group has started, a shard without offsets has got the topic since, and nothing may be skipped.
+        batch.ifNotStarted(group, topic, positions);
+        batch.startGroup(group, topic, Decision::nextOffset);
     }
 
     /** Returns the shards from which the group must not receive yet, and starts it there. */
