@@ -2,7 +2,6 @@ package io.ternmq.server;
 
 import io.netty.util.internal.PlatformDependent;
 import io.ternmq.broker.core.CreationRules;
-import io.ternmq.broker.send.ProduceOptions;
 import io.ternmq.grpc.GrpcSettings;
 import io.ternmq.http.HttpSettings;
 import io.ternmq.http.api.ServerResource;
@@ -10,7 +9,6 @@ import io.ternmq.http.auth.TrustedProxies;
 import io.ternmq.log.LogSettings;
 import io.ternmq.mqtt.MqttSettings;
 import io.ternmq.mqtt.session.SessionLimits;
-import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.remoting.RemotingSettings;
 import io.ternmq.remoting.connection.RemotingLimits;
 import io.ternmq.shard.ShardSettings;
@@ -21,7 +19,6 @@ import io.ternmq.tls.ServerTls;
 import io.ternmq.tls.TlsFiles;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HashSet;
@@ -203,17 +200,6 @@ final class EngineSettings {
         } catch (IllegalStateException | UncheckedIOException unusable) {
             throw new SettingException(ServerSetting.ACCESS_KEY_FILE.key() + ": " + unusable.getMessage());
         }
-    }
-
-    /** @param brokerPort the advertised broker port */
-    static ProduceOptions sendOptions(ServerConfig serverConfig, int brokerPort) {
-        InetAddress listen = ListenAddress.of(serverConfig.get(ServerSetting.HOST));
-        String advertise = serverConfig.get(ServerSetting.ADVERTISE);
-        String advertised = advertise.isEmpty() ? ListenAddress.advertised(listen) : advertise;
-        return new ProduceOptions(
-                HostAddress.of(new InetSocketAddress(advertised, brokerPort)),
-                serverConfig.get(ServerSetting.CLUSTER_NAME),
-                serverConfig.get(ServerSetting.CREATE_TOPICS));
     }
 
     /** @throws SettingException if only one of certificate and key is set, or they are unusable */

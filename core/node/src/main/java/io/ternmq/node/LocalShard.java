@@ -87,12 +87,6 @@ public final class LocalShard implements ShardLeader, AutoCloseable {
         return service;
     }
 
-    /** Closes the resource when the leadership ends, before those that were added earlier. */
-    public synchronized void onClose(AutoCloseable resource) {
-        requireOpen();
-        resources.push(resource);
-    }
-
     private void requireOpen() {
         if (isClosed) {
             throw new RejectedException(ErrorCode.STOPPED, identity.brokerName() + " has stopped on this node");

@@ -17,10 +17,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.agrona.concurrent.EpochClock;
@@ -28,7 +25,6 @@ import org.jspecify.annotations.Nullable;
 
 /** What a process has once, whichever shards it leads at the moment. Thread-safe. */
 public final class Node implements AutoCloseable {
-    private static final long CALL_S_MAX = 60;
     private static final HostAddress LOOPBACK = HostAddress.of(new byte[] {127, 0, 0, 1}, 0);
 
     private final ShardRouter router;
@@ -198,27 +194,6 @@ public final class Node implements AutoCloseable {
             });
         });
         return result;
-    }
-
-    /**
-     * Like {@link #callAsync}, but waits for at most a minute. Never call it on an event loop.
-     *
-     * @throws RejectedException with {@code OUTCOME_UNKNOWN} if the request may have taken effect
-     */
-    public <R> R callBlocking(ShardHandle shard, Caller as, ShardRequest<R> request) {
-        CompletableFuture<R> result = callAsync(shard, as, request);
-        try {
-            return result.get(CALL_S_MAX, TimeUnit.SECONDS);
-        } catch (ExecutionException e) {
-            throw e.getCause() instanceof RejectedException rejection ? rejection : unknown(e.toString());
-        } catch (TimeoutException e) {
-            throw unknown(shard.brokerName() + " did not respond within " + CALL_S_MAX + " s");
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw unknown("interrupted while waiting for " + shard.brokerName());
-        } finally {
-            result.cancel(false);
-        }
     }
 
     private static RejectedException unknown(String detail) {

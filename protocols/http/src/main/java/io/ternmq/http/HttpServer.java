@@ -51,6 +51,7 @@ import io.ternmq.shard.memory.MemoryAccount;
 import io.ternmq.shard.memory.MemoryUse;
 import io.ternmq.tls.TlsDetector;
 import io.vertx.core.Handler;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.http.Http2Settings;
@@ -58,6 +59,9 @@ import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.impl.HttpServerConnection;
+import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.internal.VertxInternal;
+import io.vertx.core.net.SocketAddress;
 import io.vertx.ext.web.Router;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -71,7 +75,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
@@ -79,13 +82,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Serves HTTP on the configured ports, with at most two event loops. */
+/** Serves HTTP on the configured ports, with one event loop for every four cores. */
 public final class HttpServer implements AutoCloseable {
     /** File name in the data directory. */
     static final String TOKEN_FILE = "http-token";
 
     private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
-    private static final int LOOPS_MAX = 2;
+    private static final int LOOPS =
+            Math.max(1, Math.min(8, Runtime.getRuntime().availableProcessors() / 4));
     private static final long BIND_S_MAX = 10;
     private static final long DRAIN_S_MAX = 1;
     /**
@@ -160,7 +164,7 @@ public final class HttpServer implements AutoCloseable {
     public static HttpServer start(
             HttpSettings settings, Node node, Messaging messaging, NodeAdmin admin, HttpGate gate) {
         VertxOptions options = new VertxOptions()
-                .setEventLoopPoolSize(Math.min(LOOPS_MAX, Runtime.getRuntime().availableProcessors()))
+                .setEventLoopPoolSize(LOOPS)
                 .setWorkerPoolSize(1)
                 .setInternalBlockingPoolSize(1)
                 .setMaxEventLoopExecuteTimeUnit(TimeUnit.MILLISECONDS)
@@ -264,9 +268,19 @@ public final class HttpServer implements AutoCloseable {
      * @throws CannotListenException if it is in use
      */
     public int bind(int port) {
+        SocketAddress address = port == 0
+                ? SocketAddress.sharedRandomPort(listeners.size() + 1, host)
+                : SocketAddress.inetSocketAddress(port, host);
+        int bound = 0;
+        for (int i = 0; i < LOOPS; i++) {
+            bound = bind(port, address, ((VertxInternal) vertx).createEventLoopContext());
+        }
+        return bound;
+    }
+
+    /** Vert.x spreads a port's connections over the event loops that listen on it. */
+    private int bind(int port, SocketAddress address, ContextInternal loop) {
         HttpServerOptions options = new HttpServerOptions()
-                .setHost(host)
-                .setPort(port)
                 .setIdleTimeout(IDLE_S_MAX)
                 .setMaxHeaderSize(HEADER_BYTES_MAX)
                 .setMaxInitialLineLength(URL_CHARS_MAX)
@@ -275,12 +289,13 @@ public final class HttpServer implements AutoCloseable {
                 .setPerFrameWebSocketCompressionSupported(false) // WebSockets are not used
                 .setPerMessageWebSocketCompressionSupported(false)
                 .setTcpNoDelay(true);
-        Future<io.vertx.core.http.HttpServer> bound = vertx.createHttpServer(options)
+        Promise<io.vertx.core.http.HttpServer> listening = Promise.promise();
+        loop.runOnContext(none -> vertx.createHttpServer(options)
                 .connectionHandler(this::onConnected)
                 .requestHandler(requests)
-                .listen()
-                .toCompletionStage()
-                .toCompletableFuture();
+                .listen(address)
+                .onComplete(listening));
+        var bound = listening.future().toCompletionStage().toCompletableFuture();
         try {
             var listener = bound.get(BIND_S_MAX, TimeUnit.SECONDS);
             listeners.add(listener);

@@ -38,11 +38,6 @@ public final class ServerTls {
         return isRequired;
     }
 
-    /** Returns whether a certificate is configured, as opposed to generated; only then can other nodes share it. */
-    public boolean hasCertificate() {
-        return files.isPresent();
-    }
-
     /**
      * Returns the current identity: the same object as before unless the files have changed.
      *

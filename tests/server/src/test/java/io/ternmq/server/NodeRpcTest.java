@@ -93,7 +93,8 @@ class NodeRpcTest {
     }
 
     private static List<String> echo(Node node, String text) {
-        return node.callBlocking(node.router().metadata(), node.internalCaller(), new Echo(text));
+        return node.callAsync(node.router().metadata(), node.internalCaller(), new Echo(text))
+                .join();
     }
 
     private ClusteredServer start(int port, String nodes) {
