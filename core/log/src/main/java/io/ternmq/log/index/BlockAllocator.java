@@ -135,11 +135,6 @@ final class BlockAllocator {
         updateLowFlag(size);
     }
 
-    /** Returns the number of immediately reusable blocks of that size. */
-    int freeCount(BlockSize size) {
-        return freeNumbers[size.code()].size();
-    }
-
     /** Returns the number of freed blocks still waiting for checkpoints. */
     int waitingCount() {
         return waiting.stream().mapToInt(freed -> freed.handles.size()).sum();

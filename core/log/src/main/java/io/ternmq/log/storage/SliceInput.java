@@ -33,12 +33,6 @@ public final class SliceInput {
         dst.putBytes(dstIndex, buffer, advance(count), count);
     }
 
-    public String readText() {
-        byte[] bytes = new byte[requireLength(readInt())];
-        buffer.getBytes(advance(bytes.length), bytes);
-        return new String(bytes, StandardCharsets.UTF_8);
-    }
-
     public int remaining() {
         return end - index;
     }

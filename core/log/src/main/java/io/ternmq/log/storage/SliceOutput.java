@@ -33,14 +33,6 @@ public final class SliceOutput {
         length += count;
     }
 
-    /** Appends a string as a four-byte length followed by UTF-8 bytes. */
-    public void writeText(String text) {
-        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        writeInt(bytes.length);
-        buffer.putBytes(length, bytes);
-        length += bytes.length;
-    }
-
     /** Returns the written bytes; valid until the next write. */
     public DirectBuffer buffer() {
         return buffer;

@@ -358,10 +358,6 @@ final class PartitionCursor {
         return unacked.values().stream().anyMatch(each -> each.lease != 0 && each.dueMs > nowMs);
     }
 
-    boolean hasForeign() {
-        return unacked.values().stream().anyMatch(each -> each.isForeign);
-    }
-
     /**
      * Returns the next checkpoint, or null if nothing has changed.
      *
