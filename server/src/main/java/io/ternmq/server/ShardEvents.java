@@ -121,14 +121,10 @@ final class ShardEvents implements ShardListener {
     @Override
     public void timeAhead(long aheadMs) {
         if (aheadMs == 0) {
-            LOG.info("The clock has caught up with the time of the log");
+            LOG.info("The system clock has caught up with the newest timestamp in the log");
         } else {
             LOG.warn(
-                    "The clock is {} behind the time of the log: it was set back, or was wrong when the log "
-                            + "was written. Catching up takes eight times as long; until then, delays last one eighth "
-                            + "longer and scheduled messages are delivered by log time. If the clock is wrong, correct "
-                            + "it. If it was wrong and you cannot wait, consume all messages and restart with an empty "
-                            + "data directory.",
+                    "The system clock is {} behind the newest timestamp in the log. The server's time never " + "goes back, so it runs one eighth slower until the clock catches up, and delays last longer" + " meanwhile. If the clock is wrong, correct it. If the log's timestamps are far in the " + "future, consume all messages and restart with an empty data directory.",
                     Duration.ofMillis(aheadMs));
         }
     }
@@ -160,7 +156,7 @@ final class ShardEvents implements ShardListener {
 
     @Override
     public void onCheckpointCompleted(long position, long bytes) {
-        LOG.debug("Checkpoint of {} bytes at position {}", bytes, position);
+        LOG.debug("Wrote a checkpoint of {} bytes at position {}", bytes, position);
     }
 
     @Override
@@ -170,7 +166,7 @@ final class ShardEvents implements ShardListener {
 
     @Override
     public void onSegmentDeleted(String name) {
-        LOG.info("Deleted segment {}: retention", name);
+        LOG.info("Retention deleted segment {}", name);
     }
 
     @Override

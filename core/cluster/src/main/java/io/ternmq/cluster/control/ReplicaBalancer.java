@@ -91,7 +91,7 @@ public final class ReplicaBalancer implements AutoCloseable {
 
     private void add(ReplicaMove move, NodeAddress target) throws IOException {
         if (!move.equals(logged)) {
-            LOG.info("Assigning to {} a replica of shard {}", move.node(), move.shard());
+            LOG.info("Node {} gets a replica of shard {}", move.node(), move.shard());
             logged = move;
         }
         String unused = PeerRpc.TAKE.call(target, settings.identity());

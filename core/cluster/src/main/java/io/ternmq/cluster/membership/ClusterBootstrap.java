@@ -198,7 +198,7 @@ public final class ClusterBootstrap {
         if (settings.join().isEmpty()) {
             LOG.info("Waiting for {}: a new cluster is bootstrapped once all its nodes are reachable", unreachable);
         } else {
-            LOG.info("Waiting for {} to respond and to belong to a cluster", settings.join());
+            LOG.info("Waiting for {} to become a running cluster member", settings.join());
         }
     }
 

@@ -240,7 +240,7 @@ public final class RemoteShard implements AutoCloseable {
             NodeMembership changed = before.with(now);
             store(changed);
             nodeMembership = changed;
-            LOG.info("Shard {} is on {} now", settings.shard().number(), changed.addresses());
+            LOG.info("The replicas of shard {} are now on {}", settings.shard().number(), changed.addresses());
         }
         if (nodeMembership.addresses().contains(settings.own())) {
             onListedAsMember.run(); // the removal of this node's replica was never committed
