@@ -124,7 +124,10 @@ final class ShardEvents implements ShardListener {
             LOG.info("The system clock has caught up with the newest timestamp in the log");
         } else {
             LOG.warn(
-                    "The system clock is {} behind the newest timestamp in the log. The server's time never " + "goes back, so it runs one eighth slower until the clock catches up, and delays last longer" + " meanwhile. If the clock is wrong, correct it. If the log's timestamps are far in the " + "future, consume all messages and restart with an empty data directory.",
+                    "The system clock is {} behind the newest timestamp in the log. The server's time never "
+                            + "goes back, so it runs one eighth slower until the clock catches up, and delays last longer"
+                            + " meanwhile. If the clock is wrong, correct it. If the log's timestamps are far in the "
+                            + "future, consume all messages and restart with an empty data directory.",
                     Duration.ofMillis(aheadMs));
         }
     }

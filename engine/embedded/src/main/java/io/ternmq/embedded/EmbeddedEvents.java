@@ -65,7 +65,8 @@ final class EmbeddedEvents implements ShardListener {
     public void timeAhead(long aheadMs) {
         if (aheadMs > 0) {
             LOG.warn(
-                    "The system clock is {} behind the newest timestamp in '{}'; delays and timeouts take an " + "eighth longer until the clock catches up",
+                    "The system clock is {} behind the newest timestamp in '{}'; delays and timeouts take an "
+                            + "eighth longer until the clock catches up",
                     Duration.ofMillis(aheadMs),
                     address);
         }

@@ -148,7 +148,10 @@ final class JdbcRetention {
             return;
         }
         update(connection, "DELETE FROM tern_logs WHERE number = ?", number);
-        LOG.info("Retention emptied log table {}: its messages were older than {}", number, Duration.ofMillis(retentionMs));
+        LOG.info(
+                "Retention emptied log table {}: its messages were older than {}",
+                number,
+                Duration.ofMillis(retentionMs));
     }
 
     private void cleanUp(Connection connection) throws SQLException {

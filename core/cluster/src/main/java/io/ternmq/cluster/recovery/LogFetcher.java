@@ -276,7 +276,7 @@ public final class LogFetcher {
 
     private ByteBuffer request(RaftPeer node, PeerRequest request, long position, Peers peers) throws IOException {
         if (stopped.getAsBoolean()) {
-            throw new IOException("stopped during log catch-up from " + node.getId());
+            throw new IOException("stopped while copying the log from " + node.getId());
         }
         pause(THROTTLE_MS);
         try {

@@ -1,7 +1,6 @@
 package io.ternmq.log.storage;
 
 import java.nio.ByteOrder;
-import java.nio.charset.StandardCharsets;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 

@@ -316,7 +316,8 @@ public final class PartitionAssignor {
         OffsetRange range = log.range(connection, jdbcPartition);
         if (claimed.checkpoint().committed() > range.end()) {
             LOG.warn(
-                    "Group '{}' had committed offset {} of {}, which now ends at {}: the database has lost " + "commits, as in a failover",
+                    "Group '{}' had committed offset {} of {}, which now ends at {}: the database has lost "
+                            + "commits, as in a failover",
                     groupTopic.group().name(),
                     claimed.checkpoint().committed(),
                     jdbcPartition.partition(),

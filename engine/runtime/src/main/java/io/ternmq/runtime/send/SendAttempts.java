@@ -210,7 +210,10 @@ public final class SendAttempts<T> implements BiConsumer<T, Throwable>, Runnable
         try {
             return !isBlocking && plan.selector().isBound(message);
         } catch (RuntimeException | Error e) {
-            LOG.warn("The queue selector threw when given the result of a send to '{}'; the send is unaffected", message.topic(), e);
+            LOG.warn(
+                    "The queue selector threw when given the result of a send to '{}'; the send is unaffected",
+                    message.topic(),
+                    e);
             return true;
         }
     }
@@ -228,7 +231,10 @@ public final class SendAttempts<T> implements BiConsumer<T, Throwable>, Runnable
         try {
             plan.selector().sent(partition, engine.nanoTime() - attemptNanos, failure != null);
         } catch (RuntimeException | Error e) {
-            LOG.warn("The queue selector threw when given the result of a send to {}; the send is unaffected", partition, e);
+            LOG.warn(
+                    "The queue selector threw when given the result of a send to {}; the send is unaffected",
+                    partition,
+                    e);
         }
     }
 

@@ -93,7 +93,10 @@ final class SendInterceptorChain {
             try {
                 interceptor.afterSend(message, receipt, failure);
             } catch (RuntimeException e) {
-                LOG.warn("An interceptor threw when given the result of a send to '{}'; the send is unaffected", message.topic(), e);
+                LOG.warn(
+                        "An interceptor threw when given the result of a send to '{}'; the send is unaffected",
+                        message.topic(),
+                        e);
             }
         }
     }
