@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /**
- * All nodes of a cluster are started anew, one after the other, while official clients send and consume, and no producer has to give a message
- * up; run by {@code bench/soak}. With {@code -Dternmq.server.before=server/target of another version} that one is upgraded.
+ * Restarts every node in turn while official clients send and consume; no send may fail. Run by {@code bench/soak}. With
+ * {@code -Dternmq.server.before=DISTRIBUTION} the cluster starts on that version, so the restart is an upgrade.
  */
 @Tag("soak")
 @Isolated
@@ -32,7 +32,7 @@ class RollingUpdateTest {
     }
 
     @Test
-    void nobodyNoticesThatOneNodeAfterTheOtherIsStartedAnew() throws Exception {
+    void aRollingRestartFailsNoSend() throws Exception {
         nodes = ServerProcess.startCluster(NODES, Map.of());
         var users = new ClusterClients(nodes, GrpcClients.REQUEST_TIMEOUT);
         clients = Optional.of(users);
@@ -46,7 +46,7 @@ class RollingUpdateTest {
                 node.startAgain();
                 node.awaitNobodyBehind(ClusterClients.LONGEST);
                 users.awaitMore();
-                System.out.println("Node started anew; longest time without an acknowledgement: " + users.report());
+                System.out.println("Node restarted; longest time without an acknowledgement: " + users.report());
             }
         }
         users.check().forEach(System.out::println);

@@ -30,9 +30,10 @@ import org.junit.jupiter.api.Assumptions;
 final class ServerProcess implements AutoCloseable {
     private static final Path SERVER_TARGET =
             Path.of(System.getProperty("ternmq.server.target", "../../../server/target"));
-    /** Another version's, from which servers are upgraded. */
-    private static final Path FIRST_TARGET =
-            Path.of(System.getProperty("ternmq.server.before", SERVER_TARGET.toString()));
+    /** The distribution of an earlier version that servers start with until {@link #upgrade}; empty for none. */
+    private static final String BEFORE = System.getProperty("ternmq.server.before", "");
+
+    private static final String LAUNCHER_BEFORE = Path.of(BEFORE, "bin", "tern").toString();
 
     private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
     /** Several start at once, and wait for each other. */
@@ -333,12 +334,17 @@ final class ServerProcess implements AutoCloseable {
         return command.subList(0, command.indexOf("server"));
     }
 
-    /** From its next start on it is the version under test, where another one was started by {@code -Dternmq.server.before}. */
+    /** Switches to the version under test at the next start. */
     void upgrade() throws IOException {
-        int classPath = command.indexOf("-cp") + 1;
-        if (classPath > 0) {
-            command.set(classPath, classPath(SERVER_TARGET));
+        int at = command.indexOf(LAUNCHER_BEFORE);
+        if (!BEFORE.isEmpty() && at >= 0) {
+            command.remove(at);
+            command.addAll(at, ownLauncher());
         }
+    }
+
+    private static List<String> ownLauncher() throws IOException {
+        return Distribution.launcher(jdk()).orElse(classesCommand(jdk()));
     }
 
     /** How much memory the process occupies, in bytes. Linux only. */
@@ -423,7 +429,7 @@ final class ServerProcess implements AutoCloseable {
     }
 
     private static List<String> command(Path folder, int port, Map<String, String> settings) throws IOException {
-        var command = new ArrayList<>(Distribution.launcher(jdk()).orElse(classesCommand(jdk())));
+        var command = new ArrayList<>(BEFORE.isEmpty() ? ownLauncher() : List.of(LAUNCHER_BEFORE));
         command.add("server");
         command.addAll(List.of("--data", folder.resolve("data").toString(), "--port", Integer.toString(port)));
         settings.forEach((key, value) -> command.addAll(List.of("--set", key + "=" + value)));
@@ -447,7 +453,7 @@ final class ServerProcess implements AutoCloseable {
         if (jdk.feature() >= 24) {
             command.addAll(List.of("--sun-misc-unsafe-memory-access=allow", "--enable-native-access=ALL-UNNAMED"));
         }
-        command.addAll(List.of("-cp", classPath(FIRST_TARGET), "io.ternmq.server.cli.Main"));
+        command.addAll(List.of("-cp", classPath(SERVER_TARGET), "io.ternmq.server.cli.Main"));
         return command;
     }
 
