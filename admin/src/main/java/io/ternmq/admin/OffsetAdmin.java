@@ -36,7 +36,6 @@ public interface OffsetAdmin {
     @Audited(
             value = "group copy",
             parameters = {"subject", "source", "topic"})
-    @Requires(Role.APPLICATION)
     void copy(String group, String source, @Nullable String topic);
 
     /** Returns the group's leased messages, oldest first. */

@@ -11,6 +11,7 @@ import io.ternmq.http.HttpSettings;
 import io.ternmq.http.metrics.ProcessMetrics;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.Node;
+import io.ternmq.node.ShardHandle;
 import io.ternmq.node.admin.AdminCaller;
 import io.ternmq.node.admin.NodeAdmin;
 import io.ternmq.node.admin.local.AdminSettings;
@@ -59,7 +60,14 @@ final class NodeServices implements AutoCloseable {
         metadata.service(ScheduleService.class).start();
         Alerts alerts = metadata.service(Alerts.class);
         metadata.service(AdminExecutor.class)
-                .schedulePeriodic(Alerts.EVERY_MS, unused -> alerts.evaluate(admin.as(AdminCaller.OWNER)));
+                .schedulePeriodic(
+                        Alerts.EVERY_MS,
+                        unused -> alerts.evaluate(admin.as(AdminCaller.OWNER), this::isLeaderOutdated));
+    }
+
+    private boolean isLeaderOutdated(String brokerName) {
+        ShardHandle shard = node.router().byBrokerName(brokerName);
+        return shard != null && shard.isLeaderOutdated();
     }
 
     /** @param brokerPort the advertised port of the metadata shard */

@@ -29,6 +29,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
@@ -137,15 +138,24 @@ public final class Alerts implements AutoCloseable {
         }
     }
 
-    /** Evaluates all enabled rules and sends the resulting notifications. */
-    public void evaluate(ServerAdmin admin) {
+    /**
+     * Evaluates all enabled rules and sends the resulting notifications.
+     *
+     * @param isLeaderOutdated whether the leader of the named shard runs a version that cannot be sampled
+     */
+    public void evaluate(ServerAdmin admin, Predicate<String> isLeaderOutdated) {
         List<AlertRule> enabledRules;
         synchronized (this) {
             enabledRules = rules.values().stream().filter(AlertRule::enabled).toList();
         }
         long nowMs = clock.time();
         Set<AlertMetric> metrics = enabledRules.stream().map(AlertRule::watch).collect(Collectors.toSet());
-        ruleEvaluator.update(nowMs, readings.read(admin, metrics));
+        ruleEvaluator.update(
+                nowMs,
+                admin.shards().stream()
+                        .map(shard -> readings.read(
+                                shard, () -> admin.shard(shard).monitor().reading(metrics), isLeaderOutdated))
+                        .toList());
         for (AlertRule rule : enabledRules) {
             try {
                 List<RuleViolation> found = rule.watch() == AlertMetric.FAILED_SCHEDULE

@@ -19,11 +19,17 @@ import io.ternmq.protocol.remoting.AdminCallResponse;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -215,6 +221,71 @@ class AdminCallsTest {
             }
         }
         assertThat(broker.shard().stats().stoppedReason()).isNull();
+    }
+
+    @Test
+    void extremeArgumentsCauseNoInternalError() {
+        // The fixture has neither alerts nor a data directory, and a user would end this client's access.
+        List<AdminOperation> operations = AdminOperation.all().stream()
+                .filter(operation -> !operation.name().matches("(alerts|definitions|monitor|accounts)[.].*"))
+                .sorted(Comparator.comparing(AdminOperation::name))
+                .toList();
+        var random = new Random(SEED);
+        Set<String> failed = new TreeSet<>();
+        for (AdminOperation operation : operations) {
+            call("topics.put", "orders", new TopicAdmin.Change(2, null, null, true, true, null));
+            call("groups.put", "orders", new GroupAdmin.Change(null, null, null, 3, null, null));
+            call("topics.put", "%DLQ%orders", new TopicAdmin.Change(1, null, null, true, true, null));
+            BrokerFixture.send(client, "orders", 0, "body", Map.of("KEYS", "orders"));
+            for (int i = 0; i < 30; i++) {
+                Object[] arguments = Stream.of(operation.method().getGenericParameterTypes())
+                        .map(type -> extreme(type, random))
+                        .toArray();
+                var rejection = call(operation.name(), arguments).rejection();
+                if (rejection != null && rejection.code().equals(AdminException.INTERNAL_ERROR)) {
+                    failed.add(operation.name());
+                }
+            }
+            assertThat(broker.shard().stats().stoppedReason())
+                    .as(operation.name())
+                    .isNull();
+        }
+        assertThat(failed).isEmpty();
+    }
+
+    /** Returns a value of the type, usually at an edge of its range. */
+    private static Object extreme(Type type, Random random) {
+        if (type instanceof ParameterizedType generic) {
+            Object element = extreme(generic.getActualTypeArguments()[0], random);
+            return generic.getRawType() == Map.class ? Map.of(element, element) : Collections.singletonList(element);
+        }
+        Class<?> raw = (Class<?>) type;
+        if (raw.isRecord()) {
+            var components = raw.getRecordComponents();
+            Object[] values = Stream.of(components)
+                    .map(part -> part.getAnnotatedType().getAnnotations().length > 0 && random.nextInt(3) > 0
+                            ? null
+                            : extreme(part.getGenericType(), random))
+                    .toArray();
+            try {
+                return raw.getConstructor(Stream.of(components)
+                                .map(part -> part.getType())
+                                .toArray(Class<?>[]::new))
+                        .newInstance(values);
+            } catch (ReflectiveOperationException rejected) {
+                return extreme(type, random);
+            }
+        }
+        List<?> values = switch (raw.getSimpleName()) {
+            case "String" -> List.of("orders", "orders", "orders", "", "", "0--1", "\1\2");
+            case "int", "Integer" -> List.of(Integer.MIN_VALUE, -1, 0, 1, 1, Integer.MAX_VALUE);
+            case "long", "Long" -> List.of(Long.MIN_VALUE, -1L, 0L, 1L, Long.MAX_VALUE);
+            case "boolean", "Boolean" -> List.of(true, false);
+            case "byte[]" -> List.of(new byte[0], new byte[1]);
+            case "Instant" -> List.of(Instant.MIN, Instant.ofEpochMilli(Long.MIN_VALUE), Instant.EPOCH, Instant.MAX);
+            default -> List.of(raw.getEnumConstants());
+        };
+        return values.get(random.nextInt(values.size()));
     }
 
     private String lastAuditEntry() {

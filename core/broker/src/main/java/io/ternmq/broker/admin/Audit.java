@@ -36,7 +36,8 @@ final class Audit {
         }
         Map<String, String> properties = new HashMap<>(Map.of(PropertyNames.TAGS, action.replace(' ', '-')));
         if (!subject.isEmpty()) {
-            properties.put(PropertyNames.KEYS, subject);
+            // A separator in the key would fail the send, and leave the change unrecorded.
+            properties.put(PropertyNames.KEYS, subject.replaceAll("\\p{Cntrl}", "?"));
         }
         SentMessage unused = shard.producer()
                 .send(new ResendRequest(

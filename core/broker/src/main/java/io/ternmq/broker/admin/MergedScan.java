@@ -13,9 +13,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Merges the scans of several queues in store-time order. Not thread-safe. */
 public final class MergedScan {
-    /** The limit on the total body size of a page. A single message may exceed it. */
-    static final int PAGE_BYTES_MAX = 4 * 1024 * 1024;
-
     private static final String SEPARATOR = ".";
 
     private final List<PartitionScan> scans;
@@ -36,14 +33,13 @@ public final class MergedScan {
     /** Returns up to {@code limit} messages; fewer if the scan budget runs out. */
     List<MessageView> take(int limit) {
         List<MessageView> found = new ArrayList<>();
-        long bytes = 0;
+        PageSize size = new PageSize();
         PartitionScan next = next();
         while (next != null && found.size() < limit) {
             MessageView message = next.peek();
-            if (message == null || (bytes > 0 && bytes + next.bodyBytes(message) > PAGE_BYTES_MAX)) {
+            if (message == null || !size.add(message, next.bodyBytes(message))) {
                 break;
             }
-            bytes += next.bodyBytes(message);
             found.add(next.take(message));
             next = next();
         }

@@ -1,6 +1,7 @@
 package io.ternmq.broker.admin;
 
 import io.ternmq.admin.IndexPage;
+import io.ternmq.admin.Merges;
 import io.ternmq.admin.MessageAdmin;
 import io.ternmq.admin.MessageKeyQuery;
 import io.ternmq.admin.MessageQuery;
@@ -30,10 +31,12 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -185,21 +188,25 @@ public final class Messages implements MessageAdmin {
             throw AdminErrors.illegal("topics: " + topics.size() + " (expected: at most " + TOPICS_MAX
                     + " for a search across all topics; specify a topic)");
         }
-        Map<String, MessageView> found = new LinkedHashMap<>();
-        atOffsetId(text).ifPresent(message -> found.put(message.offsetId(), message));
+        List<MessageView> found = atOffsetId(text).stream().toList();
+        Predicate<MessageView> matches =
+                message -> message.id().equals(text) || message.keys().contains(text);
         for (Topic topic : topics) {
-            withKey(
-                            topic.name(),
-                            text,
-                            countMax,
-                            bodyBytesMax,
-                            message ->
-                                    message.id().equals(text) || message.keys().contains(text))
-                    .forEach(message -> found.putIfAbsent(message.offsetId(), message));
+            List<MessageView> more = withKey(topic.name(), text, countMax, bodyBytesMax, matches);
+            found = more.isEmpty() ? found : newest(Merges.concat(found, more), countMax);
         }
-        return found.values().stream()
+        return found;
+    }
+
+    /** Returns the newest distinct messages that fit in a page. */
+    private static List<MessageView> newest(List<MessageView> messages, int countMax) {
+        Set<String> seen = new HashSet<>();
+        PageSize size = new PageSize();
+        return messages.stream()
                 .sorted(Comparator.comparing(MessageView::stored).reversed())
+                .filter(message -> seen.add(message.offsetId()))
                 .limit(countMax)
+                .takeWhile(message -> size.add(message, message.body().length))
                 .toList();
     }
 
@@ -211,7 +218,7 @@ public final class Messages implements MessageAdmin {
     private List<MessageView> withKey(
             String topic, String key, int countMax, int bodyBytesMax, Predicate<MessageView> matches) {
         List<MessageView> found = new ArrayList<>();
-        long[] bytes = {0};
+        PageSize size = new PageSize();
         MessageRecord record = new MessageRecord();
         find(
                 new MessageKeyQuery(topic, false, key, 0, Long.MAX_VALUE, countMax * CANDIDATES_PER_MESSAGE),
@@ -220,9 +227,9 @@ public final class Messages implements MessageAdmin {
                             MessageViews.of(record.wrap(buffer, index, length), bodyBytesMax, shard.label());
                     if (matches.test(message)) {
                         found.add(message);
-                        bytes[0] += message.body().length;
+                        boolean unused = size.add(message, message.body().length);
                     }
-                    return found.size() < countMax && bytes[0] < MergedScan.PAGE_BYTES_MAX;
+                    return found.size() < countMax && !size.isFull();
                 });
         found.sort(Comparator.comparing(MessageView::stored).reversed());
         return found;

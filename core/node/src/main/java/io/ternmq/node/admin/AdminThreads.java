@@ -3,6 +3,7 @@ package io.ternmq.node.admin;
 import io.ternmq.admin.AdminException;
 import io.ternmq.broker.admin.AdminErrors;
 import io.ternmq.broker.admin.AdminExecutor;
+import io.ternmq.protocol.message.MalformedMessageException;
 import io.ternmq.shard.command.RejectedException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -61,8 +62,8 @@ final class AdminThreads implements AutoCloseable {
         if (failure instanceof RejectedException rejection) {
             return AdminErrors.of(rejection);
         }
-        if (failure instanceof IllegalArgumentException invalid) {
-            return AdminException.invalid(String.valueOf(invalid.getMessage()));
+        if (failure instanceof IllegalArgumentException || failure instanceof MalformedMessageException) {
+            return AdminException.invalid(String.valueOf(failure.getMessage()));
         }
         LOG.error("An admin request failed", failure);
         return new AdminException(AdminException.Kind.UNAVAILABLE, AdminException.INTERNAL_ERROR, "see the server log");

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** Appends an entry to the audit log of a shard. Only nodes send it. */
 record AuditRequest(String action, String subject, String who, Map<String, String> details)
         implements ShardRequest<Boolean> {
-    private static final int SUBJECT_CHARS_MAX = 500;
+    private static final int TEXT_CHARS_MAX = 500;
     private static final int VALUE_CHARS_MAX = 200;
     private static final String SUBJECT = "subject";
 
@@ -39,14 +39,13 @@ record AuditRequest(String action, String subject, String who, Map<String, Strin
         HostAddress from = caller.address();
         Map<String, String> details = new LinkedHashMap<>();
         details.put("from", from.port() == 0 ? ip(from) : from.toString());
-        details.put("outcome", outcome);
-        values.values().removeIf(value -> value.length() > VALUE_CHARS_MAX);
-        values.forEach(details::putIfAbsent);
-        return new AuditRequest(
-                audited.value(),
-                subject.substring(0, Math.min(subject.length(), SUBJECT_CHARS_MAX)),
-                caller.name(),
-                details);
+        details.put("outcome", shorten(outcome, TEXT_CHARS_MAX));
+        values.forEach((name, value) -> details.putIfAbsent(name, shorten(value, VALUE_CHARS_MAX)));
+        return new AuditRequest(audited.value(), shorten(subject, TEXT_CHARS_MAX), caller.name(), details);
+    }
+
+    private static String shorten(String text, int charsMax) {
+        return text.length() <= charsMax ? text : text.substring(0, charsMax) + "...";
     }
 
     static String ip(HostAddress address) {

@@ -9,6 +9,8 @@ import io.ternmq.protocol.remoting.AdminCallRequest;
 import io.ternmq.protocol.remoting.AdminCallResponse;
 import java.lang.reflect.AnnotatedType;
 import java.lang.reflect.RecordComponent;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -98,6 +100,10 @@ public final class ClientAdminCall {
             elements.forEach(element -> requireValue(name, element, false));
         } else if (value instanceof Map<?, ?> map) {
             requireContent(name, map.values());
+        } else if (value instanceof Instant time) {
+            requireMillis(name, time, time.getEpochSecond());
+        } else if (value instanceof Duration duration) {
+            requireMillis(name, duration, duration.toSeconds());
         } else if (value instanceof Record) {
             for (RecordComponent component : value.getClass().getRecordComponents()) {
                 requireValue(
@@ -105,6 +111,12 @@ public final class ClientAdminCall {
                         read(value, component),
                         component.getAnnotatedType().isAnnotationPresent(Nullable.class));
             }
+        }
+    }
+
+    private static void requireMillis(String name, Object time, long seconds) {
+        if (Math.abs((double) seconds) >= Long.MAX_VALUE / 1_000.0) {
+            throw new IllegalArgumentException(name + ": " + time + " (expected: milliseconds that fit in 64 bits)");
         }
     }
 

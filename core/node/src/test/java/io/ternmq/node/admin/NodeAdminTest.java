@@ -7,6 +7,7 @@ import io.ternmq.admin.AccountAdmin;
 import io.ternmq.admin.AccountChange;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.AuditAdmin;
+import io.ternmq.admin.Grant;
 import io.ternmq.admin.GroupAdmin;
 import io.ternmq.admin.MessageAdmin;
 import io.ternmq.admin.MessageQuery;
@@ -50,10 +51,12 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -176,6 +179,77 @@ class NodeAdminTest {
         assertRejected(() -> owner().offsets().inFlight("billing", count), "illegal");
         assertRejected(() -> owner().transactions().list(count), "illegal");
         assertRejected(() -> owner().timers().next("", "", count), "illegal");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, false", "3, true"})
+    void managingOneGroupDoesNotRevealTheOffsetsOfAnother(int shards, boolean isRemote) throws IOException {
+        start(shards, isRemote);
+        fill(1);
+        owner().groups().put("mine", new GroupAdmin.Change(null, null, null, null, null, null));
+        ServerAdmin eve = application("group:mine=manage", "topic:orders=receive");
+
+        assertRejected(() -> eve.offsets().copy("mine", "billing", "orders"), "not-permitted");
+    }
+
+    @Test
+    void noArgumentKeepsAChangeOutOfTheAuditLogOrBloatsIt() throws IOException {
+        start(1, false);
+        owner().keyValues().put("namespace", "hidden\2", "value");
+        assertThat(owner().audit().list("hidden", ALL).items()).hasSize(1);
+
+        ServerAdmin eve = application(
+                IntStream.range(0, 20).mapToObj(i -> "topic:t" + i + "=send").toArray(String[]::new));
+        assertThat(owner().audit().list("role application", ALL).items()).hasSize(1);
+
+        assertRejected(() -> eve.topics().remove("x".repeat(100_000)), "not-permitted");
+        assertThat(owner().audit().list("topic delete", ALL).items())
+                .singleElement()
+                .satisfies(entry -> assertThat(entry.json()).hasSizeLessThan(2_000));
+    }
+
+    @Test
+    void propertiesCountTowardsTheSizeOfAPage() throws IOException {
+        start(1, false);
+        fill(1);
+        Map<String, String> properties = new HashMap<>(Map.of(PropertyNames.KEYS, "many"));
+        IntStream.range(0, 3_000).forEach(i -> properties.put("p" + i, "v"));
+        resendSeed("orders", 30, new byte[1], properties);
+        var query = new MessageQuery("orders", null, false, null, null, null, MessageQuery.Filter.ALL, 0);
+
+        assertThat(owner().messages().browse(query, ALL).items()).hasSizeBetween(2, 15);
+        assertThat(pages(page -> owner().messages().browse(query, page), 1_000)).hasSize(31);
+        assertThat(owner().messages().byKey("orders", "many", 1_000, 0)).hasSizeBetween(2, 15);
+    }
+
+    @Test
+    void aSearchOfAllTopicsIsNoLargerThanAPage() throws IOException {
+        start(1, false);
+        fill(1);
+        for (int i = 0; i < 4; i++) {
+            owner().topics().create("t" + i, TWO_PARTITIONS);
+            resendSeed("t" + i, 10, new byte[256 * 1024], Map.of(PropertyNames.KEYS, "large"));
+        }
+
+        assertThat(owner().messages().search("large", 1_000, Integer.MAX_VALUE)).hasSize(16);
+        assertThat(owner().messages().search("large", 1_000, 100)).hasSize(40);
+    }
+
+    private void resendSeed(String topic, int count, byte[] body, Map<String, String> properties) {
+        MessageAdmin messages = owner().messages();
+        String seed = messages.byKey(AuditAdmin.TOPIC, "seed", 1, 0).get(0).id();
+        for (int i = 0; i < count; i++) {
+            messages.resend(AuditAdmin.TOPIC, seed, new MessageAdmin.Edit(topic, body, properties));
+        }
+    }
+
+    private ServerAdmin application(String... grants) {
+        AccountAdmin accounts = owner().accounts();
+        accounts.put(
+                "root", new AccountChange(Role.ADMIN, null, "a good password", null, null), AccountAdmin.Mode.CREATE);
+        List<Grant> parsed = Stream.of(grants).map(Grant::parse).toList();
+        accounts.put("eve", new AccountChange(Role.APPLICATION, null, null, null, parsed), AccountAdmin.Mode.CREATE);
+        return admin.as(new AdminCaller(node.authentication().currentPrincipal("eve"), HOST, "eve"));
     }
 
     @Test
