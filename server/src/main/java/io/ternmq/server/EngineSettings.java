@@ -103,7 +103,6 @@ final class EngineSettings {
                         serverConfig.get(ServerSetting.BROKER_PORT))
                 .withAdvertisedHost(advertise.isEmpty() ? ListenAddress.advertised(listen) : advertise)
                 .withNames(serverConfig.get(ServerSetting.CLUSTER_NAME), serverConfig.get(ServerSetting.BROKER_NAME))
-                .withCreation(creation(serverConfig))
                 .withTls(tls(serverConfig))
                 .withLimits(limits(serverConfig));
     }
@@ -240,7 +239,7 @@ final class EngineSettings {
         }
     }
 
-    private static CreationRules creation(ServerConfig serverConfig) {
+    static CreationRules creation(ServerConfig serverConfig) {
         return new CreationRules(
                 serverConfig.get(ServerSetting.CREATE_TOPICS), serverConfig.get(ServerSetting.CREATE_GROUPS));
     }

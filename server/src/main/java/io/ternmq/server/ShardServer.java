@@ -11,8 +11,10 @@ import io.ternmq.grpc.GrpcSettings;
 import io.ternmq.http.api.InitialDefinitions;
 import io.ternmq.mqtt.MqttServer;
 import io.ternmq.node.LocalShard;
+import io.ternmq.node.ShardIdentity;
 import io.ternmq.node.admin.AdminCaller;
 import io.ternmq.node.admin.NodeAdmin;
+import io.ternmq.node.messaging.ShardMessaging;
 import io.ternmq.protocol.net.EventLoops;
 import io.ternmq.remoting.RemotingListeners;
 import io.ternmq.remoting.RemotingServer;
@@ -86,9 +88,16 @@ final class ShardServer implements AutoCloseable {
         cluster.freePorts().run();
         RemotingListeners listeners = RemotingListeners.bind(plan.remoting(), runtime.loops());
         closers.push(listeners::close);
-        local = runtime.node().lead(plan.number(), broker, listeners.identity());
+        var identity = ShardIdentity.of(
+                plan.remoting().clusterName(),
+                plan.remoting().brokerName(),
+                plan.remoting().advertisedHost(),
+                listeners.brokerPort(),
+                EngineSettings.creation(serverConfig));
+        local = runtime.node().lead(plan.number(), broker, identity);
         closers.push(local::close);
-        remoting = RemotingServer.start(listeners, local, runtime.services().admin());
+        remoting = RemotingServer.start(
+                listeners, ShardMessaging.of(local), runtime.services().admin().on(local));
         closers.push(remoting::close);
         NodeAdmin admin = runtime.services().admin();
         AdminExecutor adminExecutor = local.service(AdminExecutor.class);
@@ -157,7 +166,7 @@ final class ShardServer implements AutoCloseable {
 
     private static GrpcServer openGrpc(GrpcSettings settings, LocalShard shard, EventLoops loops) {
         try {
-            return GrpcServer.start(settings, shard, loops);
+            return GrpcServer.start(settings, ShardMessaging.of(shard), loops);
         } catch (IllegalArgumentException unusable) {
             throw new SettingException(ServerSetting.GRPC_CERTIFICATE.key() + ", " + ServerSetting.GRPC_KEY.key() + ": "
                     + unusable.getMessage());

@@ -20,9 +20,8 @@ final class AdapterImportsTest {
     private static final Pattern CORE_IMPORT =
             Pattern.compile("^import (?:static )?(io\\.ternmq\\.(?:node|broker|shard|log)\\.[a-z.]*[A-Z]\\w*)");
 
-    /** The goal is 40. RocketMQ's protocols expose more of a shard than the others; their limits may only fall. */
     @ParameterizedTest
-    @CsvSource({"http, 40", "mqtt, 40", "grpc, 44", "remoting, 52"})
+    @CsvSource({"http, 40", "mqtt, 40", "grpc, 40", "remoting, 40"})
     void anAdapterImportsFewCoreTypes(String adapter, int typesMax) throws IOException {
         Set<String> types = new TreeSet<>();
         try (Stream<Path> files = Files.walk(PROTOCOLS.resolve(adapter).resolve("src/main/java"))) {

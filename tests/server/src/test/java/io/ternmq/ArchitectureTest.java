@@ -214,13 +214,9 @@ class ArchitectureTest {
             "broker.account.Principal",
             "broker.admin.AdminErrors",
             "broker.core.CannotListenException",
-            "broker.core.ConsumerRequestSender",
-            "broker.core.CreationRules",
-            "broker.core.InspectableConsumer",
+            "broker.core.DuplexConnection",
             "broker.core.RateLimitedLog",
             "broker.core.Readers",
-            "broker.core.TransactionCheckTransport",
-            "broker.member.ConsumerGroupView",
             "broker.member.ConsumerKind",
             "broker.member.Member",
             "broker.member.TopicSubscription",
@@ -250,8 +246,7 @@ class ArchitectureTest {
             "shard.memory.Charge",
             "shard.memory.MemoryAccount",
             "shard.memory.MemoryBudget",
-            "shard.memory.MemoryUse",
-            "shard.transaction.TransactionEnd");
+            "shard.memory.MemoryUse");
 
     /** An adapter translates its protocol. Whatever holds for all protocols is decided in the node or below. */
     @ArchTest

@@ -3,9 +3,11 @@ package io.ternmq.shard;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ternmq.admin.ConsumerReport;
+import io.ternmq.admin.ConsumerTrial;
 import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.core.Broker;
-import io.ternmq.broker.core.TransactionCheckTransport;
+import io.ternmq.broker.core.DuplexConnection;
 import io.ternmq.broker.member.Member;
 import io.ternmq.broker.member.Membership;
 import io.ternmq.broker.request.CommittedReplies;
@@ -23,70 +25,54 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ProducerQuestionsTest {
     private static final int BODY_BYTES = 3 * 1024 * 1024;
 
-    /** Fails whenever it is asked. */
-    private static final class FailingCourier implements TransactionCheckTransport {
-        private final AtomicInteger asked = new AtomicInteger();
+    /** A producer that reports its address whenever it is checked. */
+    private static final class Producer extends StandInConnection implements DuplexConnection {
+        private final String address;
+        private final Consumer<String> onCheck;
+
+        Producer(String address, Consumer<String> onCheck) {
+            this.address = address;
+            this.onCheck = onCheck;
+        }
 
         @Override
-        public boolean supports(Connection producer) {
+        public String remoteAddress() {
+            return address;
+        }
+
+        @Override
+        public boolean isWritable() {
             return true;
         }
 
         @Override
-        public boolean isWritable(Connection producer) {
-            return true;
+        public void sendCheck(long position, long offset, byte[] message, Runnable onWritten) {
+            onCheck.accept(address);
+            onWritten.run();
         }
 
         @Override
-        public void sendCheck(Connection producer, long position, long offset, byte[] message, Runnable told) {
-            asked.incrementAndGet();
-            throw new IllegalStateException("cannot ask");
+        public void describe(String group, Member member, boolean withThreads, Consumer<ConsumerReport> callback) {
+            throw new AssertionError("not a consumer");
+        }
+
+        @Override
+        public void consume(String group, Member member, byte[] record, Consumer<ConsumerTrial> callback) {
+            throw new AssertionError("not a consumer");
         }
     }
-
-    /** Notes who is asked. */
-    private static final class NotingCourier implements TransactionCheckTransport {
-        private final List<String> asked = new CopyOnWriteArrayList<>();
-
-        @Override
-        public boolean supports(Connection producer) {
-            return true;
-        }
-
-        @Override
-        public boolean isWritable(Connection producer) {
-            return true;
-        }
-
-        @Override
-        public void sendCheck(Connection producer, long position, long offset, byte[] message, Runnable told) {
-            asked.add(producer.remoteAddress());
-            told.run();
-        }
-    }
-
-    /** From an address of its own. */
-    private static Connection from(String address) {
-        return new StandInConnection() {
-            @Override
-            public String remoteAddress() {
-                return address;
-            }
-        };
-    }
-
-    /** Where the fixture's messages come from. */
-    private static final Connection PRODUCER = from(ShardFixture.HOST.toString());
 
     private static final long INTERVAL_MS = TransactionSettings.DEFAULT.checkIntervalMs();
 
     @Test
+    @SuppressWarnings("try") // the broker sends the checks while it is open
     void whoPreparedAMessageIsAskedAndOthersOnlyOnceItHasGone(@TempDir Path folder) {
         TurnedClock clock = new TurnedClock(0);
         Membership membership = new Membership(clock);
@@ -95,33 +81,34 @@ class ProducerQuestionsTest {
         Map<String, String> properties = new HashMap<>();
         HalfRule.preparedBy(properties, "preparer");
         shard.prepare("orders", 0, "paid", properties);
-        NotingCourier courier = new NotingCourier();
-        try (Broker broker = new Broker(shard.shard(), membership, new CommittedReplies(), clock)) {
-            broker.transactionChecks().register(courier);
+        List<String> asked = new CopyOnWriteArrayList<>();
+        try (Broker unusedBroker = new Broker(shard.shard(), membership, new CommittedReplies(), clock)) {
+
             for (int i = 0; i < 7; i++) {
                 membership.joinProducers(
-                        new Member("other" + i, "JAVA", 0, from("other"), Principal.OWNER), "producers");
+                        new Member("other" + i, "JAVA", 0, new Producer("other", asked::add), Principal.OWNER),
+                        "producers");
             }
-            Connection preparer = from("by another connection");
+            Connection preparer = new Producer("by another connection", asked::add);
             membership.joinProducers(new Member("preparer", "JAVA", 0, preparer, Principal.OWNER), "producers");
 
             shard.advance(TransactionSettings.DEFAULT.timeoutMs());
             for (int i = 1; i <= 3; i++) {
                 int count = i;
-                await().until(() -> courier.asked.size() == count);
+                await().until(() -> asked.size() == count);
                 shard.advance(INTERVAL_MS);
             }
-            await().until(() -> courier.asked.size() == 4);
-            assertThat(courier.asked).containsOnly("by another connection");
+            await().until(() -> asked.size() == 4);
+            assertThat(asked).containsOnly("by another connection");
 
             membership.connectionLost(preparer);
             await().pollInSameThread()
                     .until(
                             () -> { // away at one question, as after a broken connection, and at the next
                                 shard.advance(INTERVAL_MS);
-                                return courier.asked.size() > 4;
+                                return asked.size() > 4;
                             });
-            assertThat(courier.asked).endsWith("other");
+            assertThat(asked).endsWith("other");
         }
         shard.close();
     }
@@ -130,21 +117,25 @@ class ProducerQuestionsTest {
     void questionsThatCouldNotBeAskedTakeNoRoomFromOthers(@TempDir Path folder) {
         TurnedClock clock = new TurnedClock(0);
         Membership membership = new Membership(clock);
-        membership.joinProducers(new Member("p1", "JAVA", 0, PRODUCER, Principal.OWNER), "producers");
+        AtomicInteger asked = new AtomicInteger();
+        Connection failing = new Producer(ShardFixture.HOST.toString(), address -> {
+            asked.incrementAndGet();
+            throw new IllegalStateException("cannot ask");
+        });
+        membership.joinProducers(new Member("p1", "JAVA", 0, failing, Principal.OWNER), "producers");
         ShardFixture shard = new ShardFixture(() -> DiskDirectory.open(folder), LogSettings.defaults());
         shard.topic("orders", 1);
         var unused = shard.prepare("orders", "x".repeat(BODY_BYTES));
         shard.advance(TransactionSettings.DEFAULT.timeoutMs() + TransactionSettings.DEFAULT.checkIntervalMs());
         HalfMessage half = shard.questions.get(0);
-        FailingCourier courier = new FailingCourier();
+
         try (Broker broker = new Broker(shard.shard(), membership, new CommittedReplies(), clock)) {
-            broker.transactionChecks().register(courier);
 
             for (int i = 0; i < 5; i++) {
                 broker.transactionChecks().send(half);
             }
 
-            await().until(() -> courier.asked.get() == 5);
+            await().until(() -> asked.get() == 5);
         }
         shard.close();
     }

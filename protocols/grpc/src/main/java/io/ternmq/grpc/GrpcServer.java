@@ -19,12 +19,8 @@ import io.ternmq.grpc.call.GrpcConnection;
 import io.ternmq.grpc.call.InboundBytes;
 import io.ternmq.grpc.tls.TlsContexts;
 import io.ternmq.grpc.tls.TlsOrPlain;
-import io.ternmq.node.LocalShard;
 import io.ternmq.node.messaging.ShardMessaging;
 import io.ternmq.protocol.net.EventLoops;
-import io.ternmq.shard.memory.Charge;
-import io.ternmq.shard.memory.MemoryAccount;
-import io.ternmq.shard.memory.MemoryUse;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Map;
@@ -63,18 +59,18 @@ public final class GrpcServer implements AutoCloseable {
     private volatile boolean isClosing;
     private final GrpcSettings settings;
     private final MemoryLimit memory;
-    private final MemoryAccount account;
+    private final ShardMessaging messaging;
     private final EpochClock clock;
     private final Authentication authentication;
     private final TlsOrPlain negotiator;
     private final Server server;
 
-    private GrpcServer(GrpcSettings settings, LocalShard shard, EventLoops eventLoops) {
-        ShardMessaging messaging = ShardMessaging.of(shard);
+    private GrpcServer(GrpcSettings settings, ShardMessaging messaging, EventLoops eventLoops) {
+
         this.settings = settings;
         this.memory = new MemoryLimit(
                 settings.limits().outboundBytesMax(), settings.limits().outboundBytesMax(), messaging.memory());
-        this.account = messaging.memory();
+        this.messaging = messaging;
         this.clock = messaging.clock();
         this.authentication = messaging.authentication();
         RateLimitedLog warnings = new RateLimitedLog(LOG, messaging::timeMs);
@@ -89,8 +85,8 @@ public final class GrpcServer implements AutoCloseable {
                 messaging::offload,
                 this::onNewConnection);
         GrpcLimits limits = settings.limits();
-        InboundBytes inbound = new InboundBytes(limits.inboundBytesMax(), limits.busyBytesMax(), account);
-        CallLimiter calls = new CallLimiter(limits.callsMax(), account);
+        InboundBytes inbound = new InboundBytes(limits.inboundBytesMax(), limits.busyBytesMax(), messaging.memory());
+        CallLimiter calls = new CallLimiter(limits.callsMax(), messaging.memory());
         this.server = NettyServerBuilder.forAddress(new InetSocketAddress(settings.host(), settings.port()))
                 .bossEventLoopGroup(eventLoops.group())
                 .workerEventLoopGroup(eventLoops.group())
@@ -120,8 +116,8 @@ public final class GrpcServer implements AutoCloseable {
      *
      * @throws CannotListenException if the port is in use or the address is not local
      */
-    public static GrpcServer start(GrpcSettings settings, LocalShard shard, EventLoops eventLoops) {
-        GrpcServer started = new GrpcServer(settings, shard, eventLoops);
+    public static GrpcServer start(GrpcSettings settings, ShardMessaging messaging, EventLoops eventLoops) {
+        GrpcServer started = new GrpcServer(settings, messaging, eventLoops);
         try {
             started.server.start();
             return started;
@@ -167,9 +163,8 @@ public final class GrpcServer implements AutoCloseable {
         ClientThrottles throttles = new ClientThrottles(settings.sendRate(), clock.time());
         GrpcConnection connection = new GrpcConnection(channel, loop, throttles, memory.newShare(), authentication);
         connections.put(connection, true);
-        Charge charge = account.newCharge(MemoryUse.CONNECTIONS);
-        if (!charge.tryAdd(CONNECTION_BYTES)) {
-            String unused = account.reportRejection(MemoryUse.CONNECTIONS);
+        boolean isCharged = messaging.chargeConnection(CONNECTION_BYTES) == null;
+        if (!isCharged) {
             connection.close();
         }
         if (connectionCount.incrementAndGet() > settings.limits().connectionsMax() || isClosing) {
@@ -179,7 +174,9 @@ public final class GrpcServer implements AutoCloseable {
             connections.remove(connection);
             connection.memory().close();
             connectionCount.decrementAndGet();
-            charge.resize(0);
+            if (isCharged) {
+                messaging.releaseConnection(CONNECTION_BYTES);
+            }
         });
         return Attributes.newBuilder().set(GrpcConnection.KEY, connection).build();
     }

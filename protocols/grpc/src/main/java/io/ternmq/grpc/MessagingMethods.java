@@ -19,7 +19,6 @@ import io.ternmq.grpc.receive.ReceiveHandler;
 import io.ternmq.grpc.route.RouteHandlers;
 import io.ternmq.grpc.send.SendHandler;
 import io.ternmq.grpc.transaction.EndTransactionHandler;
-import io.ternmq.grpc.transaction.GrpcTransactionCheckSender;
 import io.ternmq.grpc.transaction.RecallHandler;
 import io.ternmq.node.messaging.ShardMessaging;
 import java.util.function.BiConsumer;
@@ -71,7 +70,7 @@ final class MessagingMethods {
     private void sends() {
         SendHandler sends = new SendHandler(
                 messaging, settings.brokerName(), inbound, new TransactionProducers(messaging, sessions));
-        messaging.members().register(new GrpcTransactionCheckSender());
+
         add(MessagingServiceGrpc.getSendMessageMethod(), sends::send);
         add(MessagingServiceGrpc.getEndTransactionMethod(), new EndTransactionHandler(messaging)::end);
         add(MessagingServiceGrpc.getRecallMessageMethod(), new RecallHandler(messaging)::recall);

@@ -29,6 +29,7 @@ import io.ternmq.log.storage.LogDirectory;
 import io.ternmq.node.Node;
 import io.ternmq.node.ShardIdentity;
 import io.ternmq.node.messaging.Messaging;
+import io.ternmq.node.messaging.ShardMessaging;
 import io.ternmq.protocol.net.EventLoops;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.ShardListener;
@@ -108,7 +109,8 @@ final class GrpcFixture implements AutoCloseable {
                 broker,
                 ShardIdentity.of("", settings.brokerName(), settings.advertisedHost(), settings.port(), creation));
         var unused = new Messaging(node);
-        server = GrpcServer.start(settings, node.router().metadata().local(), loops);
+        server = GrpcServer.start(
+                settings, ShardMessaging.of(node.router().metadata().local()), loops);
         topic(TOPIC, Permission.READ | Permission.WRITE, Map.of());
         group(GROUP, false);
     }

@@ -7,7 +7,6 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.WriteBufferWaterMark;
 import io.ternmq.broker.core.CannotListenException;
-import io.ternmq.node.ShardIdentity;
 import io.ternmq.protocol.net.EventLoops;
 import io.ternmq.remoting.connection.RemotingLimits;
 import java.net.InetSocketAddress;
@@ -41,13 +40,11 @@ public final class RemotingListeners implements AutoCloseable {
      * Binds all ports, or none if one fails.
      *
      * @throws CannotListenException if a port is in use or the address is not local
-     * @throws IllegalArgumentException if the advertised host does not resolve
      */
     public static RemotingListeners bind(RemotingSettings settings, EventLoops loops) {
         int tries = settings.brokerPort() == 0 ? FREE_PORT_TRIES : 1;
         for (int i = 1; ; i++) {
             var listeners = new RemotingListeners(settings, loops);
-            ShardIdentity unused = listeners.identity(); // fails before there is anything to close
             try {
                 listeners.bindAll();
                 return listeners;
@@ -68,16 +65,6 @@ public final class RemotingListeners implements AutoCloseable {
         if (nameServerPort != brokerPort && nameServerPort != brokerPort - VIP_PORT_OFFSET) {
             bind(bootstrap, nameServerPort);
         }
-    }
-
-    /** Returns how the shard behind these ports appears to clients. */
-    public ShardIdentity identity() {
-        return ShardIdentity.of(
-                settings.clusterName(),
-                settings.brokerName(),
-                settings.advertisedHost(),
-                brokerPort,
-                settings.creation());
     }
 
     RemotingSettings settings() {
@@ -101,7 +88,7 @@ public final class RemotingListeners implements AutoCloseable {
         loops.awaitPoll();
     }
 
-    int brokerPort() {
+    public int brokerPort() {
         return brokerPort;
     }
 

@@ -3,20 +3,17 @@ package io.ternmq.remoting;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
 import io.ternmq.broker.core.RateLimitedLog;
-import io.ternmq.node.LocalShard;
-import io.ternmq.node.admin.NodeAdmin;
+import io.ternmq.node.admin.ShardPortAdmin;
 import io.ternmq.node.messaging.ShardMessaging;
 import io.ternmq.protocol.remoting.NameCache;
 import io.ternmq.protocol.remoting.RemotingFrameDecoder;
 import io.ternmq.remoting.admin.AdminExchanges;
-import io.ternmq.remoting.admin.RemotingConsumerSender;
 import io.ternmq.remoting.connection.AdmissionControl;
 import io.ternmq.remoting.connection.Dispatcher;
 import io.ternmq.remoting.connection.LoopContext;
 import io.ternmq.remoting.connection.RemotingConnectionHandler;
 import io.ternmq.remoting.connection.RemotingLimits;
 import io.ternmq.remoting.context.RemotingContext;
-import io.ternmq.remoting.transaction.RemotingTransactionCheckSender;
 import io.ternmq.tls.TlsDetector;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -39,22 +36,20 @@ public final class RemotingServer implements AutoCloseable {
     private final Future<?> idleCheck;
     private final Map<EventLoop, LoopContext> contexts = new ConcurrentHashMap<>();
 
-    private RemotingServer(RemotingListeners listeners, LocalShard shard, NodeAdmin admin) {
+    private RemotingServer(RemotingListeners listeners, ShardMessaging messaging, ShardPortAdmin admin) {
         this.listeners = listeners;
         RemotingSettings settings = listeners.settings();
-        ShardMessaging messaging = ShardMessaging.of(shard);
+
         RateLimitedLog warnings = new RateLimitedLog(LOG, messaging::timeMs);
-        RemotingContext access = new RemotingContext(shard.identity(), messaging);
-        messaging.members().register(new RemotingTransactionCheckSender(settings.brokerName()));
-        messaging.members().register(new RemotingConsumerSender(settings.brokerName()));
-        AdmissionControl admissionControl = new AdmissionControl(settings.limits(), messaging.memory());
+        RemotingContext access = new RemotingContext(messaging.identity(), messaging);
+        AdmissionControl admissionControl = new AdmissionControl(settings.limits(), messaging);
         NameCache names = new NameCache();
         for (EventLoop loop : listeners.loops().loops()) {
             LoopContext context = new LoopContext(
                     loop,
                     admissionControl,
                     new Dispatcher(
-                            RequestTable.forLoop(access, new AdminExchanges(admin, shard), names),
+                            RequestTable.forLoop(access, new AdminExchanges(admin), names),
                             messaging.authentication(),
                             warnings),
                     messaging);
@@ -78,8 +73,8 @@ public final class RemotingServer implements AutoCloseable {
     }
 
     /** Serves the shard on the listeners, and closes them when it is closed. */
-    public static RemotingServer start(RemotingListeners listeners, LocalShard shard, NodeAdmin admin) {
-        return new RemotingServer(listeners, shard, admin);
+    public static RemotingServer start(RemotingListeners listeners, ShardMessaging messaging, ShardPortAdmin admin) {
+        return new RemotingServer(listeners, messaging, admin);
     }
 
     public int brokerPort() {

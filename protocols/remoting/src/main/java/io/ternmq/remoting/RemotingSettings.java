@@ -1,6 +1,5 @@
 package io.ternmq.remoting;
 
-import io.ternmq.broker.core.CreationRules;
 import io.ternmq.remoting.connection.RemotingLimits;
 import io.ternmq.tls.ServerTls;
 import java.util.Optional;
@@ -15,7 +14,6 @@ import java.util.Optional;
  * @param advertisedHost the address advertised to clients
  * @param clusterName the cluster name that clients see
  * @param brokerName the broker name that clients see; must never change, because clients identify queues by it
- * @param creation the auto-creation rules for topics and groups
  * @param tls the server's TLS configuration
  * @param limits the connection limits
  */
@@ -26,7 +24,7 @@ public record RemotingSettings(
         String advertisedHost,
         String clusterName,
         String brokerName,
-        CreationRules creation,
+
         ServerTls tls,
         RemotingLimits limits) {
     /** RocketMQ's default name server port. */
@@ -54,34 +52,28 @@ public record RemotingSettings(
                 host,
                 "DefaultCluster",
                 "broker-a",
-                new CreationRules(true, true),
                 new ServerTls(Optional.empty(), false),
                 RemotingLimits.DEFAULT);
     }
 
     public RemotingSettings withAdvertisedHost(String newAdvertisedHost) {
         return new RemotingSettings(
-                host, nameServerPort, brokerPort, newAdvertisedHost, clusterName, brokerName, creation, tls, limits);
+                host, nameServerPort, brokerPort, newAdvertisedHost, clusterName, brokerName, tls, limits);
     }
 
     public RemotingSettings withNames(String newClusterName, String newBrokerName) {
         return new RemotingSettings(
-                host, nameServerPort, brokerPort, advertisedHost, newClusterName, newBrokerName, creation, tls, limits);
-    }
-
-    public RemotingSettings withCreation(CreationRules newCreation) {
-        return new RemotingSettings(
-                host, nameServerPort, brokerPort, advertisedHost, clusterName, brokerName, newCreation, tls, limits);
+                host, nameServerPort, brokerPort, advertisedHost, newClusterName, newBrokerName, tls, limits);
     }
 
     public RemotingSettings withTls(ServerTls newTls) {
         return new RemotingSettings(
-                host, nameServerPort, brokerPort, advertisedHost, clusterName, brokerName, creation, newTls, limits);
+                host, nameServerPort, brokerPort, advertisedHost, clusterName, brokerName, newTls, limits);
     }
 
     public RemotingSettings withLimits(RemotingLimits newLimits) {
         return new RemotingSettings(
-                host, nameServerPort, brokerPort, advertisedHost, clusterName, brokerName, creation, tls, newLimits);
+                host, nameServerPort, brokerPort, advertisedHost, clusterName, brokerName, tls, newLimits);
     }
 
     private static void checkPort(String name, int port) {

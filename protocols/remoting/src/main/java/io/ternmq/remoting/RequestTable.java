@@ -82,9 +82,9 @@ final class RequestTable {
         add(Principal::requireRead, messages::peek, RequestCode.PEEK_MESSAGE);
         add(Principal::requireRead, messages::timers, RequestCode.TERN_LIST_TIMERS);
         add(Principal::requireRead, messages::timerCounts, RequestCode.GET_TIMER_METRICS);
-        ConsumerRequests consumers = new ConsumerRequests(context, messages);
-        add(Principal::requireRead, consumers::forward, RequestCode.GET_CONSUMER_RUNNING_INFO);
-        add(Principal::requireOperator, consumers::forward, RequestCode.CONSUME_MESSAGE_DIRECTLY);
+        ConsumerRequests consumers = new ConsumerRequests(context, admin, messages);
+        add(Principal::requireRead, consumers::describe, RequestCode.GET_CONSUMER_RUNNING_INFO);
+        add(consumers::consume, RequestCode.CONSUME_MESSAGE_DIRECTLY);
         add(Principal::requireRead, consumers::memberOffsets, RequestCode.INVOKE_BROKER_TO_GET_CONSUMER_STATUS);
     }
 

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The request that carries admin calls, and the audit entries of RocketMQ's admin requests. */
@@ -155,6 +156,37 @@ class AdminCallsTest {
                 .contains(
                         "\"who\":\"remoting\",\"action\":\"" + action + "\",\"subject\":\"" + subject + "\"",
                         "\"outcome\":\"done\"");
+    }
+
+    @ParameterizedTest(name = "{2}")
+    @CsvSource({
+        "c1, 0, done",
+        "c1, 1, refused: the consumer responded with code 1",
+        "c2, 1, refused: the consumer 'c2' of the group 'billing' is not online"
+    })
+    void aDirectConsumptionIsAudited(String clientId, int code, String outcome) {
+        String id = BrokerFixture.send(client, "orders", 0, "m", Map.of()).get("msgId");
+        TestClient consumer = broker.connect();
+        String heartbeat = "{\"clientID\":\"c1\",\"consumerDataSet\":[{\"groupName\":\"billing\"}]}";
+        assertThat(consumer.ask(RequestCode.HEART_BEAT, Map.of(), heartbeat).code())
+                .isEqualTo(ResponseCode.SUCCESS);
+
+        int opaque = client.send(
+                RequestCode.CONSUME_MESSAGE_DIRECTLY,
+                Map.of("consumerGroup", "billing", "clientId", clientId, "topic", "orders", "msgId", id),
+                new byte[0]);
+        if (clientId.equals("c1")) {
+            consumer.reply(consumer.awaitRequest(RequestCode.CONSUME_MESSAGE_DIRECTLY), code, "{}");
+        }
+
+        assertThat(client.awaitAnswer(opaque).code()).isEqualTo(code);
+        assertThat(lastAuditEntry())
+                .contains(
+                        "\"who\":\"remoting\",\"action\":\"member consume\",\"subject\":\"billing\"",
+                        "\"client\":\"" + clientId + "\"",
+                        "\"topic\":\"orders\"",
+                        "\"id\":\"" + id + "\"",
+                        "\"outcome\":\"" + outcome + "\"");
     }
 
     @Test

@@ -4,16 +4,20 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.ternmq.broker.core.Broker;
+import io.ternmq.broker.core.CreationRules;
 import io.ternmq.broker.member.Membership;
 import io.ternmq.broker.request.CommittedReplies;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.TurnedClock;
 import io.ternmq.log.storage.DiskDirectory;
 import io.ternmq.log.storage.LogDirectory;
+import io.ternmq.node.LocalShard;
 import io.ternmq.node.Node;
+import io.ternmq.node.ShardIdentity;
 import io.ternmq.node.admin.NodeAdmin;
 import io.ternmq.node.admin.local.AdminSettings;
 import io.ternmq.node.messaging.Messaging;
+import io.ternmq.node.messaging.ShardMessaging;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.net.EventLoops;
 import io.ternmq.protocol.remoting.RemotingFrame;
@@ -56,7 +60,15 @@ final class BrokerFixture implements AutoCloseable {
         this(open(folder), settings);
     }
 
+    BrokerFixture(Path folder, CreationRules creation) {
+        this(open(folder), RemotingSettings.of(HOST, 0, 0), creation);
+    }
+
     BrokerFixture(LogDirectory folder, RemotingSettings settings) {
+        this(folder, settings, new CreationRules(true, true));
+    }
+
+    private BrokerFixture(LogDirectory folder, RemotingSettings settings, CreationRules creation) {
         CommittedReplies replies = new CommittedReplies();
         try {
             shard = Shard.open(
@@ -76,10 +88,18 @@ final class BrokerFixture implements AutoCloseable {
         shard.start();
         broker = new Broker(shard, membership, replies, clock);
         RemotingListeners listeners = RemotingListeners.bind(settings, loops);
-        node = Node.standalone(broker, listeners.identity());
+        node = Node.standalone(
+                broker,
+                ShardIdentity.of(
+                        settings.clusterName(),
+                        settings.brokerName(),
+                        settings.advertisedHost(),
+                        listeners.brokerPort(),
+                        creation));
         admin = new NodeAdmin(node, new AdminSettings(number -> Path.of("unused"), 0, false, false, 10, List::of));
         var unused = new Messaging(node);
-        server = RemotingServer.start(listeners, node.router().metadata().local(), admin);
+        LocalShard local = node.router().metadata().local();
+        server = RemotingServer.start(listeners, ShardMessaging.of(local), admin.on(local));
     }
 
     private static LogDirectory open(Path folder) {

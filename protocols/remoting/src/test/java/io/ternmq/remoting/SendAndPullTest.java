@@ -88,9 +88,7 @@ class SendAndPullTest {
 
     @Test
     void whereTopicsAreNotMadeByASendItIsRefused(@TempDir Path other) {
-        RemotingSettings settings =
-                RemotingSettings.of(BrokerFixture.HOST, 0, 0).withCreation(new CreationRules(false, true));
-        try (BrokerFixture strict = new BrokerFixture(other, settings)) {
+        try (BrokerFixture strict = new BrokerFixture(other, new CreationRules(false, true))) {
             TestClient strictClient = strict.connect();
 
             assertThat(BrokerFixture.send(strictClient, "orders", 0, "m", Map.of())

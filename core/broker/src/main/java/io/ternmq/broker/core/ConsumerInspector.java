@@ -3,18 +3,14 @@ package io.ternmq.broker.core;
 import io.ternmq.admin.ConsumerReport;
 import io.ternmq.admin.ConsumerTrial;
 import io.ternmq.broker.account.Authorizer;
-import io.ternmq.broker.core.ConsumerRequestSender.Target;
 import io.ternmq.broker.member.ConsumerGroupView;
 import io.ternmq.broker.member.Member;
 import io.ternmq.broker.member.Membership;
 import io.ternmq.protocol.message.MessageRecord;
-import io.ternmq.shard.claim.Connection;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -23,15 +19,10 @@ import org.jspecify.annotations.Nullable;
 public final class ConsumerInspector {
     private final Membership membership;
     private final Authorizer authorizer;
-    private final List<ConsumerRequestSender> senders = new CopyOnWriteArrayList<>();
 
     ConsumerInspector(Membership membership, Authorizer authorizer) {
         this.authorizer = authorizer;
         this.membership = membership;
-    }
-
-    public void register(ConsumerRequestSender sender) {
-        senders.add(sender);
     }
 
     /**
@@ -41,17 +32,8 @@ public final class ConsumerInspector {
      * @param withThreads whether to include a thread dump
      */
     public CompletableFuture<ConsumerReport> describe(String group, String clientId, boolean withThreads) {
-        Target consumer = find(group, clientId);
-        return request(consumer, callback -> {
-            if (consumer.member().connection() instanceof InspectableConsumer other) {
-                other.threadStack(threads -> callback.accept(
-                        threads == null
-                                ? null
-                                : new ConsumerReport(Map.of(), List.of(), List.of(), List.of(), threads)));
-            } else {
-                senderFor(consumer.member().connection()).describe(consumer, withThreads, callback);
-            }
-        });
+        Member member = find(group, clientId);
+        return request(member, callback -> connectionOf(member).describe(group, member, withThreads, callback));
     }
 
     /**
@@ -60,17 +42,9 @@ public final class ConsumerInspector {
      * @param record the encoded message; must not be modified afterwards
      */
     public CompletableFuture<ConsumerTrial> consume(String group, String clientId, byte[] record) {
-        Target consumer = find(group, clientId);
-        requireDeliver(consumer.member(), group, record);
-        return request(consumer, callback -> {
-            if (consumer.member().connection() instanceof InspectableConsumer other) {
-                other.consume(
-                        record,
-                        verdict -> callback.accept(verdict == null ? null : new ConsumerTrial(verdict, null, null)));
-            } else {
-                senderFor(consumer.member().connection()).consume(consumer, record, callback);
-            }
-        });
+        Member member = find(group, clientId);
+        requireDeliver(member, group, record);
+        return request(member, callback -> connectionOf(member).consume(group, member, record, callback));
     }
 
     /**
@@ -84,10 +58,8 @@ public final class ConsumerInspector {
             return;
         }
         for (Member member : members.members()) {
-            for (ConsumerRequestSender sender : senders) {
-                if (sender.supports(member.connection())) {
-                    sender.resetOffsets(new Target(group, member), topic, offsets);
-                }
+            if (member.connection() instanceof DuplexConnection consumer) {
+                consumer.resetOffsets(group, member, topic, offsets);
             }
         }
     }
@@ -107,31 +79,31 @@ public final class ConsumerInspector {
         }
     }
 
-    private Target find(String group, String clientId) {
+    private Member find(String group, String clientId) {
         Member member = membership.consumer(group, clientId);
         if (member == null) {
             throw new RejectedException(
                     ErrorCode.UNKNOWN_NAME,
                     "client: " + clientId + " (expected: a connected member of the group " + group + ")");
         }
-        return new Target(group, member);
+        return member;
     }
 
-    private ConsumerRequestSender senderFor(Connection connection) {
-        return senders.stream()
-                .filter(sender -> sender.supports(connection))
-                .findFirst()
-                .orElseThrow(() -> new RejectedException(
-                        ErrorCode.ILLEGAL,
-                        "protocol: " + connection.protocol() + " (expected: one that supports requests to clients)"));
+    private static DuplexConnection connectionOf(Member member) {
+        if (member.connection() instanceof DuplexConnection connection) {
+            return connection;
+        }
+        throw new RejectedException(
+                ErrorCode.ILLEGAL,
+                "protocol: " + member.connection().protocol() + " (expected: one that supports requests to clients)");
     }
 
-    private static <T> CompletableFuture<T> request(Target consumer, Consumer<Consumer<@Nullable T>> call) {
+    private static <T> CompletableFuture<T> request(Member member, Consumer<Consumer<@Nullable T>> call) {
         CompletableFuture<T> callback = new CompletableFuture<>();
         call.accept(response -> {
             if (response == null) {
                 callback.completeExceptionally(new RejectedException(
-                        ErrorCode.BUSY, "the consumer " + consumer.member().clientId() + " did not respond in time"));
+                        ErrorCode.BUSY, "the consumer " + member.clientId() + " did not respond in time"));
             } else {
                 callback.complete(response);
             }

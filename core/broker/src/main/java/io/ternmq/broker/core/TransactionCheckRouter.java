@@ -5,12 +5,10 @@ import io.ternmq.broker.member.Member;
 import io.ternmq.broker.member.Membership;
 import io.ternmq.log.LogReader;
 import io.ternmq.log.ReadScratch;
-import io.ternmq.shard.claim.Connection;
 import io.ternmq.shard.record.HalfMessage;
 import io.ternmq.shard.transaction.HalfMessageCopier;
 import io.ternmq.shard.transaction.TransactionCheckHook;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
@@ -33,17 +31,13 @@ public final class TransactionCheckRouter implements TransactionCheckHook {
     private final Authorizer authorizer;
     private final Readers readers;
     private final RateLimitedLog warnings;
-    private final List<TransactionCheckTransport> senders = new CopyOnWriteArrayList<>();
+
     private final AtomicLong waitingBytes = new AtomicLong();
 
     private final OfflineProducers offlineProducers = new OfflineProducers();
     private final EpochClock clock;
 
-    private record Target(Member member, TransactionCheckTransport sender) {
-        Connection connection() {
-            return member.connection();
-        }
-    }
+    private record Target(Member member, DuplexConnection connection) {}
 
     TransactionCheckRouter(
             LogReader log, Membership membership, Authorizer authorizer, Readers readers, EpochClock clock) {
@@ -53,10 +47,6 @@ public final class TransactionCheckRouter implements TransactionCheckHook {
         this.readers = readers;
         this.clock = clock;
         this.warnings = new RateLimitedLog(LOG, clock);
-    }
-
-    public void register(TransactionCheckTransport courier) {
-        senders.add(courier);
     }
 
     @Override
@@ -88,7 +78,8 @@ public final class TransactionCheckRouter implements TransactionCheckHook {
                 check);
         if (producer == null) {
             logSkipped(half, "the original producer is offline; others are checked only if it stays offline");
-        } else if (waitingBytes.get() > WAITING_BYTES_MAX || !producer.sender().isWritable(producer.connection())) {
+        } else if (waitingBytes.get() > WAITING_BYTES_MAX
+                || !producer.connection().isWritable()) {
             logSkipped(half, "its producers are reading too slowly");
         } else {
             ask(producer, half, check.bytes());
@@ -117,7 +108,7 @@ public final class TransactionCheckRouter implements TransactionCheckHook {
         boolean accepted = false;
         waitingBytes.addAndGet(message.length);
         try {
-            producer.sender().sendCheck(producer.connection(), half.id(), half.offset(), message, onWritten);
+            producer.connection().sendCheck(half.id(), half.offset(), message, onWritten);
             accepted = true;
         } finally {
             if (!accepted) {
@@ -128,9 +119,9 @@ public final class TransactionCheckRouter implements TransactionCheckHook {
 
     private List<Target> reachable(HalfMessage half) {
         return membership.producers(half.producerGroup()).stream()
-                .flatMap(member -> senders.stream()
-                        .filter(courier -> courier.supports(member.connection()))
-                        .map(courier -> new Target(member, courier)))
+                .filter(member -> member.connection() instanceof DuplexConnection
+                        && member.connection().isOpen())
+                .map(member -> new Target(member, (DuplexConnection) member.connection()))
                 .toList();
     }
 

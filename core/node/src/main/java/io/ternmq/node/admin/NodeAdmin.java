@@ -1,7 +1,6 @@
 package io.ternmq.node.admin;
 
 import io.ternmq.admin.ServerAdmin;
-import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.admin.AdminExecutor;
 import io.ternmq.broker.schedule.ScheduleService;
 import io.ternmq.node.LocalShard;
@@ -9,7 +8,6 @@ import io.ternmq.node.Node;
 import io.ternmq.node.ShardHandle;
 import io.ternmq.node.admin.history.History;
 import io.ternmq.node.admin.local.AdminSettings;
-import io.ternmq.node.admin.local.ShardDiagnostics;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -86,11 +84,9 @@ public final class NodeAdmin implements AutoCloseable {
         return threads.submit(() -> request.apply(as(caller)));
     }
 
-    /** Like {@link #submit}, for the diagnostics of a shard that this node leads. */
-    public <T> CompletableFuture<T> diagnose(
-            LocalShard shard, Principal principal, Function<ShardDiagnostics, T> request) {
-        return threads.submit(() -> shard.service(AdminExecutor.class)
-                .callAs(principal, service -> request.apply(new ShardDiagnostics(shard, service))));
+    /** Returns the administration for the port of a shard that this node leads. */
+    public ShardPortAdmin on(LocalShard shard) {
+        return new ShardPortAdmin(this, dispatcher, threads, shard);
     }
 
     /** Returns whether other machines can connect. Without users, HTTP then requires the server's token. */

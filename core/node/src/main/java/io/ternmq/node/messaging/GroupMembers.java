@@ -3,9 +3,7 @@ package io.ternmq.node.messaging;
 import io.ternmq.admin.GroupAdmin;
 import io.ternmq.broker.admin.Groups;
 import io.ternmq.broker.core.Broker;
-import io.ternmq.broker.core.ConsumerRequestSender;
 import io.ternmq.broker.core.GroupAutoCreator;
-import io.ternmq.broker.core.TransactionCheckTransport;
 import io.ternmq.broker.member.ConsumerGroupView;
 import io.ternmq.broker.member.ConsumerJoin;
 import io.ternmq.broker.member.ConsumerKind;
@@ -128,19 +126,29 @@ public final class GroupMembers {
 
     /** Returns the connection's client id in the group; null if it is not a member. */
     public @Nullable String clientId(Connection connection, String group) {
-        ConsumerGroupView view = membership.consumers(group);
-        return view == null
-                ? null
-                : view.members().stream()
-                        .filter(member -> member.connection() == connection)
-                        .map(Member::clientId)
-                        .findAny()
-                        .orElse(null);
+        return consumers(group).stream()
+                .filter(member -> member.connection() == connection)
+                .map(Member::clientId)
+                .findAny()
+                .orElse(null);
     }
 
-    /** Returns null if the group has no members. */
-    public @Nullable ConsumerGroupView consumers(String group) {
-        return membership.consumers(group);
+    /** Returns the group's consumers, sorted by client id. */
+    public List<Member> consumers(String group) {
+        ConsumerGroupView view = membership.consumers(group);
+        return view == null ? List.of() : view.members();
+    }
+
+    /** Returns how the group consumes; null if it has no members. */
+    public @Nullable ConsumerKind kind(String group) {
+        ConsumerGroupView view = membership.consumers(group);
+        return view == null ? null : view.kind();
+    }
+
+    /** Returns the subscriptions that the group's heartbeats declare, sorted by topic. */
+    public List<TopicSubscription> subscriptions(String group) {
+        ConsumerGroupView view = membership.consumers(group);
+        return view == null ? List.of() : view.subscriptions();
     }
 
     public @Nullable Member consumer(String group, String clientId) {
@@ -173,13 +181,5 @@ public final class GroupMembers {
     /** Returns whether the member's login is still valid. */
     public boolean isAuthenticated(Member member) {
         return broker.authorizer().current(member.principal()).isAuthenticated();
-    }
-
-    public void register(TransactionCheckTransport transport) {
-        broker.transactionChecks().register(transport);
-    }
-
-    public void register(ConsumerRequestSender sender) {
-        broker.consumerInspector().register(sender);
     }
 }

@@ -15,12 +15,15 @@ import io.ternmq.node.Caller;
 import io.ternmq.node.CallerLoop;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.ShardHandle;
+import io.ternmq.node.ShardIdentity;
 import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.memory.MemoryAccount;
+import io.ternmq.shard.memory.MemoryUse;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.concurrent.EpochClock;
+import org.jspecify.annotations.Nullable;
 
 /** The messaging services of a shard that this node leads, shared by all protocols. Thread-safe. */
 public final class ShardMessaging {
@@ -90,6 +93,10 @@ public final class ShardMessaging {
         messaging.send(caller, Send.of(profile, request.topic(), messages), new ForwardedSend(callback));
     }
 
+    public ShardIdentity identity() {
+        return shard.identity();
+    }
+
     public GroupMembers members() {
         return members;
     }
@@ -105,6 +112,17 @@ public final class ShardMessaging {
     /** Returns the account that this shard's connections are charged to. */
     public MemoryAccount memory() {
         return broker.memory();
+    }
+
+    /** Charges a new connection to the memory budget. Returns null if it fits, or else the reason to reject it. */
+    public @Nullable String chargeConnection(int bytes) {
+        return memory().tryCharge(MemoryUse.CONNECTIONS, bytes)
+                ? null
+                : memory().reportRejection(MemoryUse.CONNECTIONS);
+    }
+
+    public void releaseConnection(int bytes) {
+        memory().release(MemoryUse.CONNECTIONS, bytes);
     }
 
     /** Returns the wall clock, which may jump. */

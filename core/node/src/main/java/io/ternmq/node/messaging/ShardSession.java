@@ -17,6 +17,7 @@ import io.ternmq.broker.send.SendBackService;
 import io.ternmq.log.RecordSink;
 import io.ternmq.node.LocalShard;
 import io.ternmq.shard.catalog.GroupConfig;
+import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
@@ -26,8 +27,10 @@ import io.ternmq.shard.lease.LeaseHandle;
 import io.ternmq.shard.record.CommittedOffset;
 import io.ternmq.shard.retry.SendBackCopier;
 import io.ternmq.shard.transaction.TransactionEnd;
+import io.ternmq.shard.transaction.TransactionEnd.Verdict;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One caller's direct way to a shard that this node leads: no copy, no encoding and no thread hop. Use it on the
@@ -55,9 +58,18 @@ public final class ShardSession {
         services.produce.send(client, request, callback);
     }
 
-    /** Ends a transaction. The first decision wins. */
-    public void endTransaction(TransactionEnd end, Callback<TransactionEnd> callback) {
-        services.produce.endTransaction(client, end, callback);
+    /** Commits or rolls back the half message at the position and offset of its send response. The first decision wins. */
+    public void endTransaction(long position, long offset, String group, boolean commit, Callback<Boolean> callback) {
+        end(new TransactionEnd(position, offset, group, commit ? Verdict.COMMIT : Verdict.ROLL_BACK), callback);
+    }
+
+    /** Reports that the half message's local transaction is still running, which resets its check count. */
+    public void extendTransaction(long position, long offset, String group, Callback<Boolean> callback) {
+        end(new TransactionEnd(position, offset, group, Verdict.WORKING), callback);
+    }
+
+    private void end(TransactionEnd end, Callback<Boolean> callback) {
+        services.produce.endTransaction(client, end, callback.after(done -> callback.onSuccess(true)));
     }
 
     /** Recalls a timed message by the handle of its send response. The result is its id. */
@@ -68,6 +80,7 @@ public final class ShardSession {
     /**
      * A message that a consumer read by offset and failed to process.
      *
+     * @param topic null for the group's retry topic
      * @param position the log position from its id
      * @param delayLevel negative to dead-letter it, 0 for the group's retry delays
      * @param retryMax negative for the group's limit
@@ -75,7 +88,13 @@ public final class ShardSession {
      * @param retries the retry count to record in a dead letter
      */
     public record Failed(
-            String group, String topic, long position, int delayLevel, int retryMax, String failure, int retries) {}
+            String group,
+            @Nullable String topic,
+            long position,
+            int delayLevel,
+            int retryMax,
+            String failure,
+            int retries) {}
 
     /** Stores a retry or dead-letter copy of the message. The result is its size in bytes. */
     public void sendBack(Failed message, Callback<Integer> callback) {
@@ -83,7 +102,8 @@ public final class ShardSession {
                 new SendBackCopier.Options(message.delayLevel, message.retryMax, message.failure, message.retries);
         services.sendBacks.sendBack(
                 client, new SendBackService.Request(message.group, message.position, options), callback.after(bytes -> {
-                    services.broker.traffic().recordSentBack(message.topic, message.group, bytes);
+                    String topic = message.topic == null ? Names.retryTopic(message.group) : message.topic;
+                    services.broker.traffic().recordSentBack(topic, message.group, bytes);
                     callback.onSuccess(bytes);
                 }));
     }

@@ -90,8 +90,14 @@ public final class TopicRoutes {
                 config.permission());
     }
 
-    /** Returns the other shards' parts. All their retired partitions count as readable, empty or not. */
+    /**
+     * Returns the other shards' parts. All their retired partitions count as readable, empty or not. The template topic
+     * has none, since its route only leads to topic creation.
+     */
     public List<ShardRoute> others(String name) {
+        if (name.equals(Names.TEMPLATE_TOPIC)) {
+            return List.of();
+        }
         List<ShardRoute> routes = new ArrayList<>();
         for (PeerShard shard : broker.peerShards()) {
             TopicConfig config = topics.configIn(shard.catalog(), name);
@@ -149,5 +155,9 @@ public final class TopicRoutes {
                 .distinct()
                 .sorted()
                 .toList();
+    }
+
+    public List<String> systemTopicNames() {
+        return topicNames().stream().filter(Names::isSystemTopic).toList();
     }
 }

@@ -1,5 +1,7 @@
 package io.ternmq.shard.lease;
 
+import io.ternmq.shard.catalog.Names;
+
 /**
  * Identifies the leases that one request acquired in one queue.
  *
@@ -14,5 +16,10 @@ public record LeaseHandle(QueueRef queue, long[] offsets, long popTimeMs) {
 
     public LeaseHandle withPopTime(long newPopTimeMs) {
         return new LeaseHandle(queue, offsets, newPopTimeMs);
+    }
+
+    /** Returns the topic that stores a message that the group received from a topic, at first or as a retry. */
+    public static String storedTopic(String group, String topic, boolean isRetry) {
+        return isRetry ? Names.retryTopic(group) : topic;
     }
 }

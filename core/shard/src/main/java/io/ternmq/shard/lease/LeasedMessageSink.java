@@ -1,6 +1,7 @@
 package io.ternmq.shard.lease;
 
 import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.shard.catalog.Names;
 
 /** Receives leased messages to be written to the response. */
 @FunctionalInterface
@@ -31,6 +32,11 @@ public interface LeasedMessageSink {
         /** Returns the topic that stores the message, which may be the group's retry topic. */
         public String topic() {
             return from.topic();
+        }
+
+        /** Returns whether the message is stored in a retry topic. */
+        public boolean isOfRetryTopic() {
+            return Names.isRetryTopic(topic());
         }
 
         public int queueId() {

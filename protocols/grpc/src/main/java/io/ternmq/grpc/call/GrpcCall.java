@@ -7,12 +7,12 @@ import io.grpc.Deadline;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.ternmq.broker.account.Principal;
+import io.ternmq.broker.core.DuplexConnection;
 import io.ternmq.broker.request.MemoryLimit;
 import io.ternmq.broker.traffic.ClientThrottles;
 import io.ternmq.node.Caller;
 import io.ternmq.node.CallerLoop;
 import io.ternmq.protocol.message.HostAddress;
-import io.ternmq.shard.claim.Connection;
 import io.ternmq.shard.command.RejectedException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -33,7 +33,7 @@ public final class GrpcCall<R> implements Caller {
     private @Nullable Runnable whenReady;
     private @Nullable Runnable whenCancelled;
     private @Nullable UnreadResponse share;
-    private @Nullable Connection member;
+    private @Nullable DuplexConnection member;
     private Principal principal = Principal.UNAUTHENTICATED;
     private boolean headersSent;
     private volatile boolean completed;
@@ -93,7 +93,7 @@ public final class GrpcCall<R> implements Caller {
     }
 
     @Override
-    public @Nullable Connection member() {
+    public @Nullable DuplexConnection member() {
         return member;
     }
 
@@ -102,7 +102,7 @@ public final class GrpcCall<R> implements Caller {
      *
      * @param newMember the client's telemetry session; null if it has none
      */
-    public void setMember(@Nullable Connection newMember) {
+    public void setMember(@Nullable DuplexConnection newMember) {
         member = newMember;
     }
 

@@ -2,16 +2,20 @@ package io.ternmq.grpc.client;
 
 import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.PrintThreadStackTraceCommand;
+import apache.rocketmq.v2.RecoverOrphanedTransactionCommand;
 import apache.rocketmq.v2.TelemetryCommand;
 import apache.rocketmq.v2.VerifyMessageCommand;
 import io.grpc.Status;
+import io.ternmq.admin.ConsumerReport;
+import io.ternmq.admin.ConsumerTrial;
 import io.ternmq.admin.ConsumerTrial.Verdict;
 import io.ternmq.broker.account.Principal;
-import io.ternmq.broker.core.InspectableConsumer;
+import io.ternmq.broker.core.DuplexConnection;
 import io.ternmq.broker.member.Member;
 import io.ternmq.grpc.call.ClientHeaders;
 import io.ternmq.grpc.call.GrpcConnection;
 import io.ternmq.grpc.convert.MessageConverter;
+import io.ternmq.grpc.convert.TransactionId;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.remoting.RemotingVersion;
 import io.ternmq.shard.command.RejectedException;
@@ -26,7 +30,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** A client with an open telemetry stream, and its declared settings. Thread-safe. */
-public final class ClientSession implements InspectableConsumer {
+public final class ClientSession implements DuplexConnection {
     /** Maximum number of undeclared transaction topics tracked per client. */
     static final int TRANSACTION_TOPICS_MAX = 1_024;
 
@@ -120,7 +124,7 @@ public final class ClientSession implements InspectableConsumer {
     }
 
     /** Sends a command if the stream is writable. {@code afterSend} always runs, on the stream's event loop. */
-    public void send(TelemetryCommand command, Runnable afterSend) {
+    private void send(TelemetryCommand command, Runnable afterSend) {
         inLoop(open -> {
             try {
                 if (open.isReady()) {
@@ -152,17 +156,42 @@ public final class ClientSession implements InspectableConsumer {
     }
 
     @Override
-    public void threadStack(Consumer<@Nullable String> callback) {
+    public boolean isWritable() {
+        return true; // An unwritable stream is skipped at write time.
+    }
+
+    @Override
+    public void sendCheck(long position, long offset, byte[] message, Runnable afterSend) {
+        MessageRecord record = new MessageRecord().wrap(new UnsafeBuffer(message), 0, message.length);
+        TelemetryCommand command = TelemetryCommand.newBuilder()
+                .setRecoverOrphanedTransactionCommand(RecoverOrphanedTransactionCommand.newBuilder()
+                        .setMessage(new MessageConverter().sent(record))
+                        .setTransactionId(TransactionId.encode(position)))
+                .build();
+        send(command, afterSend);
+    }
+
+    /** These clients report only their threads. */
+    @Override
+    public void describe(
+            String group, Member consumer, boolean withThreads, Consumer<@Nullable ConsumerReport> callback) {
         request(
                 nonce -> TelemetryCommand.newBuilder()
                         .setPrintThreadStackTraceCommand(
                                 PrintThreadStackTraceCommand.newBuilder().setNonce(nonce)),
                 command -> callback.accept(
-                        command == null ? null : command.getThreadStackTrace().getThreadStackTrace()));
+                        command == null
+                                ? null
+                                : new ConsumerReport(
+                                        Map.of(),
+                                        List.of(),
+                                        List.of(),
+                                        List.of(),
+                                        command.getThreadStackTrace().getThreadStackTrace())));
     }
 
     @Override
-    public void consume(byte[] record, Consumer<@Nullable Verdict> callback) {
+    public void consume(String group, Member consumer, byte[] record, Consumer<@Nullable ConsumerTrial> callback) {
         MessageRecord view = new MessageRecord().wrap(new UnsafeBuffer(record), 0, record.length);
         request(
                 nonce -> TelemetryCommand.newBuilder()
@@ -170,7 +199,9 @@ public final class ClientSession implements InspectableConsumer {
                                 .setNonce(nonce)
                                 .setMessage(new MessageConverter().sent(view))),
                 command -> callback.accept(
-                        command == null ? null : verdict(command.getStatus().getCode())));
+                        command == null
+                                ? null
+                                : new ConsumerTrial(verdict(command.getStatus().getCode()), null, null)));
     }
 
     /** Handles a client's response. Event loop only. */

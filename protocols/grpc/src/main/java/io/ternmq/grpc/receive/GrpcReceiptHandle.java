@@ -1,6 +1,5 @@
 package io.ternmq.grpc.receive;
 
-import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.lease.LeaseHandle;
 import org.jspecify.annotations.Nullable;
 
@@ -50,7 +49,7 @@ record GrpcReceiptHandle(boolean isOfRetryTopic, int queueId, long offset, long 
     }
 
     LeaseHandle lease(String group, String topic) {
-        String storedTopic = isOfRetryTopic ? Names.retryTopic(group) : topic;
+        String storedTopic = LeaseHandle.storedTopic(group, topic, isOfRetryTopic);
         return LeaseHandle.of(group, storedTopic, queueId, popTimeMs, offset);
     }
 }

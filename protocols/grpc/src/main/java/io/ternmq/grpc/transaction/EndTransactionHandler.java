@@ -9,8 +9,6 @@ import io.ternmq.grpc.call.GrpcCall;
 import io.ternmq.grpc.convert.NameRules;
 import io.ternmq.grpc.convert.TransactionId;
 import io.ternmq.node.messaging.ShardMessaging;
-import io.ternmq.shard.transaction.TransactionEnd;
-import io.ternmq.shard.transaction.TransactionEnd.Verdict;
 
 /** Commits or rolls back a transaction. Callable from any event loop. */
 public final class EndTransactionHandler {
@@ -32,14 +30,21 @@ public final class EndTransactionHandler {
                     "transaction id: '" + request.getTransactionId() + "' (expected: an id from a send response)");
         }
         switch (request.getResolution()) {
-            case COMMIT -> end(grpcCall, id, topic, Verdict.COMMIT);
-            case ROLLBACK -> end(grpcCall, id, topic, Verdict.ROLL_BACK);
+            case COMMIT -> end(grpcCall, id, topic, true);
+            case ROLLBACK -> end(grpcCall, id, topic, false);
             default -> grpcCall.succeed(); // A transaction check will follow.
         }
     }
 
-    private void end(GrpcCall<EndTransactionResponse> grpcCall, TransactionId id, String topic, Verdict verdict) {
-        TransactionEnd end = new TransactionEnd(id.position(), id.offset(), topic, verdict);
-        messaging.session(grpcCall).endTransaction(end, new CallCallback<>(grpcCall, done -> grpcCall.succeed()));
+    private void end(GrpcCall<EndTransactionResponse> grpcCall, TransactionId id, String topic, boolean commit) {
+
+        messaging
+                .session(grpcCall)
+                .endTransaction(
+                        id.position(),
+                        id.offset(),
+                        topic,
+                        commit,
+                        new CallCallback<>(grpcCall, done -> grpcCall.succeed()));
     }
 }

@@ -1,4 +1,4 @@
-/** Ending transactions, transaction checks and the recall of scheduled messages. */
+/** Ending transactions and the recall of scheduled messages. */
 @NullMarked
 package io.ternmq.grpc.transaction;
 

@@ -40,7 +40,9 @@ public final class AdminCallHandler implements RemotingHandler {
             throw new RejectedException(ErrorCode.ILLEGAL, String.valueOf(malformed.getMessage()));
         }
         String area = call.operation().split("\\.", 2)[0];
-        if (admin.isStranger(exchange) && !call.operation().isEmpty() && !OPEN_AREAS.contains(area)) {
+        if (admin.port().isStranger(exchange.connection().principal())
+                && !call.operation().isEmpty()
+                && !OPEN_AREAS.contains(area)) {
             throw new RejectedException(
                     ErrorCode.NOT_PERMITTED,
                     area + ": not on this port, since the server has no users and other machines can reach it"

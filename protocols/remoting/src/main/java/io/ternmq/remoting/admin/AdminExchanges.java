@@ -3,10 +3,7 @@ package io.ternmq.remoting.admin;
 import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.ServerAdmin;
-import io.ternmq.broker.account.Principal;
-import io.ternmq.node.LocalShard;
-import io.ternmq.node.admin.AdminCaller;
-import io.ternmq.node.admin.NodeAdmin;
+import io.ternmq.node.admin.ShardPortAdmin;
 import io.ternmq.node.admin.local.ShardDiagnostics;
 import io.ternmq.remoting.body.JsonBody;
 import io.ternmq.remoting.connection.Exchange;
@@ -22,20 +19,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs a request on an admin thread, and continues on the exchange's event loop. A rejection becomes the response. */
 public final class AdminExchanges {
-    /** The audit log's name for a caller of a server without users. */
-    private static final String ANONYMOUS = "remoting";
+    private final ShardPortAdmin admin;
 
-    private final NodeAdmin admin;
-    private final LocalShard shard;
-
-    public AdminExchanges(NodeAdmin admin, LocalShard shard) {
+    public AdminExchanges(ShardPortAdmin admin) {
         this.admin = admin;
-        this.shard = shard;
     }
 
-    /** Returns whether the caller may be anyone on the network: there are no users, and other machines can connect. */
-    boolean isStranger(Exchange exchange) {
-        return exchange.connection().principal().name().isEmpty() && admin.isRemotelyReachable();
+    ShardPortAdmin port() {
+        return admin;
     }
 
     /** Runs a request on the whole server. */
@@ -45,21 +36,20 @@ public final class AdminExchanges {
 
     /** @param who names the caller if the server has no users; may be empty */
     <T> void onServer(Exchange exchange, String who, Function<ServerAdmin, T> request, Consumer<T> next) {
-        Principal principal = exchange.connection().principal();
-        String name = !principal.name().isEmpty() ? principal.name() : who.isEmpty() ? ANONYMOUS : who;
         then(
                 exchange,
-                admin.submit(new AdminCaller(principal, exchange.connection().address(), name), request),
+                admin.submit(
+                        exchange.connection().principal(), exchange.connection().address(), who, request),
                 next);
     }
 
     /** Runs a request on this shard alone, since RocketMQ's tools address each broker themselves. */
     <T> void onShard(Exchange exchange, Function<AdminAreas, T> request, Consumer<T> next) {
-        onServer(exchange, server -> request.apply(server.shard(shard.identity().brokerName())), next);
+        onServer(exchange, server -> request.apply(server.shard(admin.brokerName())), next);
     }
 
     <T> void diagnose(Exchange exchange, Function<ShardDiagnostics, T> request, Consumer<T> next) {
-        then(exchange, admin.diagnose(shard, exchange.connection().principal(), request), next);
+        then(exchange, admin.diagnose(exchange.connection().principal(), request), next);
     }
 
     /** Responds with this shard's result as JSON. */
@@ -77,8 +67,7 @@ public final class AdminExchanges {
 
     /** Changes this shard, and responds once the change is durable. */
     void update(Exchange exchange, Consumer<AdminAreas> request) {
-        updateServer(
-                exchange, server -> request.accept(server.shard(shard.identity().brokerName())));
+        updateServer(exchange, server -> request.accept(server.shard(admin.brokerName())));
     }
 
     void updateServer(Exchange exchange, Consumer<ServerAdmin> request) {
@@ -103,7 +92,7 @@ public final class AdminExchanges {
         }
     }
 
-    private static <T> void then(Exchange exchange, CompletableFuture<T> future, Consumer<T> next) {
+    static <T> void then(Exchange exchange, CompletableFuture<T> future, Consumer<T> next) {
         var unused = future.whenComplete((result, failure) -> {
             Runnable step = failure == null
                     ? () -> next.accept(result)

@@ -1,7 +1,6 @@
 package io.ternmq.remoting.admin;
 
 import io.netty.buffer.Unpooled;
-import io.ternmq.node.ShardIdentity;
 import io.ternmq.node.admin.local.ShardDiagnostics;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.ResponseCode;
@@ -29,16 +28,8 @@ public final class BrokerRequests {
     }
 
     public void settings(Exchange exchange, RemotingFrame request) {
-        ShardIdentity identity = context.identity();
-        String settings = "autoCreateSubscriptionGroup=" + identity.creation().groups() + "\n"
-                + "autoCreateTopicEnable=" + identity.creation().topics() + "\n"
-                + "brokerClusterName=" + identity.clusterName() + "\n"
-                + "brokerIP1=" + identity.address() + "\n"
-                + "brokerId=0\n"
-                + "brokerName=" + identity.brokerName() + "\n"
-                + "listenPort=" + identity.storeHost().port() + "\n";
         exchange.begin(ResponseCode.SUCCESS, null).field("version", "{}");
-        exchange.end(Unpooled.wrappedBuffer(settings.getBytes(StandardCharsets.UTF_8)));
+        exchange.end(Unpooled.wrappedBuffer(admin.port().brokerConfig().getBytes(StandardCharsets.UTF_8)));
     }
 
     /** Returns the recent throughput of a topic, group or the broker, by RocketMQ's statistics names. */

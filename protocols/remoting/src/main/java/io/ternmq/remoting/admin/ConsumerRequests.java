@@ -3,11 +3,13 @@ package io.ternmq.remoting.admin;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.ternmq.admin.AdminCall;
 import io.ternmq.admin.ConsumerTrial;
-import io.ternmq.broker.core.InspectableConsumer;
-import io.ternmq.broker.member.ConsumerGroupView;
+import io.ternmq.broker.account.Principal;
+import io.ternmq.broker.core.DuplexConnection;
 import io.ternmq.broker.member.Member;
 import io.ternmq.protocol.message.MalformedMessageException;
+import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.OffsetMessageId;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RequestCode;
@@ -18,7 +20,7 @@ import io.ternmq.remoting.body.JsonObjectBody;
 import io.ternmq.remoting.body.NonStandardJson;
 import io.ternmq.remoting.connection.ClientCall;
 import io.ternmq.remoting.connection.Exchange;
-import io.ternmq.remoting.connection.RemotingConnection;
+import io.ternmq.remoting.connection.RemotingMember;
 import io.ternmq.remoting.context.RemotingContext;
 import io.ternmq.shard.command.RejectedException;
 import java.nio.charset.StandardCharsets;
@@ -28,6 +30,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** Forwards admin requests to consumers and relays their responses unchanged. */
@@ -35,76 +39,142 @@ public final class ConsumerRequests {
     private static final String NO_RESPONSE = "the consumer did not respond in time";
 
     private final RemotingContext context;
+    private final AdminExchanges admin;
     private final MessageRequests messages;
 
-    public ConsumerRequests(RemotingContext context, MessageRequests messages) {
+    public ConsumerRequests(RemotingContext context, AdminExchanges admin, MessageRequests messages) {
+        this.admin = admin;
         this.context = context;
         this.messages = messages;
     }
 
-    /** Requests a consumer's running info, or makes it consume a message directly. */
-    public void forward(Exchange exchange, RemotingFrame request) {
+    /** Ends a forwarded request. Callable from any thread. */
+    private interface Completion {
+        /**
+         * @param rejection the reason why the request failed; null if it succeeded
+         * @param response writes the response, on the exchange's event loop
+         */
+        void complete(@Nullable String rejection, Runnable response);
+    }
+
+    /** Requests a consumer's running info. */
+    public void describe(Exchange exchange, RemotingFrame request) {
         String group = request.getRequired("consumerGroup");
         Member member = member(group, request.get("clientId"));
-        if (member != null && member.connection() instanceof InspectableConsumer other) {
-            forward(exchange, request, member, other);
-        } else if (member != null && member.connection() instanceof RemotingConnection consumer) {
-            forward(exchange, request, member, consumer);
-        } else {
-            exchange.respond(
-                    ResponseCode.SYSTEM_ERROR,
-                    "the consumer '" + request.get("clientId") + "' of the group '" + group + "' is not online");
-        }
-    }
-
-    private void forward(Exchange exchange, RemotingFrame request, Member member, RemotingConnection consumer) {
-        Map<String, String> fields = new LinkedHashMap<>();
-        for (int i = 0; i < request.fieldCount(); i++) {
-            fields.put(request.fieldName(i), request.fieldValue(i));
-        }
-        fields.keySet()
-                .removeAll(
-                        SignedContent
-                                .SIGNATURE_FIELDS); // These are the caller's credentials, which the consumer must not
-        // see.
-        String messageId = request.get("msgId");
-        int code = request.code();
-        if (code == RequestCode.CONSUME_MESSAGE_DIRECTLY && messageId != null) {
-            fields.put("brokerName", context.identity().brokerName());
-            withMessage(
+        Completion done = (rejection, response) -> exchange.resume(response);
+        if (member != null && member.connection() instanceof RemotingMember consumer) {
+            relay(
                     exchange,
-                    request,
-                    member,
-                    record -> call(exchange, consumer, new ClientCall(code, fields, record)));
-        } else {
-            call(exchange, consumer, new ClientCall(code, fields, ByteBufUtil.getBytes(request.body())));
-        }
-    }
-
-    /** Translates the request and response for a consumer that uses another protocol. */
-    private void forward(Exchange exchange, RemotingFrame request, Member member, InspectableConsumer consumer) {
-        String messageId = request.get("msgId");
-        if (request.code() == RequestCode.CONSUME_MESSAGE_DIRECTLY && messageId != null) {
-            withMessage(
-                    exchange,
-                    request,
-                    member,
-                    record -> consumer.consume(
-                            record, verdict -> respond(exchange, verdict == null ? null : consumeResult(verdict))));
-        } else if (request.code() == RequestCode.GET_CONSUMER_RUNNING_INFO) {
+                    consumer,
+                    new ClientCall(request.code(), fields(request), ByteBufUtil.getBytes(request.body())),
+                    done);
+        } else if (member != null && member.connection() instanceof DuplexConnection other) {
             Map<String, String> properties = new TreeMap<>();
             properties.put("PROP_CONSUME_TYPE", "CONSUME_PASSIVELY");
             properties.put(
                     "PROP_CONSUMER_START_TIMESTAMP",
                     Long.toString(context.clock().time()));
-            consumer.threadStack(stack -> respond(
-                    exchange,
-                    stack == null
-                            ? null
-                            : JsonObjectBody.of("properties", properties).with("jstack", stack)));
+            other.describe(
+                    group,
+                    member,
+                    true,
+                    report -> respond(
+                            exchange,
+                            report == null
+                                    ? null
+                                    : JsonObjectBody.of("properties", properties)
+                                            .with("jstack", report.threads()),
+                            done));
         } else {
-            exchange.respond(ResponseCode.REQUEST_CODE_NOT_SUPPORTED, "this request is not supported for gRPC clients");
+            exchange.respond(ResponseCode.SYSTEM_ERROR, notOnline(group, request));
         }
+    }
+
+    /** Makes a consumer consume a message directly. Authorized and audited like the admin interface's operation. */
+    public void consume(Exchange exchange, RemotingFrame request) {
+        String group = Objects.requireNonNullElse(request.get("consumerGroup"), "");
+        String messageId = request.get("msgId");
+        Member member = member(group, request.get("clientId"));
+        Function<String, Completion> audited =
+                audited(exchange, group, member == null ? request.get("clientId") : member.clientId(), messageId);
+        Completion done = audited.apply(Objects.requireNonNullElse(request.get("topic"), ""));
+        try {
+            exchange.connection().principal().requireOperator();
+        } catch (RejectedException rejection) {
+            done.complete(rejection.detail(), () -> exchange.reject(rejection));
+            return;
+        }
+        String unused = request.getRequired("consumerGroup");
+        Map<String, String> fields = fields(request);
+        if (member == null || !(member.connection() instanceof DuplexConnection connection)) {
+            fail(exchange, ResponseCode.SYSTEM_ERROR, notOnline(group, request), done);
+        } else if (messageId != null) {
+            fields.put("brokerName", context.identity().brokerName());
+            withMessage(exchange, messageId, done, record -> {
+                Completion ofTopic = audited.apply(new MessageRecord()
+                        .wrap(new UnsafeBuffer(record), 0, record.length)
+                        .topic());
+                try {
+                    context.members().requireDeliver(member, group, record);
+                } catch (RejectedException rejection) {
+                    ofTopic.complete(rejection.detail(), () -> exchange.reject(rejection));
+                    return;
+                }
+                if (connection instanceof RemotingMember consumer) {
+                    relay(exchange, consumer, new ClientCall(exchange.code(), fields, record), ofTopic);
+                } else {
+                    connection.consume(
+                            group,
+                            member,
+                            record,
+                            trial -> respond(exchange, trial == null ? null : consumeResult(trial.verdict()), ofTopic));
+                }
+            });
+        } else if (connection instanceof RemotingMember consumer) {
+            relay(
+                    exchange,
+                    consumer,
+                    new ClientCall(request.code(), fields, ByteBufUtil.getBytes(request.body())),
+                    done);
+        } else {
+            fail(
+                    exchange,
+                    ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
+                    "this request is not supported for gRPC clients",
+                    done);
+        }
+    }
+
+    /** Returns, for the message's topic, the completion that writes the audit entry before the response. */
+    private Function<String, Completion> audited(
+            Exchange exchange, String group, @Nullable String clientId, @Nullable String messageId) {
+        Principal operator = exchange.connection().principal(); // the connection's next request may have another
+        return topic -> (rejection, response) -> admin.port()
+                .audit(
+                        operator,
+                        exchange.connection().address(),
+                        AdminCall.of(areas -> areas.members()
+                                .consume(
+                                        group,
+                                        Objects.requireNonNullElse(clientId, ""),
+                                        topic,
+                                        Objects.requireNonNullElse(messageId, ""))),
+                        rejection,
+                        () -> exchange.resume(response));
+    }
+
+    /** Returns the request's fields without the caller's credentials, which the consumer must not see. */
+    private static Map<String, String> fields(RemotingFrame request) {
+        Map<String, String> fields = new LinkedHashMap<>();
+        for (int i = 0; i < request.fieldCount(); i++) {
+            fields.put(request.fieldName(i), request.fieldValue(i));
+        }
+        fields.keySet().removeAll(SignedContent.SIGNATURE_FIELDS);
+        return fields;
+    }
+
+    private static String notOnline(String group, RemotingFrame request) {
+        return "the consumer '" + request.get("clientId") + "' of the group '" + group + "' is not online";
     }
 
     private static JsonBody consumeResult(ConsumerTrial.Verdict verdict) {
@@ -115,63 +185,54 @@ public final class ConsumerRequests {
                 .with("spentTimeMills", 0);
     }
 
-    /** Callable from any thread. */
-    private static void respond(Exchange exchange, @Nullable JsonBody body) {
-        exchange.resume(() -> {
-            if (body == null) {
-                exchange.respond(ResponseCode.CONSUME_MSG_TIMEOUT, NO_RESPONSE);
-            } else {
-                exchange.succeed(body);
-            }
-        });
+    private static void respond(Exchange exchange, @Nullable JsonBody body, Completion done) {
+        if (body == null) {
+            fail(exchange, ResponseCode.CONSUME_MSG_TIMEOUT, NO_RESPONSE, done);
+        } else {
+            done.complete(null, () -> exchange.succeed(body));
+        }
+    }
+
+    private static void fail(Exchange exchange, int code, String reason, Completion done) {
+        done.complete(reason, () -> exchange.respond(code, reason));
     }
 
     private @Nullable Member member(String group, @Nullable String clientId) {
-        Member member;
-        if (clientId == null || clientId.isEmpty()) {
-            ConsumerGroupView members = context.members().consumers(group);
-            member = members == null ? null : members.members().get(0);
-        } else {
-            member = context.members().consumer(group, clientId);
-        }
-        return member;
+        return clientId == null || clientId.isEmpty()
+                ? context.members().consumers(group).stream().findFirst().orElse(null)
+                : context.members().consumer(group, clientId);
     }
 
-    private void withMessage(Exchange exchange, RemotingFrame request, Member member, Consumer<byte[]> next) {
-        String messageId = request.getRequired("msgId");
-        String group = request.getRequired("consumerGroup");
+    private void withMessage(Exchange exchange, String messageId, Completion done, Consumer<byte[]> next) {
         try {
-            messages.byPosition(exchange, OffsetMessageId.decode(messageId).position(), record -> {
-                byte[] bytes = ByteBufUtil.getBytes(record);
-                record.release();
-                try {
-                    context.members().requireDeliver(member, group, bytes);
-                } catch (RejectedException rejection) {
-                    exchange.reject(rejection);
-                    return;
-                }
-                next.accept(bytes);
-            });
+            messages.byPosition(
+                    exchange,
+                    OffsetMessageId.decode(messageId).position(),
+                    record -> {
+                        byte[] bytes = ByteBufUtil.getBytes(record);
+                        record.release();
+                        next.accept(bytes);
+                    },
+                    reason -> fail(exchange, ResponseCode.SYSTEM_ERROR, reason, done));
         } catch (MalformedMessageException e) {
-            exchange.respond(ResponseCode.INVALID_PARAMETER, e.getMessage());
+            fail(exchange, ResponseCode.INVALID_PARAMETER, String.valueOf(e.getMessage()), done);
         }
     }
 
-    private static void call(Exchange exchange, RemotingConnection consumer, ClientCall call) {
-        consumer.call(call, response -> exchange.resume(relay(exchange, response)));
-    }
-
-    private static Runnable relay(Exchange exchange, @Nullable RemotingFrame response) {
-        if (response == null) {
-            return () -> exchange.respond(ResponseCode.CONSUME_MSG_TIMEOUT, NO_RESPONSE);
-        }
-        int code = response.code();
-        String remark = response.remark();
-        ByteBuf body = Unpooled.wrappedBuffer(ByteBufUtil.getBytes(response.body()));
-        return () -> {
-            exchange.begin(code, remark);
-            exchange.end(body);
-        };
+    private static void relay(Exchange exchange, RemotingMember consumer, ClientCall call, Completion done) {
+        consumer.connection().call(call, response -> {
+            if (response == null) {
+                fail(exchange, ResponseCode.CONSUME_MSG_TIMEOUT, NO_RESPONSE, done);
+                return;
+            }
+            int code = response.code();
+            String remark = response.remark();
+            ByteBuf body = Unpooled.wrappedBuffer(ByteBufUtil.getBytes(response.body()));
+            done.complete(code == ResponseCode.SUCCESS ? null : "the consumer responded with code " + code, () -> {
+                exchange.begin(code, remark);
+                exchange.end(body);
+            });
+        });
     }
 
     /** Queries the members of a group for their offsets and aggregates the responses. */
@@ -179,13 +240,9 @@ public final class ConsumerRequests {
         String topic = request.getRequired("topic");
         String name = request.getRequired("group");
         String onlyClient = Objects.requireNonNullElse(request.get("clientAddr"), "");
-        ConsumerGroupView group = context.members().consumers(name);
-        List<Member> targets = group == null
-                ? List.of()
-                : group.members().stream()
-                        .filter(member ->
-                                onlyClient.isEmpty() || member.clientId().equals(onlyClient))
-                        .toList();
+        List<Member> targets = context.members().consumers(name).stream()
+                .filter(member -> onlyClient.isEmpty() || member.clientId().equals(onlyClient))
+                .toList();
         if (targets.isEmpty()) {
             exchange.respond(ResponseCode.SYSTEM_ERROR, "no consumer of the group '" + name + "' is online");
             return;
@@ -194,8 +251,8 @@ public final class ConsumerRequests {
                 RequestCode.GET_CONSUMER_STATUS_FROM_CLIENT, Map.of("topic", topic, "group", name), new byte[0]);
         OffsetCollector offsetCollector = new OffsetCollector(exchange, targets.size());
         for (Member member : targets) {
-            if (member.connection() instanceof RemotingConnection client) {
-                client.call(call, response -> offsetCollector.onResponse(member.clientId(), response));
+            if (member.connection() instanceof RemotingMember client) {
+                client.connection().call(call, response -> offsetCollector.onResponse(member.clientId(), response));
             } else {
                 offsetCollector.onResponse(member.clientId(), null);
             }
@@ -220,7 +277,8 @@ public final class ConsumerRequests {
             }
             pendingCount--;
             if (pendingCount == 0) {
-                respond(exchange, JsonObjectBody.of("consumerTable", tables).with("messageQueueTable", Map.of()));
+                JsonBody body = JsonObjectBody.of("consumerTable", tables).with("messageQueueTable", Map.of());
+                exchange.resume(() -> exchange.succeed(body));
             }
         }
     }

@@ -2,7 +2,7 @@ package io.ternmq.remoting.admin;
 
 import io.ternmq.admin.GroupAdmin;
 import io.ternmq.admin.MemberAdmin;
-import io.ternmq.broker.member.ConsumerGroupView;
+import io.ternmq.broker.member.ConsumerKind;
 import io.ternmq.broker.member.Member;
 import io.ternmq.broker.member.TopicSubscription;
 import io.ternmq.protocol.remoting.RemotingFrame;
@@ -136,34 +136,33 @@ public final class GroupRequests {
     public void consumerIds(Exchange exchange, RemotingFrame request) {
         String name = request.getRequired("consumerGroup");
         exchange.connection().principal().requireViewGroup(name);
-        ConsumerGroupView group = context.members().consumers(name);
-        if (group == null) {
+        List<Member> members = context.members().consumers(name);
+        if (members.isEmpty()) {
             exchange.respond(ResponseCode.SYSTEM_ERROR, "no consumer of the group '" + name + "' is online");
             return;
         }
         exchange.succeed(JsonObjectBody.of(
                 "consumerIdList",
-                group.members().stream()
-                        .map(Member::clientId)
-                        .distinct()
-                        .sorted()
-                        .toList()));
+                members.stream().map(Member::clientId).distinct().sorted().toList()));
     }
 
     public void consumers(Exchange exchange, RemotingFrame request) {
         String name = request.getRequired("consumerGroup");
         exchange.connection().principal().requireViewGroup(name);
-        ConsumerGroupView group = context.members().consumers(name);
-        if (group == null) {
+        List<Member> members = context.members().consumers(name);
+        ConsumerKind kind = context.members().kind(name);
+        if (kind == null || members.isEmpty()) {
             exchange.respond(ResponseCode.CONSUMER_NOT_ONLINE, "no consumer of the group '" + name + "' is online");
             return;
         }
         Map<String, JsonBody> subscriptions = new LinkedHashMap<>();
-        group.subscriptions().forEach(each -> subscriptions.put(each.topic(), SubscriptionJson.of(each)));
-        exchange.succeed(JsonObjectBody.of("connectionSet", connections(group.members()))
-                .with("consumeFromWhere", ConsumerEnumNames.of(group.kind().start()))
-                .with("consumeType", ConsumerEnumNames.of(group.kind().fetch()))
-                .with("messageModel", ConsumerEnumNames.of(group.kind().sharing()))
+        context.members()
+                .subscriptions(name)
+                .forEach(each -> subscriptions.put(each.topic(), SubscriptionJson.of(each)));
+        exchange.succeed(JsonObjectBody.of("connectionSet", connections(members))
+                .with("consumeFromWhere", ConsumerEnumNames.of(kind.start()))
+                .with("consumeType", ConsumerEnumNames.of(kind.fetch()))
+                .with("messageModel", ConsumerEnumNames.of(kind.sharing()))
                 .with("subscriptionTable", subscriptions));
     }
 

@@ -62,23 +62,24 @@ public final class MessageRequests {
 
     /** Returns the message at a log position, as encoded in an offset message id. */
     public void byPosition(Exchange exchange, RemotingFrame request) {
-        byPosition(exchange, request.getLong("offset"), record -> {
-            exchange.begin(ResponseCode.SUCCESS, null);
-            exchange.end(record);
-        });
+        byPosition(
+                exchange,
+                request.getLong("offset"),
+                record -> {
+                    exchange.begin(ResponseCode.SUCCESS, null);
+                    exchange.end(record);
+                },
+                reason -> exchange.respond(ResponseCode.SYSTEM_ERROR, reason));
     }
 
-    /**
-     * Passes the record at the position to {@code next}, which must release it. Sends an error response if there is
-     * none.
-     */
-    void byPosition(Exchange exchange, long position, Consumer<ByteBuf> next) {
+    /** Passes the record at the position to {@code next}, which must release it, or the error message to {@code missing}. */
+    void byPosition(Exchange exchange, long position, Consumer<ByteBuf> next, Consumer<String> missing) {
         readRecords(exchange, (shard, records) -> shard.read(position, records) ? 1L : 0L, (record, found) -> {
             if (found > 0) {
                 next.accept(record);
             } else {
                 record.release();
-                exchange.respond(ResponseCode.SYSTEM_ERROR, "no message at position " + position);
+                missing.accept("no message at position " + position);
             }
         });
     }

@@ -2,7 +2,6 @@ package io.ternmq.remoting.admin;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
-import io.ternmq.node.admin.local.ScheduleFields;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.remoting.body.JsonObjectBody;
@@ -29,10 +28,18 @@ public final class ScheduleHandler implements RemotingHandler {
         String action = request.getRequired("action");
         String name = Objects.requireNonNullElse(request.get("name"), "");
         Map<String, String> fields = fields(request.body());
-        admin.queryServer(
+        AdminExchanges.then(
                 exchange,
-                server -> JsonObjectBody.of(
-                        "schedules", ScheduleFields.execute(server.schedules(), action, name, fields)));
+                admin.port()
+                        .schedules(
+                                exchange.connection().principal(),
+                                exchange.connection().address(),
+                                action,
+                                name,
+                                fields,
+                                schedules -> JsonObjectBody.of("schedules", schedules)
+                                        .toBytes()),
+                exchange::succeed);
     }
 
     private static Map<String, String> fields(ByteBuf body) {

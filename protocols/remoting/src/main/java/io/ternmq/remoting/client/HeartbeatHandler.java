@@ -29,7 +29,7 @@ public final class HeartbeatHandler implements RemotingHandler {
                 heartbeat.clientId(),
                 LanguageCode.name(request.language()),
                 request.version(),
-                exchange.connection(),
+                exchange.connection().member(),
                 exchange.connection().principal());
         Map<String, List<TopicSubscription>> consumers = new HashMap<>();
         heartbeat.consumers().forEach(consumer -> consumers.put(consumer.group(), consumer.subscriptions()));
@@ -59,7 +59,7 @@ public final class HeartbeatHandler implements RemotingHandler {
     private boolean mayJoin(
             Exchange exchange, Map<String, List<TopicSubscription>> consumers, HeartbeatRequestBody heartbeat) {
         String rejectionReason = members.checkJoinLimits(
-                exchange.connection(), heartbeat.clientId(), consumers, heartbeat.producerGroups());
+                exchange.connection().member(), heartbeat.clientId(), consumers, heartbeat.producerGroups());
         if (rejectionReason != null) {
             exchange.respond(ResponseCode.SYSTEM_ERROR, "heartbeat: " + rejectionReason);
         }

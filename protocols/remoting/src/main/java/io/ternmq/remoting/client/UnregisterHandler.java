@@ -24,7 +24,7 @@ public final class UnregisterHandler implements RemotingHandler {
         }
         String producerGroup = request.get("producerGroup");
         if (producerGroup != null) {
-            members.leaveProducers(exchange.connection(), producerGroup);
+            members.leaveProducers(exchange.connection().member(), producerGroup);
         }
         String consumerGroup = request.get("consumerGroup");
         String lane = LaneFields.lane(request);

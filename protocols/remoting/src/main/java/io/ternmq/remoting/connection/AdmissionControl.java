@@ -2,8 +2,7 @@ package io.ternmq.remoting.connection;
 
 import io.netty.channel.Channel;
 import io.ternmq.broker.request.MemoryLimit;
-import io.ternmq.shard.memory.MemoryAccount;
-import io.ternmq.shard.memory.MemoryUse;
+import io.ternmq.node.messaging.ShardMessaging;
 import io.ternmq.tls.TlsDetector;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -24,15 +23,15 @@ public final class AdmissionControl {
     private final AtomicLong bytesInFlight = new AtomicLong();
     private final AtomicLong unparsedBytes = new AtomicLong();
     private final MemoryLimit outbound;
-    private final MemoryAccount memory;
+    private final ShardMessaging shard;
 
     /**
      * Creates the admission control.
      *
-     * @param memory the account that is charged for each connection
+     * @param shard is charged for each connection
      */
-    public AdmissionControl(RemotingLimits limits, MemoryAccount memory) {
-        this.memory = memory;
+    public AdmissionControl(RemotingLimits limits, ShardMessaging shard) {
+        this.shard = shard;
         this.limits = limits;
         this.outbound = new MemoryLimit(limits.outboundBytesMax(), Math.max(1, limits.outboundBytesMax() / SHARES));
     }
@@ -50,28 +49,25 @@ public final class AdmissionControl {
             return "there are " + connections.decrementAndGet() + " connections (expected: at most "
                     + limits.connectionsMax() + ")";
         }
-        if (!memory.tryCharge(MemoryUse.CONNECTIONS, CONNECTION_BYTES)) {
+        String rejectionReason = shard.chargeConnection(CONNECTION_BYTES);
+        if (rejectionReason != null) {
             connections.decrementAndGet();
-            return memory.reportRejection(MemoryUse.CONNECTIONS);
         }
-        return null;
+        return rejectionReason;
     }
 
     /** Charges what TLS adds until the connection closes, and returns whether it fits. */
     @SuppressWarnings("FutureReturnValueIgnored") // the listener cannot fail
     public boolean admitTls(Channel connection) {
-        if (!memory.tryCharge(MemoryUse.CONNECTIONS, TlsDetector.CONNECTION_BYTES)) {
-            String unused = memory.reportRejection(MemoryUse.CONNECTIONS);
+        if (shard.chargeConnection(TlsDetector.CONNECTION_BYTES) != null) {
             return false;
         }
-        connection
-                .closeFuture()
-                .addListener(closed -> memory.release(MemoryUse.CONNECTIONS, TlsDetector.CONNECTION_BYTES));
+        connection.closeFuture().addListener(closed -> shard.releaseConnection(TlsDetector.CONNECTION_BYTES));
         return true;
     }
 
     void releaseConnection() {
-        memory.release(MemoryUse.CONNECTIONS, CONNECTION_BYTES);
+        shard.releaseConnection(CONNECTION_BYTES);
         connections.decrementAndGet();
     }
 

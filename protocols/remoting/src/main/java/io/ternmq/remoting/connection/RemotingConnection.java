@@ -15,7 +15,6 @@ import io.ternmq.protocol.remoting.HeaderFormat;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RemotingFrameEncoder;
 import io.ternmq.protocol.remoting.RequestCode;
-import io.ternmq.shard.claim.Connection;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.Map;
@@ -28,14 +27,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's connection. Confined to its event loop, except for {@link #call} and the thread-safe methods of
- * {@link Connection}.
+ * A client's connection. Confined to its event loop, except for {@link #call} and the methods of
+ * its {@link RemotingMember}.
  *
  * <p>Small responses are coalesced in one buffer, which is flushed when the loop has no more responses ready. For
  * back-pressure, reading pauses while too many requests are in flight or too many bytes await writing.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // A failed write or close surfaces as a closed connection.
-public final class RemotingConnection implements Connection, Caller {
+public final class RemotingConnection implements Caller {
     private static final int BUFFER_BYTES = 4 * 1024;
     private static final int BUFFER_BYTES_MAX = 32 * 1024;
     private static final int COPIED_BYTES_MAX = 2 * 1024;
@@ -49,6 +48,7 @@ public final class RemotingConnection implements Connection, Caller {
     private final String remoteAddress;
     private final PendingCalls calls = new PendingCalls();
     private final Queue<Runnable> awaitingWritable = new ArrayDeque<>();
+    private final RemotingMember member;
     private final ShardSession session;
     private final ClientThrottles throttles;
     private final MemoryLimit.Share outbound;
@@ -91,6 +91,7 @@ public final class RemotingConnection implements Connection, Caller {
         this.remoteAddress = peer.toString();
         this.throttles = new ClientThrottles(loop.admission().limits().sends(), 0);
         this.outbound = loop.admission().outbound().newShare();
+        this.member = new RemotingMember(this, loop.shard().identity().brokerName());
         this.session = loop.shard().session(this);
     }
 
@@ -103,7 +104,6 @@ public final class RemotingConnection implements Connection, Caller {
         return peer;
     }
 
-    @Override
     public String remoteAddress() {
         return remoteAddress;
     }
@@ -222,8 +222,8 @@ public final class RemotingConnection implements Connection, Caller {
     }
 
     @Override
-    public Connection member() {
-        return this;
+    public RemotingMember member() {
+        return member;
     }
 
     @Override
@@ -236,11 +236,8 @@ public final class RemotingConnection implements Connection, Caller {
         return outbound;
     }
 
-    @Override
-    public void membersChanged(String group) {
-        if (changedGroups.add(
-                group)) { // Otherwise a notification is already pending. Thousands of members may join or leave at
-            // once.
+    void membersChanged(String group) {
+        if (changedGroups.add(group)) { // Otherwise a notification is pending; thousands of members may join at once.
             execute(this::notifyMembershipChanges);
         }
     }
@@ -256,7 +253,6 @@ public final class RemotingConnection implements Connection, Caller {
         }
     }
 
-    @Override
     public void close() {
         channel.close();
     }

@@ -64,7 +64,7 @@ public final class RemotingConnectionHandler extends ChannelInboundHandlerAdapte
             loop.admission().releaseConnection();
             loop.closed(connection);
             connection.closed();
-            loop.shard().members().leaveAll(connection);
+            loop.shard().members().leaveAll(connection.member());
             connection = null;
             loop.scheduleDrain(); // The last bytes before an abrupt disconnect may have contained a request.
         }

@@ -1,9 +1,10 @@
 package io.ternmq.remoting.lease;
 
+import io.ternmq.protocol.remoting.ReceiptHandle;
 import io.ternmq.shard.lease.LeasedMessageSink;
 
 /**
- * The POP response fields from which clients build {@link io.ternmq.protocol.remoting.ReceiptHandle}s. Each has one
+ * The POP response fields from which clients build {@link ReceiptHandle}s. Each has one
  * part per queue, separated by {@code ;}:
  * <pre>
  *   startOffsetInfo   mark queueId startOffset
@@ -34,7 +35,7 @@ final class PopOffsetFields {
 
     /** Adds a message of the response. Those of one queue follow one another. */
     void add(LeasedMessageSink.Entry lease) {
-        char newMark = PopRetryTopics.markOf(lease.topic());
+        char newMark = lease.isOfRetryTopic() ? ReceiptHandle.OF_RETRY_TOPIC : ReceiptHandle.OF_TOPIC;
         if (newMark == mark && lease.queueId() == queueId) {
             offsets.append(',');
         } else {

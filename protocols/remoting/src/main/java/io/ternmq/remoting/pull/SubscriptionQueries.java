@@ -40,7 +40,7 @@ final class SubscriptionQueries {
             others.add(next);
             return;
         }
-        String clientId = members.clientId(client, group);
+        String clientId = members.clientId(client.member(), group);
         if (clientId == null) {
             next.run();
             return;

@@ -7,13 +7,11 @@ import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.remoting.body.JsonBody;
 import io.ternmq.remoting.body.JsonObjectBody;
 import io.ternmq.remoting.connection.Exchange;
-import io.ternmq.shard.catalog.Names;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 
 /** Handles route lookups and topic listings. */
 public final class RouteRequests {
@@ -86,7 +84,7 @@ public final class RouteRequests {
      * others.
      */
     private boolean isForTopicCreation(String topic) {
-        return topic.equals(Names.TEMPLATE_TOPIC) || isClusterOrBrokerName(topic) || isReplyTopic(topic);
+        return isClusterOrBrokerName(topic) || isReplyTopic(topic);
     }
 
     private JsonBody placeholderQueues() {
@@ -135,26 +133,25 @@ public final class RouteRequests {
     }
 
     public void topics(Exchange exchange, RemotingFrame request) {
-        list(exchange, name -> true);
+        list(exchange, routes.topicNames());
     }
 
     public void topicsOfCluster(Exchange exchange, RemotingFrame request) {
         boolean isThisCluster = request.getRequired("cluster").equals(identity.clusterName());
-        list(exchange, name -> isThisCluster);
+        list(exchange, isThisCluster ? routes.topicNames() : List.of());
     }
 
     public void systemTopics(Exchange exchange, RemotingFrame request) {
-        list(exchange, Names::isSystemTopic);
+        list(exchange, routes.systemTopicNames());
     }
 
     /** Returns an empty list, for topic kinds that TernMQ does not support. */
     public void noTopics(Exchange exchange, RemotingFrame request) {
-        list(exchange, name -> false);
+        list(exchange, List.of());
     }
 
-    private void list(Exchange exchange, Predicate<String> isListed) {
-        exchange.succeed(JsonObjectBody.of(
-                "topicList", routes.topicNames().stream().filter(isListed).toList()));
+    private static void list(Exchange exchange, List<String> topics) {
+        exchange.succeed(JsonObjectBody.of("topicList", topics));
     }
 
     /** Lists the cluster name and broker name, which clients treat as system topics. */

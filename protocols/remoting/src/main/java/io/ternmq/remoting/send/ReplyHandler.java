@@ -13,8 +13,8 @@ import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.protocol.remoting.SendRequest;
 import io.ternmq.remoting.connection.ClientCall;
 import io.ternmq.remoting.connection.Exchange;
-import io.ternmq.remoting.connection.RemotingConnection;
 import io.ternmq.remoting.connection.RemotingHandler;
+import io.ternmq.remoting.connection.RemotingMember;
 import io.ternmq.remoting.context.RemotingContext;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -44,7 +44,7 @@ public final class ReplyHandler implements RemotingHandler {
             return;
         }
         Member member = context.members().producer(clientId);
-        if (member == null || !(member.connection() instanceof RemotingConnection requester)) {
+        if (member == null || !(member.connection() instanceof RemotingMember requester)) {
             exchange.respond(ResponseCode.SYSTEM_ERROR, "the requesting producer '" + clientId + "' is not online");
             return;
         }
@@ -61,7 +61,9 @@ public final class ReplyHandler implements RemotingHandler {
                 fields(exchange, properties, nowMs),
                 ByteBufUtil.getBytes(request.body()));
         int queueId = Math.max(0, send.queueId());
-        requester.call(call, response -> exchange.resume(replyResult(exchange, response, clientId, queueId)));
+        requester
+                .connection()
+                .call(call, response -> exchange.resume(replyResult(exchange, response, clientId, queueId)));
     }
 
     private Map<String, String> fields(Exchange exchange, Map<String, String> properties, long nowMs) {

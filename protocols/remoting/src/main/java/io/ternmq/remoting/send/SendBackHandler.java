@@ -5,7 +5,6 @@ import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.remoting.connection.Exchange;
 import io.ternmq.remoting.connection.ExchangeCallback;
 import io.ternmq.remoting.connection.RemotingHandler;
-import io.ternmq.shard.catalog.Names;
 
 /** Handles messages that a consumer sends back for retry. */
 public final class SendBackHandler implements RemotingHandler {
@@ -16,12 +15,12 @@ public final class SendBackHandler implements RemotingHandler {
     public void handle(Exchange exchange, RemotingFrame request) {
         String group = request.getRequired("group");
         int retryMax = request.version() >= VERSION_WITH_RETRY_MAX ? request.getInt("maxReconsumeTimes", -1) : -1;
-        String originTopic = request.get("originTopic");
+
         String failure = request.get("failure");
-        String origin = originTopic == null ? Names.retryTopic(group) : originTopic;
+
         ShardSession.Failed message = new ShardSession.Failed(
                 group,
-                origin,
+                request.get("originTopic"),
                 request.getLong("offset"),
                 request.getInt("delayLevel"),
                 retryMax,

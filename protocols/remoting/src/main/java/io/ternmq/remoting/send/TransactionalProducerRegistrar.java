@@ -21,9 +21,13 @@ final class TransactionalProducerRegistrar {
 
     void prepared(RemotingConnection connection, RemotingFrame request, String group) {
         String id = connection.id().isEmpty() ? connection.remoteAddress() : connection.id();
-        if (!group.isEmpty() && members.checkJoinLimits(connection, id, Map.of(), List.of(group)) == null) {
+        if (!group.isEmpty() && members.checkJoinLimits(connection.member(), id, Map.of(), List.of(group)) == null) {
             Member member = new Member(
-                    id, LanguageCode.name(request.language()), request.version(), connection, connection.principal());
+                    id,
+                    LanguageCode.name(request.language()),
+                    request.version(),
+                    connection.member(),
+                    connection.principal());
             members.joinProducers(member, group);
         }
     }

@@ -6,12 +6,13 @@ import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.remoting.connection.Exchange;
 import io.ternmq.remoting.connection.ExchangeCallback;
 import io.ternmq.remoting.connection.RemotingHandler;
-import io.ternmq.shard.transaction.TransactionEnd;
-import io.ternmq.shard.transaction.TransactionEnd.Verdict;
 
 /** Commits or rolls back a transaction. Clients usually send this one-way; a two-way request gets a response. */
 public final class RemotingEndTransactionHandler implements RemotingHandler {
     private static final int UNKNOWN = 0;
+    private static final String POSITION = "commitLogOffset";
+    private static final String OFFSET = "tranStateTableOffset";
+    private static final String GROUP = "producerGroup";
 
     @Override
     public void handle(Exchange exchange, RemotingFrame request) {
@@ -19,13 +20,18 @@ public final class RemotingEndTransactionHandler implements RemotingHandler {
         switch (verdict) {
             case UNKNOWN -> {
                 if (request.getBoolean("working", false)) {
-                    end(exchange, request, Verdict.WORKING);
+                    exchange.session()
+                            .extendTransaction(
+                                    request.getLong(POSITION),
+                                    request.getLong(OFFSET),
+                                    request.getRequired(GROUP),
+                                    new ExchangeCallback<>(exchange, done -> exchange.succeed()));
                 } else {
                     exchange.succeed(); // A transaction check will follow.
                 }
             }
-            case SysFlag.TRANSACTION_COMMIT -> end(exchange, request, Verdict.COMMIT);
-            case SysFlag.TRANSACTION_ROLLBACK -> end(exchange, request, Verdict.ROLL_BACK);
+            case SysFlag.TRANSACTION_COMMIT -> end(exchange, request, true);
+            case SysFlag.TRANSACTION_ROLLBACK -> end(exchange, request, false);
             default ->
                 exchange.respond(
                         ResponseCode.SYSTEM_ERROR,
@@ -33,12 +39,13 @@ public final class RemotingEndTransactionHandler implements RemotingHandler {
         }
     }
 
-    private static void end(Exchange exchange, RemotingFrame request, Verdict verdict) {
-        TransactionEnd end = new TransactionEnd(
-                request.getLong("commitLogOffset"),
-                request.getLong("tranStateTableOffset"),
-                request.getRequired("producerGroup"),
-                verdict);
-        exchange.session().endTransaction(end, new ExchangeCallback<>(exchange, done -> exchange.succeed()));
+    private static void end(Exchange exchange, RemotingFrame request, boolean commit) {
+        exchange.session()
+                .endTransaction(
+                        request.getLong(POSITION),
+                        request.getLong(OFFSET),
+                        request.getRequired(GROUP),
+                        commit,
+                        new ExchangeCallback<>(exchange, done -> exchange.succeed()));
     }
 }

@@ -1,4 +1,4 @@
-/** Ending transactions and sending transaction checks to remoting producers. */
+/** Ending transactions. */
 @NullMarked
 package io.ternmq.remoting.transaction;
 

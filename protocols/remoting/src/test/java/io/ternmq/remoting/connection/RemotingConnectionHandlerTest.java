@@ -32,7 +32,6 @@ import io.ternmq.shard.ShardListener;
 import io.ternmq.shard.ShardSettings;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.Rate;
-import io.ternmq.shard.memory.MemoryBudget;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -60,8 +59,7 @@ class RemotingConnectionHandlerTest {
     private final List<Exchange> held = new ArrayList<>();
     private final CommittedReplies replies = new CommittedReplies();
     private final LocalShard shard = openShard();
-    private final AdmissionControl admissionControl =
-            new AdmissionControl(limits(), MemoryBudget.ofHeap().open(() -> 0));
+    private final AdmissionControl admissionControl = new AdmissionControl(limits(), ShardMessaging.of(shard));
     private final EmbeddedChannel channel = connect();
 
     @Test

@@ -12,7 +12,5 @@ class PopRetryTopicsTest {
                 .isEqualTo("%RETRY%billing");
         assertThat(PopRetryTopics.realTopic('2', "%RETRY%billing+orders", "billing"))
                 .isEqualTo("%RETRY%billing");
-        assertThat(PopRetryTopics.markOf("%RETRY%billing")).isEqualTo('1');
-        assertThat(PopRetryTopics.markOf("%DLQ%billing")).isEqualTo('0');
     }
 }

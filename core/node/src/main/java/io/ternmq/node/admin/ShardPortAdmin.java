@@ -1,0 +1,115 @@
+package io.ternmq.node.admin;
+
+import io.ternmq.admin.AdminCall;
+import io.ternmq.admin.ServerAdmin;
+import io.ternmq.broker.account.Principal;
+import io.ternmq.broker.admin.AdminExecutor;
+import io.ternmq.node.LocalShard;
+import io.ternmq.node.ShardIdentity;
+import io.ternmq.node.admin.local.ScheduleFields;
+import io.ternmq.node.admin.local.ShardDiagnostics;
+import io.ternmq.protocol.message.HostAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Administration for the clients on one shard's port, such as RocketMQ's tools. Requests run on an admin thread; their
+ * futures complete there, and fail with an {@link io.ternmq.admin.AdminException}. Thread-safe.
+ */
+public final class ShardPortAdmin {
+    private static final Logger LOG = LoggerFactory.getLogger(ShardPortAdmin.class);
+
+    /** The audit log's name for a caller of a server without users. */
+    private static final String ANONYMOUS = "remoting";
+
+    private final NodeAdmin admin;
+    private final AdminDispatcher dispatcher;
+    private final AdminThreads threads;
+    private final LocalShard shard;
+
+    ShardPortAdmin(NodeAdmin admin, AdminDispatcher dispatcher, AdminThreads threads, LocalShard shard) {
+        this.admin = admin;
+        this.dispatcher = dispatcher;
+        this.threads = threads;
+        this.shard = shard;
+    }
+
+    public String brokerName() {
+        return shard.identity().brokerName();
+    }
+
+    /** Returns whether the caller may be anyone on the network: there are no users, and other machines can connect. */
+    public boolean isStranger(Principal principal) {
+        return principal.name().isEmpty() && admin.isRemotelyReachable();
+    }
+
+    /** @param who names the caller if the server has no users; may be empty */
+    public <T> CompletableFuture<T> submit(
+            Principal principal, HostAddress from, String who, Function<ServerAdmin, T> request) {
+        return admin.submit(caller(principal, from, who), request);
+    }
+
+    public <T> CompletableFuture<T> diagnose(Principal principal, Function<ShardDiagnostics, T> request) {
+        return threads.submit(() -> shard.service(AdminExecutor.class)
+                .callAs(principal, service -> request.apply(new ShardDiagnostics(shard, service))));
+    }
+
+    /** Runs a schedule request of the client library, whose schedules are string maps, and encodes the affected ones. */
+    public CompletableFuture<byte[]> schedules(
+            Principal principal,
+            HostAddress from,
+            String action,
+            String name,
+            Map<String, String> fields,
+            Function<List<Map<String, String>>, byte[]> encoder) {
+        return submit(
+                principal,
+                from,
+                "",
+                server -> encoder.apply(ScheduleFields.execute(server.schedules(), action, name, fields)));
+    }
+
+    /** Returns the shard's settings as a RocketMQ broker's properties file. */
+    public String brokerConfig() {
+        ShardIdentity identity = shard.identity();
+        return "autoCreateSubscriptionGroup=" + identity.creation().groups() + "\n"
+                + "autoCreateTopicEnable=" + identity.creation().topics() + "\n"
+                + "brokerClusterName=" + identity.clusterName() + "\n"
+                + "brokerIP1=" + identity.address() + "\n"
+                + "brokerId=0\n"
+                + "brokerName=" + identity.brokerName() + "\n"
+                + "listenPort=" + identity.storeHost().port() + "\n";
+    }
+
+    /**
+     * Audits an operation that the adapter has relayed to a client itself, then runs {@code next} on any thread.
+     *
+     * @param call an audited operation
+     * @param rejection the reason why it failed; null if it was done
+     */
+    public void audit(
+            Principal principal, HostAddress from, AdminCall call, @Nullable String rejection, Runnable next) {
+        var entry = AuditRequest.of(
+                call,
+                Objects.requireNonNull(call.operation().audited()),
+                caller(principal, from, ""),
+                rejection == null ? "done" : "refused: " + rejection);
+        var unused = threads.submit(() -> dispatcher.audit(entry)).whenComplete((stored, failure) -> {
+            if (failure != null) {
+                LOG.warn("Failed to write the audit entry {}: {}", entry, failure.toString());
+            }
+            next.run();
+        });
+    }
+
+    private static AdminCaller caller(Principal principal, HostAddress from, String who) {
+        return new AdminCaller(
+                principal, from, !principal.name().isEmpty() ? principal.name() : who.isEmpty() ? ANONYMOUS : who);
+    }
+}
