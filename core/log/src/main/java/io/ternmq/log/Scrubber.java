@@ -54,7 +54,8 @@ final class Scrubber implements Maintenance.Task, AutoCloseable {
         if (bytesPerSecond == 0 || nowMs < pausedUntilMs) {
             return false;
         }
-        long budget = Math.min(BUDGET_BYTES_MAX, (nowMs - lastMs) * bytesPerSecond / 1000);
+        long elapsedMs = Math.min(nowMs - lastMs, PASS_PAUSE_MS); // the first one would overflow the product
+        long budget = Math.min(BUDGET_BYTES_MAX, elapsedMs * bytesPerSecond / 1000);
         if (budget < BUDGET_BYTES_MIN) {
             return false;
         }

@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What becomes of a log when one of its files is taken away or cut. */
 class MissingFileTest {
@@ -48,10 +50,11 @@ class MissingFileTest {
         assertThat(fixture.messages(0)).isEqualTo(left);
     }
 
-    @Test
-    void doesNotEndTheScrub() {
+    @ParameterizedTest
+    @ValueSource(ints = {1, 8, 9, 100, 1_024})
+    void doesNotEndTheScrub(int mebibytesPerSecond) {
         fixture.close();
-        fixture.settings = fixture.settings.withScrub(1024 * 1024);
+        fixture.settings = fixture.settings.withScrub(mebibytesPerSecond * 1024 * 1024);
         fixture.open();
         loseAFile(2);
         fixture.disk.flipBit(files().get(4), EntryLayout.HEADER_BYTES + 90, 3);

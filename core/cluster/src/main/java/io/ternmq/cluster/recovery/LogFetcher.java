@@ -215,6 +215,9 @@ public final class LogFetcher {
             byte[] nameBytes = new byte[response.getInt()];
             response.get(nameBytes);
             String thisName = new String(nameBytes, StandardCharsets.UTF_8);
+            if (!thisName.matches("checkpoint-\\d+")) {
+                throw new SourceUnavailableException("checkpoint: " + thisName + " (expected: checkpoint-POSITION)");
+            }
             if (name != null && !name.equals(thisName)) {
                 clear();
                 throw new SourceUnavailableException("a newer checkpoint replaced " + name);
