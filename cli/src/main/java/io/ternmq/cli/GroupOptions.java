@@ -81,6 +81,12 @@ final class GroupOptions {
             description = "whether members may use broadcast mode, where each receives all messages")
     private @Nullable String broadcast;
 
+    @Option(
+            names = "--ordered",
+            paramLabel = "on|off",
+            description = "on delivers the messages of an ordering key one at a time")
+    private @Nullable String ordered;
+
     /** @throws UsageException if an option is invalid */
     GroupAdmin.Change change(ServerOptions server) {
         Map<String, String> limits = new TreeMap<>();
@@ -102,7 +108,9 @@ final class GroupOptions {
                 given(server, "--broadcast", broadcast)
                         .map(text -> Amounts.isOn("--broadcast", text))
                         .orElse(null),
-                null,
+                given(server, "--ordered", ordered)
+                        .map(text -> Amounts.isOn("--ordered", text))
+                        .orElse(null),
                 given(server, "--retries", retries)
                         .map(count -> Ranges.check("--retries", count, 0, RETRIES_MAX))
                         .orElse(null),
@@ -159,6 +167,7 @@ final class GroupOptions {
         fields.put("client-byte-rate", limit(settings, CLIENT_BYTES));
         fields.put("consuming", settings.consumeEnabled() ? "on" : "off");
         fields.put("broadcast", settings.broadcastEnabled() ? "on" : "off");
+        fields.put("ordered", settings.ordered() ? "on" : "off");
         return fields;
     }
 

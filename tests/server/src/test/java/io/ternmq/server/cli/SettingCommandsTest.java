@@ -75,6 +75,8 @@ class SettingCommandsTest {
         tern.succeed("group set billing --rate 0 --retry-delays 1s..10m --consuming off");
         assertThat(tern.out())
                 .isEqualTo("group billing: retry-delays 1s,10s,1m -> 1s..10m, rate 100 -> 0, consuming on -> off\n");
+        tern.succeed("group set billing --ordered on");
+        assertThat(tern.out()).isEqualTo("group billing: ordered off -> on\n");
         tern.succeed("group delete billing");
         tern.fail("group set billing --rate 5");
     }
