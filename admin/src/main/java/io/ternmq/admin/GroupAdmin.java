@@ -101,5 +101,13 @@ public interface GroupAdmin {
             List<Long> unused = retryDelaysMs.isEmpty() ? List.of() : Collections.nCopies(2, retryDelaysMs.get(0));
             return new Backoff(Merges.concat(unused, retryDelaysMs), 0, 0, 0);
         }
+
+        @Override
+        public String toString() {
+            if (multiplier > 0) {
+                return initialMs + ".." + maxMs + " ms, multiplier " + multiplier;
+            }
+            return delaysMs == null || delaysMs.isEmpty() ? "classic" : delaysMs + " ms";
+        }
     }
 }

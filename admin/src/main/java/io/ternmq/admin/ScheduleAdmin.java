@@ -2,6 +2,7 @@ package io.ternmq.admin;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +40,12 @@ public interface ScheduleAdmin {
      * @param timeZone null for the server's
      */
     record CronTiming(
-            String expression, CronForm form, @Nullable String timeZone) {}
+            String expression, CronForm form, @Nullable String timeZone) {
+        @Override
+        public String toString() {
+            return expression + " (" + form.name().toLowerCase(Locale.ROOT) + (timeZone == null ? "" : ", " + timeZone) + ")";
+        }
+    }
 
     /**
      * A recurring message.

@@ -24,8 +24,9 @@ record AuditRequest(String action, String subject, String who, Map<String, Strin
     private static final String SUBJECT = "subject";
 
     /** Builds the entry of a call from the parameters that its {@link Audited} annotation names. */
-    static AuditRequest of(AdminCall call, Audited audited, AdminCaller caller, String outcome) {
+    static AuditRequest of(AdminCall call, Audited audited, AdminCaller caller, @Nullable String broker, String outcome) {
         Map<String, String> values = new LinkedHashMap<>();
+        add(values, "broker", broker);
         String[] names = audited.parameters();
         for (int i = 0; i < Math.min(names.length, call.arguments().size()); i++) {
             Object argument = call.arguments().get(i);
@@ -62,7 +63,7 @@ record AuditRequest(String action, String subject, String who, Map<String, Strin
         }
     }
 
-    /** Message bodies are never written to the audit log. */
+    /** Message bodies are never written to the audit log. A record with a secret must omit it from {@code toString}. */
     private static void add(Map<String, String> values, String name, @Nullable Object value) {
         if (value instanceof Enum<?> constant) {
             values.putIfAbsent(name, constant.name().toLowerCase(Locale.ROOT).replace('_', '-'));

@@ -35,10 +35,11 @@ final class CallerAdmin extends ForwardingAdmin implements ServerAdmin {
 
     @Override
     protected @Nullable Object invoke(AdminCall call) {
-        return invoke(call, all);
+        return invoke(call, all, null);
     }
 
-    private @Nullable Object invoke(AdminCall call, AdminAreas target) {
+    /** @param broker names the target in the audit entry; null if the target is every shard */
+    private @Nullable Object invoke(AdminCall call, AdminAreas target, @Nullable String broker) {
         String outcome = "failed";
         try {
             AdminDispatcher.authorize(caller.principal(), call.operation());
@@ -52,7 +53,7 @@ final class CallerAdmin extends ForwardingAdmin implements ServerAdmin {
         } finally {
             Audited audited = call.operation().audited();
             if (audited != null && caller.principal().isAuthenticated()) { // strangers must not fill the disk
-                boolean unused = dispatcher.audit(AuditRequest.of(call, audited, caller, outcome));
+                boolean unused = dispatcher.audit(AuditRequest.of(call, audited, caller, broker, outcome));
             }
         }
     }
@@ -77,7 +78,7 @@ final class CallerAdmin extends ForwardingAdmin implements ServerAdmin {
         return new ForwardingAdmin() {
             @Override
             protected @Nullable Object invoke(AdminCall call) {
-                return CallerAdmin.this.invoke(call, calls.of(shard));
+                return CallerAdmin.this.invoke(call, calls.of(shard), router.count() == 1 ? null : broker);
             }
         };
     }

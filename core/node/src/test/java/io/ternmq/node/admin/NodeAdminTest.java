@@ -209,6 +209,20 @@ class NodeAdminTest {
     }
 
     @Test
+    void anAuditEntryNamesItsShardAndShowsSettingsAsText() throws IOException {
+        start(3, false);
+        var delays = new GroupAdmin.Change(null, null, null, null, GroupAdmin.Backoff.of(List.of(1_000L)), null);
+        owner().groups().put("billing", delays);
+        owner().shard("broker-1").cluster().offerWrites(true);
+
+        assertThat(owner().audit().list(null, ALL).items())
+                .extracting(entry -> entry.json())
+                .satisfiesExactly(
+                        writes -> assertThat(writes).contains("\"broker\":\"broker-1\""),
+                        group -> assertThat(group).contains("[1000, 1000, 1000] ms").doesNotContain("Backoff", "broker"));
+    }
+
+    @Test
     void propertiesCountTowardsTheSizeOfAPage() throws IOException {
         start(1, false);
         fill(1);
