@@ -32,13 +32,14 @@ public interface Admin {
     void putTopic(String name, int partitions);
 
     /**
-     * Creates or updates a topic with attributes, as in RocketMQ's admin tools. For example, {@code message.type} with
-     * the value {@code PRIORITY} delivers the highest {@link Message#priority} first, using one partition per
-     * priority.
+     * Creates or updates a topic with attributes, as in RocketMQ's admin tools. For example, a topic whose
+     * {@code message.type} is {@code PRIORITY} delivers the highest {@link Message#priority} first, using one
+     * partition per priority.
      *
      * @param name the topic name
      * @param partitions as for {@link #putTopic(String, int)}
-     * @param attributes the attributes to set; an empty value removes one, and unlisted ones are unchanged
+     * @param attributes the attributes to set; an empty value removes the attribute, and attributes that are not
+     *     listed stay unchanged
      * @throws UnsupportedException on the database engine, which has no topic attributes
      */
     default void putTopic(String name, int partitions, Map<String, String> attributes) {
@@ -69,8 +70,8 @@ public interface Admin {
     boolean deleteGroup(String name);
 
     /**
-     * Returns a group's lag: all messages from the first unacknowledged one onwards, including later ones that are
-     * already acknowledged. For a group that has consumed nothing, the whole topic counts.
+     * Returns a group's lag. The lag counts every message from the first unacknowledged message onwards, including
+     * messages after it that are already acknowledged. For a group that has consumed nothing, the whole topic counts.
      *
      * @param group the consumer group
      * @param topic the topic

@@ -101,7 +101,8 @@ public final class AllocationStrategies {
     }
 
     /**
-     * Assigns members the partitions in their own machine room. Rooms without a member are shared by all members.
+     * Assigns each member partitions from its own machine room (data centre). The partitions of a room that has no
+     * member are distributed among all members.
      *
      * @param roomOfMember maps a member to its room
      * @return the strategy

@@ -3,8 +3,8 @@ package io.ternmq;
 import java.util.List;
 
 /**
- * Assigns partitions to the members of a group. Each member computes the assignment independently, so it must be
- * deterministic.
+ * Assigns partitions to the members of a group. Each member computes the assignment independently, so the strategy
+ * must be deterministic.
  *
  * @see AllocationStrategies
  */

@@ -10,7 +10,7 @@ public interface BatchHandler {
      * Handles a batch.
      *
      * @param messages at least one message, all from the same topic
-     * @throws PartlyHandledException to retry only the messages that it names
+     * @throws PartlyHandledException to retry only the messages named in the exception
      * @throws Exception to retry the whole batch, according to the {@link Retry} policy
      */
     void handle(List<ReceivedMessage> messages) throws Exception;

@@ -73,7 +73,8 @@ public interface ConsumerBuilder {
 
     /**
      * Runs handlers on the application's executor, which must not reject tasks or run them on the calling thread. Once
-     * it is shut down, the consumer stops receiving and releases the messages whose handlers have not started.
+     * the executor is shut down, the consumer stops receiving and releases the messages whose handlers have not
+     * started.
      *
      * @param executor the executor; the caller remains responsible for shutting it down
      * @return this builder
@@ -81,24 +82,24 @@ public interface ConsumerBuilder {
     ConsumerBuilder executor(Executor executor);
 
     /**
-     * Consumes the messages of each ordering group (or, without one, of each partition) sequentially. A failing
-     * message blocks only its own ordering group.
+     * Consumes the messages of each ordering group sequentially. Messages without an ordering group are consumed
+     * sequentially within their partition. A failing message blocks only its own ordering group.
      *
      * @return this builder
      */
     ConsumerBuilder ordered();
 
     /**
-     * Delivers every message to every member. Offsets are stored in the file given to {@link #offsetsIn}; without one,
-     * each start begins at {@link #startAt}. Failed messages are logged and not retried.
+     * Delivers every message to every member. Offsets are stored in the file given to {@link #offsetsIn}. Without such
+     * a file, the consumer begins at {@link #startAt} each time it starts. Failed messages are logged and not retried.
      *
      * @return this builder
      */
     ConsumerBuilder broadcast();
 
     /**
-     * Assigns whole partitions to members: each partition has one owner at a time and is rebalanced when members join
-     * or leave. By default, messages are leased individually and there is no rebalancing.
+     * Assigns whole partitions to members: each partition has one owner at a time, and partitions are rebalanced when
+     * members join or leave. Without this setting, messages are leased individually and there is no rebalancing.
      *
      * @param strategy the assignment strategy; must be the same for all members
      * @return this builder
@@ -106,7 +107,8 @@ public interface ConsumerBuilder {
     ConsumerBuilder allocate(AllocationStrategy strategy);
 
     /**
-     * Stores a broadcast consumer's offsets in a local file, which consumers and readers of other topics may share.
+     * Stores a broadcast consumer's offsets in a local file. Consumers and readers of other topics may use the same
+     * file.
      *
      * @param file the file; created if missing
      * @return this builder
@@ -131,8 +133,8 @@ public interface ConsumerBuilder {
     ConsumerBuilder retry(Retry retry);
 
     /**
-     * Sets the invisible time (visibility timeout): how long other members wait for a message if this process dies.
-     * The lease is renewed automatically while the handler runs.
+     * Sets the invisible time (visibility timeout). If this process dies, a message that it had received stays hidden
+     * from other members for this long. The lease is renewed automatically while the handler runs.
      *
      * @param duration 10 s to 3 h; 60 s by default
      * @return this builder
@@ -140,8 +142,8 @@ public interface ConsumerBuilder {
     ConsumerBuilder invisible(Duration duration);
 
     /**
-     * Joins a lane (canary routing), receiving only that lane's messages. For an existing topic, this applies to
-     * messages sent after {@link #start} returns.
+     * Joins a canary lane, so that this consumer receives only the messages sent to that lane. For an existing topic,
+     * this applies to messages sent after {@link #start} returns.
      *
      * @param lane a non-empty lane name
      * @return this builder
@@ -149,7 +151,8 @@ public interface ConsumerBuilder {
     ConsumerBuilder lane(String lane);
 
     /**
-     * Adds an interceptor that runs inside those of the TernMQ instance.
+     * Adds an interceptor. It is nested inside the interceptors registered on the TernMQ instance, so it runs closer
+     * to the handler.
      *
      * @param interceptor wraps this member's handlers
      * @return this builder
@@ -174,7 +177,7 @@ public interface ConsumerBuilder {
 
     /**
      * Joins the group and starts consuming. If no server is reachable, the consumer logs this once and joins as soon
-     * as one is.
+     * as a server becomes reachable.
      *
      * @return the subscription; close it to stop consuming
      * @throws IllegalStateException if no topic was subscribed to, or settings conflict

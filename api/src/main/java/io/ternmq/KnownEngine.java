@@ -34,8 +34,8 @@ enum KnownEngine {
     }
 
     /**
-     * Loads the engine by class name, or returns empty. This covers fat jars, in which one engine's
-     * {@link java.util.ServiceLoader} file often overwrites another's.
+     * Loads the engine by class name, or returns empty. This fallback is needed for fat jars, in which one engine's
+     * {@link java.util.ServiceLoader} file often overwrites the file of another engine.
      */
     Optional<EngineProvider> find() {
         return ServiceProviders.named(provider, EngineProvider.class);

@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * A received message that is invisible to the rest of the group until its deadline. An operation that comes too late
- * throws {@link LeaseLostException}, because another member may have received the message.
+ * A received message that is invisible to the rest of the group until the lease's deadline. An operation on an expired
+ * lease throws {@link LeaseLostException}, because another member may have received the message.
  */
 public interface Lease {
 

@@ -81,7 +81,7 @@ public final class Message {
     }
 
     /**
-     * Sets an application-defined id instead of one generated for each send. A topic with the attribute
+     * Sets an application-defined message id. By default, an id is generated for each send. A topic with the attribute
      * {@code deduplication.window} stores each id only once within that window, which makes sends idempotent. The
      * database engine rejects custom ids.
      *
@@ -224,8 +224,8 @@ public final class Message {
     }
 
     /**
-     * Routes the message to a lane (canary routing): it goes to that lane's consumers if there are any, and otherwise
-     * to the regular consumers.
+     * Routes the message to a canary lane. The message goes to the consumers that joined that lane if there are any,
+     * and otherwise to the regular consumers.
      *
      * @param lane a non-empty lane name
      * @return a modified copy
@@ -242,7 +242,7 @@ public final class Message {
 
     /**
      * Sets the priority. Topics with the attribute {@code message.type=PRIORITY} deliver higher priorities first.
-     * Other topics only pass the value on to the consumer, and the database engine rejects it.
+     * Other topics only pass the value on to the consumer. The database engine rejects messages that have a priority.
      *
      * @param priority 0 (the default) or more
      * @return a modified copy
@@ -337,7 +337,7 @@ public final class Message {
     }
 
     /**
-     * Returns the lane.
+     * Returns the canary lane to which the message is routed.
      *
      * @return the lane, or empty
      */

@@ -24,9 +24,9 @@ public interface Producer {
     SendReceipt send(Message message);
 
     /**
-     * Sends a message asynchronously. Messages that one thread sends with the same ordering group, or with the same
-     * key when keys select the partition, are stored in call order. Such messages are not retried, because later ones
-     * may already be stored.
+     * Sends a message asynchronously. Messages that one thread sends with the same ordering group are stored in call
+     * order. The same holds for messages with the same key, if keys select the partition. Such ordered messages are
+     * not retried, because messages sent after them may already be stored.
      *
      * @param message the message
      * @return a future that completes when the message is stored, or fails with the exceptions of
@@ -58,8 +58,9 @@ public interface Producer {
     CompletableFuture<List<SendReceipt>> sendAsync(List<Message> messages);
 
     /**
-     * Cancels a delayed message. On a producer from {@link TernMQ#joining}, the cancellation is part of that
-     * transaction: the message is held back while the transaction is open, and stays scheduled if it rolls back.
+     * Cancels a delayed message. On a producer from {@link TernMQ#joining}, the cancellation is part of the joined
+     * transaction. The message is held back while the transaction is open, and stays scheduled if the transaction
+     * rolls back.
      *
      * @param receipt the receipt of a delayed message
      * @return whether the message was cancelled or already delivered
@@ -74,21 +75,23 @@ public interface Producer {
     }
 
     /**
-     * As {@link #recall(SendReceipt)}, by a handle that the application has stored, for example in the row of an order.
+     * Like {@link #recall(SendReceipt)}, but takes a handle that the application has stored, for example in the
+     * database row of an order.
      *
-     * @param topic  the topic of the message
+     * @param topic the topic of the message
      * @param handle the {@link SendReceipt#recallHandle} of the message
      * @return whether the message was cancelled or already delivered
      * @throws InvalidRequestException when the handle is malformed
-     * @throws BusyException           when another transaction that sent or cancelled the message is still open
+     * @throws BusyException when another transaction that sent or cancelled the message is still open
      */
     default RecallResult recall(String topic, String handle) {
         throw new UnsupportedException("recall on a " + getClass().getName() + " (expected: a producer of TernMQ)");
     }
 
     /**
-     * Assigns a message its id and recall handle without sending it, so that they can be stored in a database
-     * transaction and the message sent after the commit. A delay counts from this call. Performs no I/O.
+     * Assigns a message its id and recall handle without sending it. The application can store the id and the handle
+     * in a database transaction, and send the message after the commit. If the message has a delay, the delay counts
+     * from this call. Performs no I/O.
      *
      * @param message the message to send later
      * @return the provisional receipt and the pending send

@@ -14,8 +14,8 @@ public interface ProducerBuilder {
     ProducerBuilder timeout(Duration timeout);
 
     /**
-     * Sets the maximum number of attempts per send. While no server is reachable, only the timeout applies, unless the
-     * count is 1.
+     * Sets the maximum number of attempts per send. While no server is reachable, attempts are not counted and the
+     * send is retried until its timeout. With a count of 1, a send is never retried.
      *
      * @param count 1 or more; 3 by default
      * @return this builder
@@ -31,7 +31,7 @@ public interface ProducerBuilder {
     ProducerBuilder selector(QueueSelector selector);
 
     /**
-     * Adds an interceptor that runs after those of the TernMQ instance.
+     * Adds an interceptor that runs after the interceptors registered on the TernMQ instance.
      *
      * @param interceptor intercepts this producer's sends
      * @return this builder
@@ -39,7 +39,7 @@ public interface ProducerBuilder {
     ProducerBuilder intercept(SendInterceptor interceptor);
 
     /**
-     * Sets the default lane for messages that have none.
+     * Sets the canary lane for messages that do not specify a lane.
      *
      * @param lane a non-empty lane name
      * @return this builder

@@ -23,7 +23,7 @@ public interface ReaderBuilder {
     ReaderBuilder group(String group);
 
     /**
-     * Stores committed offsets in a local file, which readers and broadcast consumers of other topics may share.
+     * Stores committed offsets in a local file. Readers and broadcast consumers of other topics may use the same file.
      *
      * @param file the file; created if missing
      * @return this builder

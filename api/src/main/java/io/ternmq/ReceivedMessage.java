@@ -106,7 +106,7 @@ public interface ReceivedMessage {
     Optional<String> orderingGroup();
 
     /**
-     * Returns the lane to which the message was sent.
+     * Returns the canary lane to which the message was sent.
      *
      * @return the lane, or empty
      */

@@ -19,7 +19,7 @@ public interface ReceiverBuilder {
     ReceiverBuilder ordered();
 
     /**
-     * Joins a lane (canary routing).
+     * Joins a canary lane, so that this receiver gets the messages sent to that lane.
      *
      * @param lane a non-empty lane name
      * @return this builder

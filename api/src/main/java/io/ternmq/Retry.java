@@ -8,10 +8,11 @@ import java.util.stream.Stream;
 /**
  * The retry policy for messages whose handler throws.
  *
- * @param delays the back-off before the second attempt, the third and so on; the last one repeats
+ * @param delays the back-off before the second attempt, the third and so on; the last delay repeats
  * @param attempts the total number of attempts before a message is dead-lettered; 0 uses the group's setting, by
  *     default one attempt plus 16 retries
- * @param hopeless non-retryable exceptions, including subclasses, which dead-letter a message immediately
+ * @param hopeless the non-retryable exception classes; an exception of such a class or a subclass dead-letters the
+ *     message immediately
  */
 public record Retry(List<Duration> delays, int attempts, List<Class<? extends Throwable>> hopeless) {
 

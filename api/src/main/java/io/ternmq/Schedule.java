@@ -42,7 +42,10 @@ public final class Schedule {
         this.missed = missed;
     }
 
-    /** The dialect of a cron expression. Day of week 2 is Monday in Quartz and Tuesday in the others. */
+    /**
+     * The dialect of a cron expression. The dialects number weekdays differently: day 2 is Monday in Quartz, and
+     * Tuesday in Unix and Spring.
+     */
     public enum CronForm {
         /** Five fields, starting with the minute, as in a crontab. */
         UNIX,

@@ -5,7 +5,7 @@ import java.util.Optional;
 
 /**
  * Manages recurring messages. TernMQ sends one message per fire time of a schedule, even across crashes. An embedded
- * instance sends them only while it is open.
+ * instance sends scheduled messages only while the instance is open.
  */
 public interface Schedules {
 

@@ -8,9 +8,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Loads {@link ServiceLoader} providers with both the thread's context class loader and this library's. Neither
- * suffices alone: a common-pool thread has the system class loader, which cannot see into a Spring Boot jar, and an
- * application server may have loaded this library without its engines.
+ * Loads {@link ServiceLoader} providers with both the thread's context class loader and this library's class loader.
+ * Neither suffices alone. The context class loader of a common-pool thread is the system class loader, which cannot
+ * see into a Spring Boot jar. This library's class loader may not see the engines in an application server.
  */
 final class ServiceProviders {
 

@@ -5,9 +5,9 @@ public enum StartAt {
     /** Starts with the oldest retained message. This is the default. */
     EARLIEST,
     /**
-     * Starts with new messages only. The offset is recorded at the first start, so messages sent while no consumer
-     * runs are delivered at the next start. Partitions added later are consumed from their beginning, as is a topic
-     * created while a member is running.
+     * Starts with new messages only. The offset is recorded when the consumer first starts, so messages sent
+     * afterwards while no consumer runs are delivered at the next start. Partitions added later are consumed from
+     * their beginning. A topic created while a member is running is also consumed from its beginning.
      */
     LATEST
 }

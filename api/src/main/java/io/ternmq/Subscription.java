@@ -34,7 +34,7 @@ public interface Subscription extends AutoCloseable {
     boolean isPaused();
 
     /**
-     * Returns the group's lag or, for a broadcast consumer, this member's own.
+     * Returns the group's lag. For a broadcast consumer, returns this member's lag.
      *
      * @return the lag over all subscribed topics
      */
@@ -42,7 +42,7 @@ public interface Subscription extends AutoCloseable {
 
     /**
      * Leaves the group: stops receiving, waits up to the close timeout for running handlers, and releases messages
-     * whose handlers have not started. Does not wait when called from one of its own handlers.
+     * whose handlers have not started. Does not wait when called from a handler of this subscription.
      */
     @Override
     void close();

@@ -70,8 +70,8 @@ public final class TernMQBuilder {
     }
 
     /**
-     * Adds a body converter. Added converters take precedence over those found by {@link ServiceLoader}, followed by
-     * the built-in ones for bytes and strings.
+     * Adds a body converter. Converters are tried in this order: those added here, those found by
+     * {@link ServiceLoader}, and the built-in converters for bytes and strings.
      *
      * @param converter the converter
      * @return this builder

@@ -1,9 +1,9 @@
 package io.ternmq;
 
 /**
- * A prepared (half) message that consumers do not see yet. Closing it before a commit was attempted rolls it back. A
- * failed commit is never rolled back, because the local work is done: retry the commit, or leave it to the checker.
- * Not thread-safe.
+ * A prepared (half) message that consumers do not see yet. Closing the transaction rolls it back, unless a commit was
+ * attempted. A failed commit is never rolled back, because the application's local transaction has already completed.
+ * In that case retry the commit, or leave the decision to the transaction checker. Not thread-safe.
  */
 public interface Transaction extends AutoCloseable {
 
@@ -33,8 +33,9 @@ public interface Transaction extends AutoCloseable {
     void rollback();
 
     /**
-     * Leaves the transaction to the checker when the outcome of the local work is unknown, for example after a
-     * database commit timed out. Do not call {@link #close} afterwards, since it would roll back.
+     * Leaves the decision to the transaction checker. Use it when the outcome of the local work is unknown, for
+     * example after a database commit timed out. Do not call {@link #close} afterwards, because closing would roll the
+     * message back.
      */
     default void leaveToChecker() {}
 

@@ -4,13 +4,13 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Users, grants and tokens. A change is in effect when it returns. */
+/** Users, grants and tokens. A change is in effect by the time the operation returns. */
 public interface AccountAdmin {
     /** Returns all users, sorted by name. */
     @Requires(Role.ADMIN)
     List<AccountView> list();
 
-    /** Needs the admin role, except for the caller's own account. */
+    /** Returns a user. The caller needs the admin role, unless the caller asks for their own account. */
     @Requires(Role.APPLICATION)
     AccountView get(String name);
 

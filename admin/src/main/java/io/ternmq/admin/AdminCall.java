@@ -9,9 +9,15 @@ import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** An operation with its arguments: what is authorized, audited and sent to another process. */
+/**
+ * An operation together with its arguments. A call is the unit that is authorized, audited and sent to another
+ * process.
+ */
 public record AdminCall(AdminOperation operation, List<@Nullable Object> arguments) {
-    /** Captures the one operation that the function calls, without executing it. Its result must not be used. */
+    /**
+     * Captures the operation that the function calls, without executing the operation. The function must call exactly
+     * one operation and must not use that operation's result.
+     */
     public static AdminCall of(Function<AdminAreas, ?> operation) {
         List<AdminCall> calls = new ArrayList<>();
         Object unused = operation.apply(new ForwardingAdmin() {
@@ -33,7 +39,10 @@ public record AdminCall(AdminOperation operation, List<@Nullable Object> argumen
         return applyToArea(Objects.requireNonNull(invoke(operation.area(), target, List.of())));
     }
 
-    /** Like {@link #applyTo}, on an implementation of the operation's own area. */
+    /**
+     * Like {@link #applyTo}, but the target is an implementation of just the interface that declares the operation,
+     * such as {@code TopicAdmin}.
+     */
     public @Nullable Object applyToArea(Object area) {
         return invoke(operation.method(), area, arguments);
     }

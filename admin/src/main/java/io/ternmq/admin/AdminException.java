@@ -2,13 +2,13 @@ package io.ternmq.admin;
 
 /** A rejected admin operation. This is an expected result, so it has no stack trace. */
 public final class AdminException extends RuntimeException {
-    /** The code of an operation that needs a shard which has no reachable leader. */
+    /** The error code used when an operation needs a shard that has no reachable leader. */
     public static final String SHARD_UNREACHABLE = "shard-silent";
 
-    /** The code of a change that only some shards have applied. */
+    /** The error code used when only some shards have applied a change. */
     public static final String PARTLY_DONE = "partly-done";
 
-    /** The code of a bug, which the server has logged. */
+    /** The error code used when the server hit a bug. The server has logged the details. */
     public static final String INTERNAL_ERROR = "internal-error";
 
     private static final long serialVersionUID = 1L;

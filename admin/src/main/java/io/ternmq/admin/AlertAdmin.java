@@ -59,13 +59,13 @@ public interface AlertAdmin {
     record ActiveAlert(String rule, String subject, Instant since, String text, boolean silenced) {}
 
     /**
-     * The settings of a channel. For an existing channel an omitted url or secret is kept; the secret only if the
-     * address is unchanged too.
+     * The settings of a channel. When an existing channel is updated, an omitted url keeps its current value. An
+     * omitted secret keeps its current value only if the channel's address is unchanged.
      *
      * @param name used in a definitions document only
      * @param url the webhook URL; none for e-mail
      * @param secret the DingTalk or Feishu signing key, the mail password, or a webhook's bearer token; empty for none
-     * @param keyword a prefix for each message, for bots that require one
+     * @param keyword a prefix for each message, for bots that require a keyword
      * @param port the mail server's port; 587 by default
      * @param security starttls by default
      */

@@ -78,7 +78,8 @@ public record AlertRule(
     }
 
     /**
-     * Matches a glob in which {@code *} is the wildcard, in time proportional to the product of both lengths at most.
+     * Matches a glob in which {@code *} is the wildcard. The running time is at most proportional to the glob's length
+     * times the text's length.
      */
     public static boolean matches(String glob, String text) {
         int at = 0;

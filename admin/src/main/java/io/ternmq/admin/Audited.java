@@ -13,8 +13,9 @@ public @interface Audited {
     String value();
 
     /**
-     * The name of each parameter in the entry. {@code subject} is the affected resource, {@code *} stands for the
-     * components of a record, and a parameter with an empty name or none is left out.
+     * For each parameter of the operation, in order, its name in the audit entry. The name {@code subject} marks the
+     * affected resource. The name {@code *} logs each component of a record. A parameter whose name is empty or not
+     * listed is left out of the entry.
      */
     String[] parameters() default {"subject", "*"};
 }

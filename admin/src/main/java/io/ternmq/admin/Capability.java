@@ -1,6 +1,9 @@
 package io.ternmq.admin;
 
-/** What an engine may lack. Topics, groups, offsets, messages, dead letters and health exist everywhere. */
+/**
+ * The features that an engine may lack. Every engine supports topics, groups, offsets, messages, dead letters and
+ * health.
+ */
 public enum Capability {
     /** Settings of topics and groups beyond the number of partitions. */
     SETTINGS,

@@ -3,7 +3,7 @@ package io.ternmq.admin;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The nodes of a cluster, and draining. */
+/** Manages the nodes of a cluster, and drains a server of producer traffic. */
 public interface ClusterAdmin {
     /** Queries every node for its status. The list is empty on a standalone server. */
     List<NodeStatus> nodes();
@@ -19,7 +19,10 @@ public interface ClusterAdmin {
     /** Returns whether topics are advertised to RocketMQ producers. */
     boolean offersWrites();
 
-    /** Drains the server, or advertises its topics again, as a restart also does. */
+    /**
+     * With false, drains the server: its topics are no longer advertised to producers. With true, advertises the
+     * topics again. A restart also ends the draining.
+     */
     @Audited(value = "server writes", parameters = "offered")
     void offerWrites(boolean offered);
 

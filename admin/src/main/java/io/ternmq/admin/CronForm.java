@@ -1,8 +1,8 @@
 package io.ternmq.admin;
 
 /**
- * The dialect of a cron expression. It cannot be inferred from the number of fields: weekday 2 is Monday in Quartz and
- * Tuesday in the others.
+ * The dialect of a cron expression. The dialect cannot be inferred from the number of fields, and it changes the
+ * meaning: weekday 2 is Monday in Quartz, and Tuesday in Unix and Spring.
  */
 public enum CronForm {
     /** Five fields starting with the minute, as in crontab; weekdays 0 and 7 are Sunday. */

@@ -4,7 +4,10 @@ import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Messages that have used up their retries. An operation on a group that never had any throws. */
+/**
+ * Manages dead letters: messages that have used up their retries. An operation throws if the group has never had a
+ * dead letter.
+ */
 public interface DeadLetterAdmin {
     /** The maximum number of ids in one {@link Redrive}. */
     int IDS_MAX = 1_000;
@@ -33,13 +36,19 @@ public interface DeadLetterAdmin {
     @Requires(Role.APPLICATION)
     DeadLetter get(String group, String id);
 
-    /** Sends a dead letter to its original topic again, marks it as redriven, and returns it as it was before. */
+    /**
+     * Sends a dead letter to its original topic again and marks it as redriven. Returns the dead letter as it was
+     * before this call.
+     */
     @Audited(
             value = "dlq redrive",
             parameters = {"subject", "id", "*"})
     DeadLetter redrive(String group, String id, MessageAdmin.Edit edit);
 
-    /** The same as {@link #redrive}, under the name that the command line's audit entries have. */
+    /**
+     * The same as {@link #redrive}, but recorded in the audit log as {@code dlq edit}, the action name that the
+     * command line uses.
+     */
     @Audited(
             value = "dlq edit",
             parameters = {"subject", "id", "*"})
@@ -59,8 +68,9 @@ public interface DeadLetterAdmin {
     Page<DeadLetter> read(String group, long offset, boolean onlyLeft, int countMax, int bodyBytesMax);
 
     /**
-     * Redrives one shard's dead letters at these offsets, in this order. It may stop early, after
-     * the first at the soonest. A dead letter without a topic to go to has a problem in its outcome and is left.
+     * Redrives one shard's dead letters at these offsets, in this order. The call may stop early, but always attempts
+     * at least the first offset. A dead letter that has no topic to go to is not redriven, and its outcome reports the
+     * problem.
      *
      * @return an outcome for each offset that was attempted
      */
@@ -98,7 +108,7 @@ public interface DeadLetterAdmin {
      *
      * @param ids the dead letters to redrive, in this order; null for all that were not redriven yet, oldest first
      * @param perSecond the rate limit in each shard
-     * @param jobId the id under which all shards run the job; null to have one chosen
+     * @param jobId the id under which all shards run the job; null to let the server choose the id
      */
     record Redrive(
             @Nullable List<String> ids,

@@ -15,7 +15,7 @@ public interface GroupAdmin {
     @Requires(Role.APPLICATION)
     GroupView get(String name);
 
-    /** Returns the group's open lanes, sorted by topic and name. */
+    /** Returns the group's open canary lanes, sorted by topic and name. */
     @Requires(Role.APPLICATION)
     List<LaneView> lanes(String name);
 
@@ -53,7 +53,7 @@ public interface GroupAdmin {
         LAG
     }
 
-    /** An open lane of a group on a topic. */
+    /** A canary lane that a group has open on a topic. */
     record LaneView(String topic, String lane) {}
 
     /**
@@ -88,9 +88,11 @@ public interface GroupAdmin {
             Backoff retryDelays) {}
 
     /**
-     * The delays before retries: a list, exponential, or neither for RocketMQ's delay levels.
+     * The delays before retries. They are given either as a list or as exponential back-off. If neither is given,
+     * RocketMQ's delay levels apply.
      *
-     * @param delaysMs as RocketMQ counts: the first retry uses the third entry, and the last entry repeats
+     * @param delaysMs the list of delays, indexed as in RocketMQ: the first retry uses the third entry, and the last
+     *     entry repeats
      * @param multiplier 0 unless the delays are exponential
      */
     record Backoff(@Nullable List<Long> delaysMs, long initialMs, long maxMs, long multiplier) {

@@ -34,7 +34,9 @@ public record GroupView(
         Map<String, String> attributes,
         List<TopicProgress> topics) {
 
-    /** Clients connect to all shards, so members are not summed. */
+    /**
+     * Combines the views from two shards. Member counts are not summed, because each client connects to all shards.
+     */
     public GroupView merge(GroupView other) {
         return new GroupView(
                 name,

@@ -27,7 +27,8 @@ public interface MemberAdmin {
     /**
      * Sets how a group's RocketMQ push consumers consume a topic.
      *
-     * @param shared in lease mode, the number of other members that a member shares its partitions with; 0 for all
+     * @param shared in lease mode, the number of other members with which each member shares its partitions; 0 to
+     *     share with all members
      */
     @Audited(
             value = "group mode",

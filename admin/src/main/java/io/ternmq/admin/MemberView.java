@@ -35,7 +35,7 @@ public record MemberView(
                 Merges.concatNullable(addresses, other.addresses));
     }
 
-    /** Returns what identifies the client in all shards, and sorts it. */
+    /** Returns a key that identifies the client across all shards and also serves as its sort key. */
     public String key() {
         return group + ' ' + role + ' ' + clientId;
     }

@@ -7,14 +7,15 @@ import org.jspecify.annotations.Nullable;
 /** Stored messages. An id is the producer's message id or an offset id. */
 public interface MessageAdmin {
     /**
-     * Browses a topic in store-time order. The scan per page is limited, so a filtered page may be empty and still have
-     * a next page. With several shards, a query with an offset needs one shard.
+     * Browses a topic in store-time order. The scan per page is limited, so a filtered page may be empty and still
+     * have a next page. If there are several shards, a query with an offset must be addressed to a single shard.
      */
     @Requires(Role.APPLICATION)
     Page<MessageView> browse(MessageQuery query, Page.Request page);
 
     /**
-     * Returns the messages stored since the cursor was issued. An empty cursor yields only a cursor at the end.
+     * Returns the messages stored since the cursor was issued. With an empty cursor, returns no messages, only a
+     * cursor that points to the current end of the topic.
      *
      * @param query must be oldest first
      */

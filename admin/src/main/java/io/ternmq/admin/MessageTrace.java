@@ -31,8 +31,9 @@ public record MessageTrace(MessageView message, List<GroupTrace> groups, List<Re
      *
      * @param attempts the known number of unacknowledged deliveries
      * @param failures oldest first
-     * @param holder host and port of the consumer that holds the lease; null if there is none or it pulled by offset
-     * @param until when it is redelivered or its lease expires; null if unknown
+     * @param holder host and port of the consumer that holds the lease; null if no consumer holds a lease, or if the
+     *     consumer pulled the message by offset
+     * @param until when the message is redelivered or its lease expires; null if unknown
      */
     public record GroupTrace(
             String group,

@@ -12,7 +12,7 @@ public interface MonitorAdmin {
     /** The maximum number of issues in {@link #attention}. */
     int ISSUES_MAX = 20;
 
-    /** The reason of a node that reaches no shard. */
+    /** The health reason reported by a node that cannot reach any shard. */
     String NO_LEADER = "no leader: this node is starting, is cut off, or the cluster has no quorum."
             + " Try another node; 'tern cluster status' shows which nodes respond";
 
@@ -35,7 +35,10 @@ public interface MonitorAdmin {
     /** Returns one snapshot for each reachable shard. */
     List<MetricsSnapshot> metrics();
 
-    /** Samples what alert rules evaluate, in the first shard. Metrics that are not requested may be left empty. */
+    /**
+     * Samples, in the first shard, the metrics that alert rules evaluate. Metrics that are not requested may be left
+     * empty.
+     */
     Reading reading(Set<AlertMetric> metrics);
 
     enum Status {

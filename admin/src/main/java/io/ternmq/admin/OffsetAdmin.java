@@ -6,21 +6,28 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The positions of groups. With several shards, an operation that names a partition needs one shard. */
+/**
+ * Inspects and changes the offsets of groups. If there are several shards, an operation that names a partition must be
+ * addressed to a single shard.
+ */
 public interface OffsetAdmin {
     /** Returns the effect that {@link #reset} would have. */
     @Requires(Role.APPLICATION)
     Reset preview(String group, Target target);
 
-    /** Resets a group's offsets and notifies its members. Throws while pull consumers, which ignore it, are connected. */
+    /**
+     * Resets a group's offsets and notifies its members. Throws if pull consumers are connected, because they would
+     * ignore the reset.
+     */
     @Audited("group reset")
     @Requires(Role.APPLICATION)
     Reset reset(String group, Target target);
 
     /**
-     * Like {@link #reset}, even while pull consumers are connected.
+     * Like {@link #reset}, but also works while pull consumers are connected.
      *
-     * @param maySkip whether offsets may move forward; if not, such partitions stay unchanged
+     * @param maySkip whether offsets may move forward; if false, a partition whose offset would move forward stays
+     *     unchanged
      */
     @Audited(
             value = "group reset",
@@ -42,7 +49,10 @@ public interface OffsetAdmin {
     @Requires(Role.APPLICATION)
     List<Given> inFlight(String group, int countMax);
 
-    /** Makes a group skip a poison message: a leased one, or the partition's next one. It stays in its topic. */
+    /**
+     * Makes a group skip a poison message. The message must either be leased, or be the next message that the group
+     * would consume in the partition. The message stays in its topic.
+     */
     @Audited(
             value = "group skip",
             parameters = {"subject", "topic", "partition", "offset"})
@@ -118,11 +128,14 @@ public interface OffsetAdmin {
     enum LeaseState {
         /** A consumer is processing it. */
         HELD,
-        /** It failed or its lease was extended; it is redelivered later. */
+        /** Handling the message failed, or its lease was extended. The message is redelivered later. */
         DELAYED,
         /** Available for redelivery. */
         READY,
-        /** About to be closed, with earlier messages of its ordering key or as a dead letter. */
+        /**
+         * The lease is about to be closed, either together with preceding messages that have the same ordering key, or
+         * because the message becomes a dead letter.
+         */
         ENDING
     }
 

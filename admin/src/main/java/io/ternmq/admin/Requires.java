@@ -6,8 +6,9 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * The role that an operation needs, if it is not the default: operator for a change, otherwise reader. An operation
- * that is open to {@link Role#APPLICATION} checks the caller's grants on its topic or group.
+ * The role that an operation needs, if it is not the default role. The default is operator for a change, and reader
+ * otherwise. An operation that is open to {@link Role#APPLICATION} checks the caller's grants on the topic or group
+ * concerned.
  */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)

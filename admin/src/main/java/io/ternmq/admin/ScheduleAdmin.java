@@ -6,14 +6,17 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Messages that are sent by the clock. An operation on a schedule that does not exist throws. */
+/**
+ * Manages schedules, which send a message on a cron expression or at a fixed interval. An operation on a schedule that
+ * does not exist throws.
+ */
 public interface ScheduleAdmin {
     /** Returns all schedules, sorted by name. */
     List<Status> list();
 
     Status get(String name);
 
-    /** Creates or replaces a schedule. If its timing changes, ticks that were already due are skipped. */
+    /** Creates or replaces a schedule. If its timing changes, fire times that were already due are skipped. */
     @Audited(value = "schedule set", parameters = "*")
     Status put(Schedule schedule);
 
@@ -27,7 +30,7 @@ public interface ScheduleAdmin {
     @Audited("schedule resume")
     Status resume(String name);
 
-    /** Sends the schedule's message now, without affecting its ticks. */
+    /** Sends the schedule's message now, without affecting its regular fire times. */
     @Audited("schedule run")
     Status run(String name);
 
@@ -52,7 +55,8 @@ public interface ScheduleAdmin {
      *
      * @param cron null for a fixed interval
      * @param everyMs the interval
-     * @param startMs the interval's first fire time in epoch milliseconds; 0 for now, or for the previous start
+     * @param startMs the first fire time of an interval schedule, in epoch milliseconds; 0 starts a new schedule now,
+     *     and keeps the start time of an existing schedule
      * @param paused null keeps the state of an existing schedule
      * @param properties the message's properties under their wire names, including keys and tags
      */

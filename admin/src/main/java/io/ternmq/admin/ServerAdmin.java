@@ -3,7 +3,7 @@ package io.ternmq.admin;
 import java.util.List;
 import java.util.Set;
 
-/** Administers a whole queue on behalf of one caller. Not thread-safe. */
+/** Administers a whole TernMQ installation, with all its shards, on behalf of one caller. Not thread-safe. */
 public interface ServerAdmin extends AdminAreas {
     Set<Capability> capabilities();
 
@@ -13,6 +13,9 @@ public interface ServerAdmin extends AdminAreas {
     /** Returns the operations of one shard alone, or throws if no shard has this broker name. */
     AdminAreas shard(String broker);
 
-    /** Returns the unreachable shards that the results of this instance have left out so far. */
+    /**
+     * Returns the shards that were unreachable and are therefore missing from results that this object has returned so
+     * far.
+     */
     List<String> missingShards();
 }

@@ -23,8 +23,8 @@ public interface TimerAdmin {
     void cancel(String handle);
 
     /**
-     * Reschedules a message, or throws if it is no longer waiting. The new timer is stored before the old one is
-     * cancelled, so a crash in between duplicates the message but never loses it.
+     * Reschedules a message, or throws if it is no longer waiting. The new timer is stored before the old timer is
+     * cancelled, so a crash between the two steps duplicates the message but never loses it.
      *
      * @param deliverAt null to deliver now
      */
@@ -36,7 +36,8 @@ public interface TimerAdmin {
     /**
      * A message waiting for its delivery time.
      *
-     * @param handle its recall handle; empty for a message with a delay level, which cannot be changed
+     * @param handle its recall handle; empty if the message was sent with a delay level, because such a message cannot
+     *     be cancelled or rescheduled
      * @param topic the target topic
      */
     record TimedMessage(String handle, String topic, Instant deliverAt, MessageView message) {}

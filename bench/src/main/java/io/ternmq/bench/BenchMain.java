@@ -27,7 +27,7 @@ import io.ternmq.bench.responder.NullResponder;
 import java.util.Arrays;
 import java.util.List;
 
-/** Runs a benchmark tool by name: {@code java -cp … io.ternmq.bench.Main load --threads 64}. */
+/** Runs a benchmark tool by name: {@code java -cp … io.ternmq.bench.BenchMain load --threads 64}. */
 public final class BenchMain {
     private static final String TOOLS =
             "compare, cluster, clients, access, kafka, http, http-load, http-responder, load, first-send, failover-load, topics, null-responder, append, embedded, jdbc, jdbc-soak, cost, queues, restart, many-queues, timers, timer-load";

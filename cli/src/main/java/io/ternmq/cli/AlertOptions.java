@@ -13,9 +13,15 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** How {@code tern alert} reaches the server: as every command does, or through its HTTP port. */
+/**
+ * The options that select how {@code tern alert} reaches the server: either with {@code --connect}, like every other
+ * command, or through the server's HTTP port.
+ */
 final class AlertOptions {
-    /** A test notification waits for another service. */
+    /**
+     * The minimum request timeout. It is long because, for a test notification, the server waits for an external
+     * service to respond.
+     */
     private static final Duration TIMEOUT_MIN = Duration.ofSeconds(60);
 
     private static final String DEFAULT_URL = "http://127.0.0.1:8080";
@@ -45,7 +51,10 @@ final class AlertOptions {
                 : server.administer(context, false, timeout, work);
     }
 
-    /** Returns empty unless an option asks for HTTP, or a variable does and {@code --connect} is not given. */
+    /**
+     * Returns a channel over HTTP if {@code --http} or {@code --token} is given. Also returns one if {@code TERN_HTTP}
+     * or {@code TERN_HTTP_TOKEN} is set and {@code --connect} is not given. Otherwise returns empty.
+     */
     private Optional<AdminChannel> httpChannel(Duration timeout) {
         String address = url != null ? url : System.getenv("TERN_HTTP");
         String bearer = token != null ? token : System.getenv().getOrDefault("TERN_HTTP_TOKEN", "");

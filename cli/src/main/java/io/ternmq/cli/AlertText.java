@@ -9,13 +9,15 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Reads and writes the values of alerts as the REST API does. */
+/**
+ * Parses and formats the field values of alerts, rules, channels and silences in the same notation as the REST API.
+ */
 final class AlertText {
     private static final Quantity TIME = Quantity.time(0, Duration.ofDays(3_650).toMillis());
 
     private AlertText() {}
 
-    /** Returns the components of a record that are not null. */
+    /** Returns a record's non-null components, keyed by field name. */
     static Map<String, Object> fields(Record record) {
         Map<String, Object> fields = new LinkedHashMap<>();
         for (RecordComponent component : record.getClass().getRecordComponents()) {

@@ -40,7 +40,9 @@ final class BenchSender implements Runnable {
         try (TernMQ client = clients.get()) {
             long dueNs = context.nanoClock().nanoTime();
             while (!stopped.get()) {
-                permits.acquire(); // every send completes within the request timeout
+                // This cannot block forever: every send completes, and releases its permit, within the request
+                // timeout.
+                permits.acquire();
                 dueNs = awaitTurn(dueNs);
                 send(client, permits);
             }

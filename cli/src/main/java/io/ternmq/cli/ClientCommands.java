@@ -41,7 +41,10 @@ public final class ClientCommands {
         return status;
     }
 
-    /** Picocli skips an unknown word and would report the command after it instead. */
+    /**
+     * Returns an error for the first word that is not a known command, if there is such a word. This check is needed
+     * because picocli skips an unknown word and would report an error about the command that follows it.
+     */
     private static Optional<UnmatchedArgumentException> unknownCommand(CommandLine line, List<String> arguments) {
         CommandLine family = line;
         for (String word : arguments) {

@@ -9,7 +9,8 @@ import picocli.CommandLine;
 
 /**
  * Builds the picocli tree of all commands except the server. Only the requested command is instantiated, because
- * reading all annotations is slow; for an unknown name all are, so that help and errors can list them.
+ * reading the annotations of all commands is slow. If the requested name is unknown, all commands are instantiated, so
+ * that help and error messages can list them.
  */
 final class CommandTree {
 
@@ -20,7 +21,7 @@ final class CommandTree {
     private final CommandContext context;
     private final boolean isDatabase;
 
-    /** @param isDatabase whether the queue is in a database, which hides the commands for servers */
+    /** @param isDatabase whether the queue is in a database; if so, the commands that need a server are hidden */
     CommandTree(CommandContext context, boolean isDatabase) {
         this.context = context;
         this.isDatabase = isDatabase;

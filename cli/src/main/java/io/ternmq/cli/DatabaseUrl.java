@@ -6,7 +6,7 @@ import java.sql.SQLException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Recognises JDBC URLs. They may contain a password, so no message repeats them. */
+/** Recognises JDBC URLs. A URL may contain a password, so error messages never include it. */
 final class DatabaseUrl {
 
     private static final String SCHEME = "jdbc:";

@@ -72,7 +72,10 @@ final class DeadLetterChange {
         return Optional.ofNullable(topic);
     }
 
-    /** Returns the properties to set, including the tag and the keys, under their wire names. */
+    /**
+     * Returns the properties to set, including the tag and the keys, keyed by the names that RocketMQ's wire protocol
+     * uses.
+     */
     Map<String, String> properties() {
         Map<String, String> all = new LinkedHashMap<>(properties);
         if (tag != null) {

@@ -15,7 +15,8 @@ import java.util.function.Predicate;
 /**
  * A group's dead letters in one shard, as they were when the command began. Offsets are unique only within a shard.
  *
- * @param endOffset exclusive; later dead letters may be ones that this command has just redriven
+ * @param endOffset the end offset (exclusive) when the command began. Dead letters from this offset on are ignored,
+ *     because they may be messages that this command redrove and that failed again.
  */
 record DeadLetterShard(String group, DeadLetterAdmin admin, long firstOffset, long endOffset) {
     private static final int PAGE_SIZE = DeadLetterAdmin.OFFSETS_MAX;
@@ -39,7 +40,7 @@ record DeadLetterShard(String group, DeadLetterAdmin admin, long firstOffset, lo
         return found;
     }
 
-    /** A dead letter and where it is. */
+    /** A dead letter and the shard that holds it. */
     record Located(DeadLetterShard shard, DeadLetter letter) {}
 
     /** @throws InvalidRequestException if there is no dead letter at the offset */
@@ -58,9 +59,10 @@ record DeadLetterShard(String group, DeadLetterAdmin admin, long firstOffset, lo
     }
 
     /**
-     * Returns the newest dead letter with an id, since a redriven message may have failed again.
+     * Returns the newest dead letter with the given id. Several can have the same id, because a redriven message may
+     * have failed again.
      *
-     * @throws InvalidRequestException if there is none
+     * @throws InvalidRequestException if no dead letter has the id
      */
     static Located withId(List<DeadLetterShard> shards, String id) {
         return shards.stream()
@@ -74,7 +76,10 @@ record DeadLetterShard(String group, DeadLetterAdmin admin, long firstOffset, lo
         return endOffset - firstOffset;
     }
 
-    /** Reads from an offset on, oldest first, and passes each page to the visitor until it returns false. */
+    /**
+     * Reads the dead letters from an offset on, oldest first, and passes each page to the visitor. Stops when the
+     * visitor returns false.
+     */
     void read(long from, boolean onlyLeft, int bodyBytesMax, Predicate<List<DeadLetter>> visitor) {
         long offset = from;
         while (offset < endOffset) {

@@ -16,7 +16,7 @@ final class EditorSession {
     /**
      * Opens the editor and waits until it exits.
      *
-     * @return the edited text, without a trailing newline that the editor added
+     * @return the edited text; if the editor added a trailing newline, that newline is removed
      * @throws IOException if the editor is missing or fails
      */
     static byte[] edit(byte[] text, Map<String, String> environment) throws IOException {

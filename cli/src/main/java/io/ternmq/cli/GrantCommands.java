@@ -159,7 +159,7 @@ final class GrantCommands {
         return change(server, common, name, requests, (accounts, resource) -> accounts.revoke(name, resource));
     }
 
-    /** @param steps at least one */
+    /** @param steps the grants or revocations to apply in order; must not be empty */
     private <T> int change(
             ServerOptions server,
             CommonOptions common,

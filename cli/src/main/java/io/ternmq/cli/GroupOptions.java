@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The consumer group settings as options; omitted ones keep their values. */
+/** The command-line options for a consumer group's settings. A setting whose option is omitted keeps its value. */
 final class GroupOptions {
 
     private static final int RETRIES_MAX = 1_000_000;
@@ -34,7 +34,10 @@ final class GroupOptions {
     private static final String CLIENT_MESSAGES = "limit.client-messages-per-second";
     private static final String CLIENT_BYTES = "limit.client-bytes-per-second";
 
-    /** RocketMQ's consumers never use the first entries of a list of delays. */
+    /**
+     * The number of entries at the start of a group's list of retry delays that RocketMQ's consumers never use. These
+     * entries are not displayed.
+     */
     private static final int UNUSED_DELAYS = 2;
 
     @Option(
@@ -147,7 +150,10 @@ final class GroupOptions {
                 .toMillis();
     }
 
-    /** Returns a group's settings keyed by their JSON names, which are also the option names; none in a database. */
+    /**
+     * Returns a group's settings keyed by their JSON names, which are also the option names. The map is empty for a
+     * queue in a database, whose groups have no settings.
+     */
     static Map<String, Object> fields(ServerAdmin admin, String group) {
         return Lookups.hasSettings(admin) ? fields(admin.groups().settings(group)) : Map.of();
     }

@@ -71,7 +71,9 @@ final class GroupResetCommand implements Callable<Integer> {
         Instant time = edge == null ? Instant.ofEpochMilli(TimeArgument.past("--to", to, nowMs)) : null;
         return server.administer(context, admin -> {
             var target = new OffsetAdmin.Target(Lookups.topic(admin, topic).name(), null, edge, time, null);
-            if (time != null) { // before the reset, so that a user who meant another time can abort or correct it
+            // Printed before the reset, so that a user who meant a different time can abort the command or repeat it
+            // with the right time.
+            if (time != null) {
                 context.console()
                         .err()
                         .println("group " + group + " resumes in topic " + topic + " with messages stored since "

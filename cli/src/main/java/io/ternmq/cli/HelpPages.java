@@ -36,7 +36,10 @@ final class HelpPages {
         command.getSubcommands().values().forEach(HelpPages::applyLayout);
     }
 
-    /** Moves the first sentence to the header, which is all that command lists show. */
+    /**
+     * Moves the first sentence of the description to the header, because a list of commands shows only each command's
+     * header.
+     */
     private static void moveFirstSentence(UsageMessageSpec page) {
         String[] description = page.description();
         if (description.length == 0 || page.header().length > 0) {

@@ -17,7 +17,10 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Looks things up through the admin interface, and words what is missing as the commands do. */
+/**
+ * Looks up topics, groups and delayed messages through the admin interface. If one does not exist, the error is worded
+ * for users of the command line.
+ */
 final class Lookups {
     private Lookups() {}
 
@@ -77,7 +80,10 @@ final class Lookups {
                                 List.of())));
     }
 
-    /** Makes a call whose result is only an extra, which users with grants but no role may not see. */
+    /**
+     * Makes a call for optional information, and returns {@code otherwise} if the call is forbidden. That happens to
+     * users who have only grants, and no role that lets them see the information.
+     */
     static <T> T ifPermitted(Supplier<T> call, T otherwise) {
         try {
             return call.get();

@@ -57,8 +57,9 @@ interface MessageBodies extends AutoCloseable {
         private static final byte[] UTF_8_MARK = {(byte) 0xEF, (byte) 0xBB, (byte) 0xBF};
 
         /**
-         * Matches two or more ASCII characters in UTF-16, including the half of the line feed that precedes its LF
-         * byte.
+         * Detects a line of UTF-16 that has no byte order mark: two or more ASCII characters, each paired with a NUL
+         * byte. In big-endian order, the last NUL is the first byte of the two-byte line feed, and stays in the line
+         * because lines are split at the LF byte.
          */
         private static final Pattern UNMARKED_UTF_16 = Pattern.compile("\\x00?(?:[\\t\\r -~]\\x00){2,}+");
 
@@ -101,7 +102,10 @@ interface MessageBodies extends AutoCloseable {
             line.write(next);
         }
 
-        /** Splitting UTF-16 at single bytes would send garbage, and converting it would alter the bodies. */
+        /**
+         * Removes a UTF-8 byte order mark from the first line, and rejects UTF-16 input. Splitting UTF-16 into lines
+         * at single LF bytes would send garbage, and converting it to UTF-8 would alter the bodies.
+         */
         private byte[] withoutMark(byte[] line) {
             if (lineCount > 1) {
                 return line;

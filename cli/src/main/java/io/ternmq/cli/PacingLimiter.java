@@ -28,7 +28,10 @@ final class PacingLimiter {
         nextNs = Math.max(nextNs, nowNs) + intervalNs;
     }
 
-    /** Delays the next operation for further ones that were done together with the last. */
+    /**
+     * Accounts for {@code count} additional operations that were done in one batch with the last operation, by
+     * delaying the next operation one interval for each.
+     */
     void charge(int count) {
         nextNs += count * intervalNs;
     }

@@ -68,7 +68,7 @@ final class PipelinedSender {
         context.console().err().flush();
     }
 
-    /** @throws TernMQException if an earlier message was rejected */
+    /** @throws TernMQException if a message passed to a previous call was rejected */
     void send(CliMessage message) {
         QueueAccess.PreparedSend prepared = sender.apply(message);
         inFlight.add(new InFlight(prepared, prepared.send()));
@@ -115,7 +115,7 @@ final class PipelinedSender {
         report(stored.get());
     }
 
-    /** Retries the later sends, which failed during the outage that just ended. */
+    /** Called when an outage has ended. Retries the remaining in-flight sends that failed during the outage. */
     private void retryFailed() {
         for (int i = inFlight.size(); i > 0; i--) {
             InFlight next = inFlight.remove();

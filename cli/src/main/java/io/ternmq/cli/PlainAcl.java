@@ -28,8 +28,8 @@ import org.yaml.snakeyaml.reader.UnicodeReader;
 
 /**
  * Converts the accounts in RocketMQ 4's {@code plain_acl.yml} to users. Values are read verbatim: a secret key such as
- * 0123 is not a number. An unsupported entry fails the import, or only produces a warning if omitting it makes the
- * server stricter.
+ * 0123 is not a number. If an entry is unsupported and omitting it only makes the server stricter, it is skipped with
+ * a warning. Any other unsupported entry fails the import.
  */
 final class PlainAcl {
     private static final String DENY = "DENY";
@@ -144,7 +144,10 @@ final class PlainAcl {
         return new User(name, admin, fields);
     }
 
-    /** Permissions are only additive here, so an exception from a broader default cannot be expressed. */
+    /**
+     * Converts an account's topic or group permissions to grants. TernMQ's grants only add permissions, so an entry
+     * that allows less than the account's default cannot be expressed and fails the import.
+     */
     private void grants(MappingNode account, String kind, String defaultName, String listName, List<String> grants) {
         Node defaultNode = value(account, defaultName);
         Set<String> defaultRights =

@@ -46,7 +46,10 @@ final class PubCommand implements Callable<Integer> {
     private static final int DELAY_LEVEL_MAX = 18;
     private static final Duration DELAY_MIN = Duration.ofMillis(1);
     private static final Duration DELAY_MAX = Duration.ofDays(3_650);
-    /** Long enough for a server restart, move or repair; the upstream process blocks meanwhile. */
+    /**
+     * How long lines from standard input are retried by default: long enough for a server to be restarted, moved or
+     * repaired. During the retries, the process that writes to the pipe is blocked.
+     */
     private static final Duration STDIN_RETRY_DURATION = Duration.ofHours(1);
 
     private final CommandContext context;

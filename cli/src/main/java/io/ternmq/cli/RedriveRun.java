@@ -77,7 +77,8 @@ final class RedriveRun {
     /**
      * Prints the result and returns the exit status.
      *
-     * @param namesTopics whether the text, unlike that for a database, includes the counts by topic
+     * @param namesTopics whether the text output includes the number of redriven messages per topic; false for a queue
+     *     in a database
      */
     int report(long left, boolean json, boolean namesTopics) {
         progress.clear();

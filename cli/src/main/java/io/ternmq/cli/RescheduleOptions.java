@@ -12,8 +12,9 @@ import picocli.CommandLine.Option;
 final class RescheduleOptions {
 
     /**
-     * The server stores a copy first. This delay leaves time to recall the copy if the original was delivered
-     * meanwhile.
+     * The shortest delay for a rescheduled message. To reschedule, the server first stores a copy with the new time
+     * and then cancels the original. If the original is delivered between these steps, this delay leaves time to
+     * cancel the copy.
      */
     private static final Duration SOONEST = Duration.ofSeconds(2);
 
@@ -39,7 +40,7 @@ final class RescheduleOptions {
         return nowMs + (delay == null ? SOONEST : Amounts.duration("--delay", delay, SOONEST, LATEST)).toMillis();
     }
 
-    /** Formats the confirmation. */
+    /** Formats the output that confirms a message's new delivery time. */
     static String text(String topic, String id, long dueMs, long nowMs, boolean json) {
         if (!json) {
             return id + " is due " + TimeArgument.describe(dueMs, nowMs);

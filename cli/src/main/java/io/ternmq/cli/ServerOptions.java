@@ -101,7 +101,9 @@ public final class ServerOptions {
     }
 
     /**
-     * @param words the part of the command line that a database does not support
+     * Rejects a command or option that needs a server if the queue is in a database.
+     *
+     * @param words the command or option, as quoted in the error message
      * @throws UsageException if the queue is in a database
      */
     void requireServerFor(String words) {
@@ -114,7 +116,7 @@ public final class ServerOptions {
         return config.isEmpty() ? Optional.empty() : Optional.of(Path.of(config));
     }
 
-    /** @throws UsageException when there is no such file */
+    /** @throws UsageException if the file given with {@code --trust} cannot be read */
     Optional<Tls> tls() {
         if (trust == null || trust.isEmpty()) {
             return Optional.empty();
@@ -130,7 +132,8 @@ public final class ServerOptions {
     }
 
     /**
-     * @throws UsageException if the credentials file is invalid, or only one of the two environment variables is set
+     * @throws UsageException if the credentials file is invalid, or only one of {@code TERN_USER} and
+     *     {@code TERN_SECRET} is set
      */
     Optional<Credentials> credentials() {
         if (credentials != null && !credentials.isEmpty()) {
@@ -151,7 +154,7 @@ public final class ServerOptions {
         return user.isEmpty() ? Optional.empty() : Optional.of(new Credentials(user, secret));
     }
 
-    /** @throws UsageException if it is not a server address */
+    /** @throws UsageException if {@code --connect} is not a server address */
     private String address() {
         if (isDatabase()) {
             throw new UsageException(
@@ -196,8 +199,9 @@ public final class ServerOptions {
     }
 
     /**
-     * Asks the server for the broker address of the node that leads the metadata shard. A cluster without a leader does
-     * not respond; then this says so and assumes the port that goes with the address.
+     * Asks the server for the broker address of the node that leads the metadata shard. A cluster without a leader
+     * does not respond. In that case, this method prints a warning and returns the address given with
+     * {@code --connect}, with the default name server port replaced by the default broker port.
      */
     public HostPort brokerAddress(CommandContext context) {
         try (CliConnection connection = open(context)) {
@@ -232,7 +236,7 @@ public final class ServerOptions {
                 "--connect: '" + connect() + "' (expected: host:port, such as 127.0.0.1:9876, or tern://host:port)");
     }
 
-    /** @throws UsageException when it is out of range */
+    /** @throws UsageException if {@code --timeout} is out of range */
     Duration timeout() {
         return Amounts.duration("--timeout", timeout, TIMEOUT_MIN, TIMEOUT_MAX);
     }

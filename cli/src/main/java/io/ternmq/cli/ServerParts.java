@@ -6,7 +6,10 @@ import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** The parts of the command line that need the server's own code, which this module does not depend on. */
+/**
+ * The parts of the command line that need the server's code. They are behind this interface because this module does
+ * not depend on the server.
+ */
 public interface ServerParts {
     /** Returns the flags of {@code tern server}, for help and completion only: the server parses them itself. */
     CommandSpec server();

@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 final class TimeArgument {
 
     private static final long TEN_YEARS_MS = Duration.ofDays(3_653).toMillis();
-    /** No message is older, so an earlier time indicates a wrong unit or a typo. */
+    /** No message can be older than this time, so a time before it indicates a wrong unit or a typo. */
     private static final long EARLIEST_MS =
             Instant.parse("2000-01-01T00:00:00Z").toEpochMilli();
 
@@ -176,7 +176,10 @@ final class TimeArgument {
         return aheadMs < 0 ? length + " ago" : "in " + length;
     }
 
-    /** Formats a duration in its largest unit, plus the next one for hours and minutes. */
+    /**
+     * Formats a duration in its largest unit. Hours are followed by the remaining minutes, and minutes by the
+     * remaining seconds.
+     */
     static String length(Duration duration) {
         if (duration.toDays() >= 2) {
             return duration.toDays() + " days";

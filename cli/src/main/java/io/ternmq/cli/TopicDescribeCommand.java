@@ -81,7 +81,8 @@ final class TopicDescribeCommand implements Callable<Integer> {
         fields.put("permission", TopicOptions.permission(view));
         fields.put("waiting", waiting);
         fields.putAll(TopicOptions.fields(admin, view));
-        fields.remove("queues"); // the list takes the place of the number, at the end
+        // Removes the queue count, so that the list of queues, which has the same key, comes last in the JSON object.
+        fields.remove("queues");
         fields.put("queues", queues.objects());
         context.console().out().println(JsonText.line(fields));
     }

@@ -15,7 +15,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The topic settings as options; omitted ones keep their values. A database has only the number of queues. */
+/**
+ * The command-line options for a topic's settings. A setting whose option is omitted keeps its value. For a queue in a
+ * database, only the number of queues can be set.
+ */
 final class TopicOptions {
 
     private static final int QUEUES_MAX = 65_535;
@@ -77,7 +80,7 @@ final class TopicOptions {
                         .orElse(null));
     }
 
-    /** Returns the change with the default number of queues, unless it has a number. */
+    /** Returns the change, with the default number of queues filled in if the change does not specify a number. */
     static TopicAdmin.Change forNewTopic(TopicAdmin.Change change, ServerOptions server) {
         int queues = Objects.requireNonNullElse(change.partitions(), server.isDatabase() ? DATABASE_QUEUES : QUEUES);
         return new TopicAdmin.Change(

@@ -288,7 +288,8 @@ final class UserCommands {
     }
 
     /**
-     * A user's attributes. Secrets come from files, because command lines are visible to every user of the machine.
+     * The options that set a user's attributes. Secrets are read from files, because every user of the machine can see
+     * a process's command line.
      */
     static final class UserOptions {
         @Option(names = "--role", paramLabel = "ROLE", description = "application, reader, operator or admin")
@@ -336,7 +337,8 @@ final class UserCommands {
                         .findFirst()
                         .filter(line -> !line.isEmpty())
                         .orElseThrow(() -> new UsageException(option + ": " + file + " is empty (expected: a line)"));
-                if (!first.equals(first.strip())) { // such as the one that "echo secret > file" leaves on Windows
+                // For example, "echo secret > file" on Windows writes a trailing space.
+                if (!first.equals(first.strip())) {
                     throw new UsageException(
                             option + ": the line in " + file + " begins or ends with a space (expected: none)");
                 }

@@ -108,7 +108,7 @@ public final class Shop {
     private void ship(ReceivedMessage order) throws SQLException {
         try (Connection connection = connections.open()) {
             connection.setAutoCommit(false);
-            if (mq.once(order, connection)) { // false: it was shipped before
+            if (mq.once(order, connection)) { // once() returns false if the order has already been shipped
                 insert("INSERT INTO shipment VALUES (?)", order.text(), connection);
                 mq.joining(connection).send(Message.to("shipped").body(order.text()));
             }

@@ -82,10 +82,10 @@ public final class AdvertisedHostResolver {
     }
 
     /**
-     * A name that does not resolve to this machine yet.
+     * A host name that does not resolve to this machine yet.
      *
-     * @param what the setting and its value
-     * @param resolves whether it resolves to another address, such as that of a previous container
+     * @param what the setting and its value, for messages
+     * @param resolves whether the name resolves to some other address, such as that of a previous container
      */
     private record Missing(String what, boolean resolves) {}
 
@@ -93,14 +93,15 @@ public final class AdvertisedHostResolver {
     private @Nullable Missing missing(ServerConfig serverConfig) {
         String advertise = serverConfig.get(ServerSetting.ADVERTISE);
         String what = ServerSetting.ADVERTISE.key() + ": '" + advertise + "'";
-        if (!ServerSetting.isInCluster(serverConfig)) { // the advertised name may point to a gateway
+        // For a standalone server, any address is accepted, because the advertised name may point to a gateway.
+        if (!ServerSetting.isInCluster(serverConfig)) {
             return advertise.isEmpty() || find(advertise) != null ? null : new Missing(what, false);
         }
         List<String> candidates = advertise.isEmpty() ? NodeConfig.hostsAtOwnPort(serverConfig) : List.of(advertise);
         List<InetAddress> addresses =
                 candidates.stream().map(this::find).filter(Objects::nonNull).toList();
         if (candidates.isEmpty() || addresses.stream().anyMatch(AdvertisedHostResolver::isLocal)) {
-            return null; // other nodes' names may resolve later, or never
+            return null; // One local address is enough. The names of the other nodes may resolve later, or never.
         }
         return new Missing(
                 advertise.isEmpty() ? ServerSetting.CLUSTER_NODES.key() + ": " + candidates : what,

@@ -49,7 +49,10 @@ final class ClusterKeys implements SecretKeys, AutoCloseable {
         @Nullable
         List<NodeAddress> others();
 
-        /** Returns the node's {@link #respond response}, or null if it runs an earlier version. */
+        /**
+         * Sends a key request to another node. Returns that node's {@link #respond response}, or null if that node
+         * runs an older version of TernMQ without these requests.
+         */
         @Nullable
         String request(NodeAddress node, String request) throws IOException;
 
@@ -113,7 +116,10 @@ final class ClusterKeys implements SecretKeys, AutoCloseable {
                 + " where that is set. No restart is needed";
     }
 
-    /** Returns the problem with that node's key, or null if the node now has this key. */
+    /**
+     * Compares the given key with another node's key. If that node has no key and nodes use mutual TLS, sends it the
+     * given key. Returns null if that node now has the given key, or else a description of the problem.
+     */
     private @Nullable String share(byte[] key, NodeAddress node) throws IOException {
         String remoteFingerprint = nodes.request(node, COMPARE);
         if (NO_KEY.equals(remoteFingerprint) && isEncrypted) {
@@ -163,13 +169,17 @@ final class ClusterKeys implements SecretKeys, AutoCloseable {
             try {
                 Optional.ofNullable(share(key, node)).ifPresent(problems::add);
             } catch (IOException e) {
-                LOG.debug("Key check of {} failed, retrying later", node, e); // health reports unreachable nodes anyway
+                // Not reported as a key problem, because the health check already reports unreachable nodes.
+                LOG.debug("Key check of {} failed, retrying later", node, e);
             }
         }
         return problems.isEmpty() ? null : advice(problems);
     }
 
-    /** Does not interrupt: that would abort a write of the key file. */
+    /**
+     * Stops the periodic check without interrupting its thread, because an interrupt would abort a write of the key
+     * file.
+     */
     @Override
     public void close() {
         thread.shutdown();

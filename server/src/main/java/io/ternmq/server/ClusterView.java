@@ -10,14 +10,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A server's view of its cluster.
+ * What the server of one shard knows about its cluster.
  *
  * @param replicas the replicas of this shard's log
  * @param otherShards the other shards, as advertised to clients
- * @param copies the local replicas of the other shards
- * @param first the metadata shard; null if this is the metadata shard
+ * @param copies this node's replicas of the other shards
+ * @param first the metadata shard; null if this shard is the metadata shard
  * @param operations cluster administration
- * @param freePorts releases the ports from the proxy; called just before the server binds them
+ * @param freePorts makes the proxy, which holds the shard's ports while another node leads, release them; called just
+ *     before the shard's server binds them
  */
 record ClusterView(
         Supplier<Replicas> replicas,

@@ -67,15 +67,17 @@ public final class ClusteredServer implements AutoCloseable {
 
     private Catalog catalog(int number) {
         ClusterNode node = number < shards.size() ? shards.get(number).node() : null;
-        if (node == null && number == 0) { // an empty catalog would mean that no login is required
+        // Rejects the request instead of returning an empty catalog. An empty catalog has no users, which would mean
+        // that no login is required.
+        if (node == null && number == 0) {
             throw new RejectedException(ErrorCode.STOPPED, "this node is starting; try again shortly");
         }
         return node == null ? NO_TOPICS : node.catalog();
     }
 
     /**
-     * Bootstraps, joins or rejoins a cluster. Returns once this node is a member and serves its ports. Waits at most
-     * five seconds for a leader; after that, the ports are served as soon as one is elected.
+     * Bootstraps, joins or rejoins a cluster. Returns once this node is a member and serves its ports. If no leader is
+     * elected within five seconds, returns anyway; the ports are then served as soon as a leader is elected.
      *
      * @throws IOException if a directory or port cannot be used
      * @throws SettingException if settings conflict
@@ -102,7 +104,9 @@ public final class ClusteredServer implements AutoCloseable {
         SettingsByShard.check(serverConfig, configuredShards);
         if (ClusterNode.isNew(config.cluster()) && Files.exists(config.cluster().shardDirectory())) {
             SettingsByShard.checkDirectory(
-                    config.settings(), configuredShards); // before a restored directory persists the wrong shard count
+                    // Checked before the node starts, because a new node with a restored data directory would
+                    // otherwise persist a wrong shard count.
+                    config.settings(), configuredShards);
         }
         Optional<ServiceRegistration> registry = ServiceRegistration.of(config.settings());
         ServerWarmUp.run(config.settings());
@@ -168,7 +172,8 @@ public final class ClusteredServer implements AutoCloseable {
     /**
      * Inspects the data directory of a stopped node for forced recovery after a permanent loss of quorum.
      *
-     * @param detach whether to detach the log from the old cluster, so that it can bootstrap a new one
+     * @param detach whether to detach the log from the old cluster, so that the node can bootstrap a new cluster with
+     *     this log
      * @throws IOException if the directory is not a cluster node's, is in use, or an I/O error occurs
      */
     public static NodeRescue rescue(ServerConfig serverConfig, Path data, boolean detach) throws IOException {
@@ -228,7 +233,8 @@ public final class ClusteredServer implements AutoCloseable {
         for (int i = shards.size() - 1; i >= 0; i--) {
             shards.get(i).handOver();
         }
-        try (NodeHttp nodeHttp = http) { // closed last, because its threads carry the relayed connections
+        // The HTTP server is closed last, because the connections that are relayed to the leader run on its threads.
+        try (NodeHttp nodeHttp = http) {
             if (nodeHttp != null) {
                 nodeHttp.drain();
             }

@@ -84,7 +84,8 @@ final class EngineSettings {
                 serverConfig.get(ServerSetting.RETENTION_TIME), retentionBytes == 0 ? Long.MAX_VALUE : retentionBytes);
         var checkpoint = new LogSettings.CheckpointInterval(
                 serverConfig.get(ServerSetting.CHECKPOINT_SIZE), serverConfig.get(ServerSetting.CHECKPOINT_INTERVAL));
-        // zero-filling ahead speeds up fsync, which only pays off when producers wait for it
+        // Zero-filling a segment ahead of the write position speeds up fsync. That is worth the extra writes only with
+        // synchronous flush, where producers wait for fsync.
         int zeroFillAheadBytes =
                 flush == ShardSettings.Flush.SYNC ? Math.min(log.zeroFillAheadBytes(), segmentBytes) : 0;
         return log.withSizes(segmentBytes, zeroFillAheadBytes, log.entryBytes())

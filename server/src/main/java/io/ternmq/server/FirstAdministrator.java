@@ -30,7 +30,8 @@ final class FirstAdministrator {
     /**
      * Creates the administrator if no user exists, and writes the credentials to a file.
      *
-     * @param file the credentials file; an existing one is replaced, since it is useless without the user
+     * @param file the credentials file. An existing file is replaced, because the user that it belongs to does not
+     *     exist.
      * @throws SettingException if the file cannot be written; no user is created then
      */
     static void createIfAbsent(AccessMode mode, AdminExecutor adminExecutor, Path file) {
@@ -39,7 +40,8 @@ final class FirstAdministrator {
         }
         String first = adminExecutor.callAs(Principal.OWNER, adminService -> attempt(adminService, file, ""));
         if (!first.isEmpty()) {
-            String[] rejection = {first}; // runs of a periodic task never overlap
+            // The array needs no synchronization, because runs of a periodic task never overlap.
+            String[] rejection = {first};
             adminExecutor.schedulePeriodic(RETRY_MS, adminService -> {
                 if (!rejection[0].isEmpty()) {
                     rejection[0] = attempt(adminService, file, rejection[0]);
@@ -49,9 +51,10 @@ final class FirstAdministrator {
     }
 
     /**
-     * In a cluster, creating the user is rejected until all nodes have the key that encrypts its secret.
+     * Tries once to create the administrator. In a cluster, this is rejected until all nodes have the key that
+     * encrypts user secrets.
      *
-     * @param before the previous attempt's result, which is not logged again
+     * @param before the previous attempt's rejection reason; the same reason is not logged again
      * @return the rejection reason; empty if a user now exists
      */
     private static String attempt(AdminService adminService, Path file, String before) {

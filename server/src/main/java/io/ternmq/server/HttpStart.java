@@ -6,7 +6,10 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Starts a standalone server's HTTP in parallel, because it loads as many classes as all other listeners together. */
+/**
+ * Starts a standalone server's HTTP listener on a separate thread, in parallel with the other listeners. It loads as
+ * many classes as all the other listeners together.
+ */
 final class HttpStart {
     private @Nullable CompletableFuture<HttpServer> starting;
 
@@ -24,7 +27,10 @@ final class HttpStart {
         }
     }
 
-    /** Cleans up after another failure, which is the one to report. */
+    /**
+     * Closes the HTTP server after another part of the startup has failed. If the HTTP start failed too, that failure
+     * is ignored, so that the caller reports the original failure.
+     */
     void abort() {
         HttpServer started = starting == null
                 ? null

@@ -66,7 +66,9 @@ final class LeaderClusterAdmin implements Cluster {
                 .thenAccept(done -> {});
     }
 
-    /** Removes the node from all shards. Only the metadata shard can do this, because it knows the others. */
+    /**
+     * Removes the node from all shards. Only the metadata shard can do this, because it knows all the other shards.
+     */
     @Override
     public CompletableFuture<Void> remove(String address) {
         NodeAddress target = parse(address);

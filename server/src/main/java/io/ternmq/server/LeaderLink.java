@@ -10,7 +10,10 @@ import io.ternmq.node.rpc.RemoteLeader;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps a shard's handle linked to the node that leads it. Thread-safe. */
+/**
+ * Keeps a shard's {@code ShardHandle}, through which this node sends requests to the shard, connected to the node that
+ * currently leads the shard. Thread-safe.
+ */
 final class LeaderLink implements AutoCloseable {
     private final ShardHandle handle;
     private final CallerLoop loop;

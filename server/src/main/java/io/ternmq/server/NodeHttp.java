@@ -13,14 +13,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The HTTP ports of a cluster node, open from its start to its end. The node serves them itself, whoever leads. It
- * relays connections to the metadata shard's leader only while that runs a version without the inter-node RPC, or
- * while its own copy of the users is out of date. Thread-safe.
+ * The HTTP ports of a cluster node. They are open for the whole lifetime of the node. The node normally serves HTTP
+ * requests locally, regardless of which node is the leader. It relays connections to the metadata shard's leader in
+ * only two cases: while that leader runs a version without the inter-node RPC, or while this node's copy of the user
+ * accounts is out of date. Thread-safe.
  */
 final class NodeHttp implements HttpGate, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeHttp.class);
     private static final long CHECK_MS = 500;
-    /** Longer than an election takes. */
+    /**
+     * How long a leader may be missing before this node changes how it handles HTTP requests. Longer than an election
+     * takes.
+     */
     private static final long LEADERLESS_NS_MAX = TimeUnit.SECONDS.toNanos(3);
 
     private static final long LAGGING_NS_MAX = TimeUnit.SECONDS.toNanos(3);

@@ -13,11 +13,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The result of a forced recovery, or of its dry run, on a stopped node's data directory.
  *
- * @param positionBytes the log end position, highest on the most up-to-date node; negative if the node has no replica
- *     of the shard
- * @param completed the number of pending Raft log entries that were applied to the log
+ * @param positionBytes the end position of the commit log, which is highest on the most up-to-date node; negative if
+ *     the node has no replica of the shard
+ * @param completed the number of pending Raft log entries that the recovery applied to the commit log
  * @param backupDirectory where the old cluster's files were moved; null if the node still belongs to that cluster
- * @param replicas the node's previous {@code cluster.replicas}
+ * @param replicas the value of {@code cluster.replicas} in the old cluster
  */
 public record NodeRescue(
         long positionBytes, int completed, @Nullable Path backupDirectory, int replicas) {

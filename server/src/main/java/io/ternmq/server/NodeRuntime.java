@@ -28,7 +28,7 @@ import org.agrona.concurrent.NanoClock;
 
 /** The threads, memory and services that the shards of a node share. */
 final class NodeRuntime implements AutoCloseable {
-    /** Each loop has an arena of direct memory. */
+    /** The maximum number of event loops. It is limited because each loop has its own arena of direct memory. */
     private static final int LOOPS_MAX = 16;
 
     private final EpochClock clock;
@@ -58,7 +58,10 @@ final class NodeRuntime implements AutoCloseable {
         this.rpc = new RpcServer(services.node(), rpcLoops);
     }
 
-    /** Leaves half of a larger machine to the shard threads, the readers and the garbage collector. */
+    /**
+     * Returns the number of event loops. On a machine with more than two cores, about half of the cores are left for
+     * the shard threads, the reader threads and the garbage collector.
+     */
     static int loopCount(int cores) {
         return cores <= 2 ? cores : Math.min(LOOPS_MAX, Math.max(2, cores / 2));
     }
@@ -90,7 +93,7 @@ final class NodeRuntime implements AutoCloseable {
         return rpc;
     }
 
-    /** Returns the loop that keeps up the link to a shard's leader. */
+    /** Returns the event loop that maintains this node's connection to the leader of the given shard. */
     CallerLoop linkLoop(int shard) {
         return rpcLoops.get(shard % rpcLoops.size());
     }

@@ -21,7 +21,10 @@ import io.ternmq.node.pubsub.PubSub;
 import io.ternmq.tls.ServerTls;
 import java.nio.file.Path;
 
-/** The services above the shards. Built once per node, before it leads any shard. */
+/**
+ * The node-wide services that work across shards: messaging, administration and alerts. Built once per node, before
+ * the node leads any shard.
+ */
 final class NodeServices implements AutoCloseable {
     private final Node node;
     private final Messaging messaging;
@@ -72,7 +75,9 @@ final class NodeServices implements AutoCloseable {
 
     /** @param brokerPort the advertised port of the metadata shard */
     HttpServer startHttp(ServerConfig config, ServerTls tls, int brokerPort, HttpGate gate) {
-        boolean mayFallBack = gate == HttpGate.OPEN; // cluster nodes tell each other their configured ports
+        // Only a standalone server may fall back to a free port. Cluster nodes tell each other their configured ports,
+        // so they must listen on exactly those.
+        boolean mayFallBack = gate == HttpGate.OPEN;
         HttpSettings settings =
                 EngineSettings.http(config, tls, brokerPort, node.clock().time(), mayFallBack);
         return HttpServer.start(settings, node, messaging, admin, gate);

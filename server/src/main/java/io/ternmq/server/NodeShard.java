@@ -220,7 +220,9 @@ final class NodeShard implements ShardHost, MetadataShardView, AutoCloseable {
     }
 
     private PeerShard asPeerOf(NodeShard shard) {
-        String own = config.cluster().own().toString(); // this address proxies to the leader
+        // This node's own address works even if another node leads the shard, because connections to it are proxied to
+        // the leader.
+        String own = config.cluster().own().toString();
         ServingNode other = ports.leader();
         boolean isServedHere = serving != null;
         String address = isServedHere || other == null
@@ -284,8 +286,8 @@ final class NodeShard implements ShardHost, MetadataShardView, AutoCloseable {
     }
 
     /**
-     * Buffers corruption reports, because the log is opened, and may be found corrupt, before this node joins the Raft
-     * group.
+     * Passes shard events on to this shard's Raft node. Corruption reports are buffered until the Raft node has
+     * started, because the log is opened, and may be found corrupt, before this node joins the Raft group.
      */
     private final class PeerRecovery implements ShardEvents.ClusterListener {
         private final Map<Long, Long> pendingCorruptions = new HashMap<>();
@@ -354,7 +356,9 @@ final class NodeShard implements ShardHost, MetadataShardView, AutoCloseable {
                 served.closeClientConnections();
             }
             served.close();
-            serving = null; // until it is closed, the shard may still learn of a new leader
+            // Cleared only after close(). Until then the shard may still learn of a new leader, and onLeaderChange
+            // needs this field to close the client connections.
+            serving = null;
             LOG.info("This node does not lead {}any more", name());
         }
         ports.resume();
@@ -406,7 +410,10 @@ final class NodeShard implements ShardHost, MetadataShardView, AutoCloseable {
         return runtime.rpc().accept(number(), stream);
     }
 
-    /** Stops replicating, after transferring leadership. Requests are still forwarded to the leader. */
+    /**
+     * Prepares to stop replicating: transfers this shard's leadership to another node, if this node is the leader.
+     * Requests are still forwarded to the leader afterwards.
+     */
     void handOver() {
         closing = true;
         if (number() == 0) {
@@ -414,7 +421,8 @@ final class NodeShard implements ShardHost, MetadataShardView, AutoCloseable {
         }
         ClusterNode current = node;
         if (current != null && current.transferLeadership()) {
-            ports.awaitLeader(SUCCESSOR_NS_MAX); // so that clients are proxied to the new leader before this node stops
+            // Waits for the new leader, so that clients are proxied to it before this node stops.
+            ports.awaitLeader(SUCCESSOR_NS_MAX);
         }
     }
 
@@ -443,7 +451,9 @@ final class NodeShard implements ShardHost, MetadataShardView, AutoCloseable {
                         : List.of(0));
         PortList mqtt = serverConfig.get(ServerSetting.MQTT_PORTS);
         if (serverConfig.get(ServerSetting.MQTT_ENABLED)
-                && !mqtt.allowsFallback()) { // with fallback to a free port, it could differ from node to node
+                // MQTT ports that may fall back to a free port are left out, because the actual port could differ from
+                // node to node.
+                && !mqtt.allowsFallback()) {
             ports.addAll(mqtt.ports());
         }
         return List.copyOf(ports);

@@ -18,11 +18,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A shard's ports on this node while it is not the leader: clients are proxied to the leader. During a leader change
- * or election, clients are kept waiting instead of being rejected, because the official clients give up on a message
- * after two or three refused connections, which takes only milliseconds. A node that has no leader for longer has just
- * started or is partitioned: it refuses connections, so that clients fail over at once. HTTP ports belong to
- * {@link NodeHttp}. Thread-safe.
+ * Holds a shard's ports while this node is not the shard's leader, and proxies clients to the leader.
+ *
+ * <p>During a leader change or election, clients are kept waiting instead of being rejected. The reason is that
+ * RocketMQ's official clients give up on a message after two or three refused connections, which takes only
+ * milliseconds.
+ *
+ * <p>If this node knows no leader for longer than an election takes, it has just started or is partitioned from the
+ * cluster. It then refuses connections, so that clients fail over to another node at once.
+ *
+ * <p>HTTP ports belong to {@link NodeHttp}. Thread-safe.
  */
 final class RelayedPorts implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RelayedPorts.class);
@@ -41,7 +46,7 @@ final class RelayedPorts implements AutoCloseable {
     private volatile CountDownLatch leaderKnown = new CountDownLatch(1);
 
     private volatile @Nullable ServingNode leader;
-    /** The leader by IP address, so that no event loop waits for a name server. */
+    /** The leader with its host name resolved to an IP address, so that no event loop blocks on a DNS lookup. */
     private volatile @Nullable ServingNode resolvedLeader;
 
     private volatile long leaderLostNs;
@@ -79,8 +84,9 @@ final class RelayedPorts implements AutoCloseable {
     /**
      * Reserves the ports.
      *
-     * @param isNew whether the cluster is not bootstrapped yet. The ports then accept connections, if only to close
-     *     them, because a startup script may wait for that before it starts the other nodes
+     * @param isNew whether the cluster is not bootstrapped yet. In that case the ports accept connections and close
+     *     them at once, because a startup script may wait for a port to accept connections before it starts the other
+     *     nodes.
      * @throws IOException if a port is in use
      */
     void reserve(boolean isNew) throws IOException {
@@ -130,8 +136,9 @@ final class RelayedPorts implements AutoCloseable {
     }
 
     /**
-     * Until this node learns of the next leader, other nodes may still consider it the leader and would proxy clients
-     * here, where they would only wait.
+     * Returns whether a leader has been known since this node started or last stepped down. Until then, the ports
+     * refuse connections: other nodes may still take this node for the leader and proxy clients here, where the
+     * clients would only wait.
      */
     private boolean hasSeenLeader() {
         return leaderKnown.getCount() == 0;
@@ -165,7 +172,10 @@ final class RelayedPorts implements AutoCloseable {
         }
     }
 
-    /** The cluster has just reached the node by this name; should it fail now, the proxy tries again. */
+    /**
+     * Replaces the node's host name with its IP address. The lookup should succeed, because the cluster has just
+     * reached the node by this name. If the lookup fails, the name is kept and the proxy resolves it when it connects.
+     */
     private static ServingNode resolve(ServingNode node) {
         try {
             return new ServingNode(InetAddress.getByName(node.host()).getHostAddress(), node.ports());
@@ -196,7 +206,10 @@ final class RelayedPorts implements AutoCloseable {
         return state == State.STARTING ? null : resolvedLeader;
     }
 
-    /** A partitioned node finds no leader even if one was elected long ago, so the wait is limited. */
+    /**
+     * Returns whether a leader is known, or was lost so recently that a new leader is expected soon. The time is
+     * limited because a partitioned node never learns of a leader, even if the other nodes elected one long ago.
+     */
     private boolean expectsLeader() {
         return state == State.SERVED_HERE || leader != null || nanoClock.nanoTime() - leaderLostNs < LEADERLESS_NS_MAX;
     }
@@ -204,7 +217,8 @@ final class RelayedPorts implements AutoCloseable {
     private ServingNode localNode(List<Integer> ports) {
         boolean isWildcard =
                 ListenAddress.of(config.settings().get(ServerSetting.HOST)).isAnyLocalAddress();
-        // avoid the loopback address, whose clients are exempt from TLS
+        // The proxy avoids connecting over the loopback address, because clients on that address are exempt from the
+        // TLS requirement.
         return new ServingNode(isWildcard ? config.cluster().own().host() : config.listenHost(), ports);
     }
 

@@ -5,8 +5,8 @@ import io.ternmq.cluster.config.ClusterLayout;
 import java.util.Optional;
 
 /**
- * The replication factor of a shard: 0 for all nodes, or an odd number, since an even number tolerates no additional
- * failure.
+ * The replication factor of a shard: 0 for all nodes, or an odd number. Even numbers are rejected, because they
+ * tolerate no more node failures than the next lower odd number.
  */
 record ReplicaCount() implements ValueType<Integer> {
     private static final int MIN = 3;

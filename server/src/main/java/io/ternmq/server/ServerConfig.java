@@ -23,7 +23,10 @@ public final class ServerConfig {
         return rawValueByKey.getOrDefault(setting.key(), new RawValue(setting.defaultText(), "default"));
     }
 
-    /** Returns a copy with one derived value replaced. */
+    /**
+     * Returns a copy in which one setting has a value that the server computed. The text and source that the user gave
+     * for the setting are kept.
+     */
     <T> ServerConfig with(Setting<T> setting, T value) {
         Map<String, Object> values = new HashMap<>(valueByKey);
         values.put(setting.key(), value);

@@ -28,7 +28,9 @@ final class ServerWarmUp {
                 .with(ServerSetting.HOST, "127.0.0.1")
                 .with(ServerSetting.ADVERTISE, "127.0.0.1")
                 .with(ServerSetting.ACCESS, AccessMode.OFF)
-                .with(ServerSetting.ACCESS_KEY_FILE, "") // otherwise each node could create a different key
+                // Keeps the throwaway server away from the real key file; otherwise each node could create a different
+                // key in that file.
+                .with(ServerSetting.ACCESS_KEY_FILE, "")
                 .with(ServerSetting.NAME_SERVER_PORT, 0)
                 .with(ServerSetting.BROKER_PORT, 0)
                 .with(ServerSetting.GRPC_PORT, 0)

@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Derives the settings of each shard on a node. Shard 0 uses them unchanged; every other shard gets its own ports,
- * directory and broker name, like a separate server.
+ * Derives the settings of each shard on a node. Shard 0 uses the node's settings unchanged. Every other shard gets its
+ * own ports, directory and broker name, like a separate server.
  */
 final class SettingsByShard {
     private static final int PORT_MAX = 65_535;
@@ -31,7 +31,10 @@ final class SettingsByShard {
         }
     }
 
-    /** @throws SettingException if the data directory contains more shards, whose messages would be inaccessible */
+    /**
+     * @throws SettingException if the data directory contains more than {@code count} shards; the messages in the
+     *     extra shards would be inaccessible
+     */
     static void checkDirectory(ServerConfig serverConfig, int count) {
         Path next = DataDirectory.ofShard(Path.of(serverConfig.get(ServerSetting.DATA_DIR)), count);
         if (Files.exists(next)) {
@@ -41,9 +44,11 @@ final class SettingsByShard {
     }
 
     /**
-     * Returns the settings of each shard of a server without a cluster, and creates the directories of a new one.
+     * Returns the settings of each shard of a server without a cluster. If the server is new, also creates the shards'
+     * directories.
      *
-     * @throws SettingException if a port is not fixed, or the data directory has another number of shards
+     * @throws SettingException if there are several shards and the broker or gRPC port is not fixed, or if the data
+     *     directory has a different number of shards than configured
      */
     static List<ServerConfig> standalone(ServerConfig serverConfig) throws IOException {
         int count = serverConfig.get(ServerSetting.SHARDS);
@@ -94,14 +99,17 @@ final class SettingsByShard {
                                         .map(port -> shiftPort(port, portOffset))
                                         .toList(),
                                 http.allowsFallback()))
-                .with(ServerSetting.MQTT_ENABLED, false) // MQTT clients know only one server
+                // Only shard 0 serves MQTT, because an MQTT client connects to a single server address.
+                .with(ServerSetting.MQTT_ENABLED, false)
                 .with(ServerSetting.BROKER_NAME, brokerName(serverConfig.get(ServerSetting.BROKER_NAME), number))
                 .with(
                         ServerSetting.ACCESS_KEY_FILE,
                         keyFile.isEmpty() ? DataDirectory.secretKey(node).toString() : keyFile)
                 .with(
                         ServerSetting.CREATE_TOPICS,
-                        false) // the metadata shard creates topics, and the other shards replicate them
+                        // Only the metadata shard (shard 0) creates topics; the other shards copy the topic
+                        // definitions from it.
+                        false)
                 .with(ServerSetting.CLUSTER_NODES, shiftPort(serverConfig.get(ServerSetting.CLUSTER_NODES), portOffset))
                 .with(ServerSetting.CLUSTER_JOIN, shiftPort(serverConfig.get(ServerSetting.CLUSTER_JOIN), portOffset));
     }

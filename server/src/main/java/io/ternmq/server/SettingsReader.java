@@ -64,7 +64,10 @@ public final class SettingsReader {
         return this;
     }
 
-    /** A URL would be a valid directory name. Only its scheme is shown, because the rest may contain a password. */
+    /**
+     * Rejects a URL given as the data directory, which would otherwise be accepted as a directory name. The error
+     * shows only the URL's scheme, because the rest may contain a password.
+     */
     private static void rejectUrl(String dataDir, String source) {
         Matcher url = URL.matcher(dataDir);
         if (url.matches()) {
@@ -74,7 +77,10 @@ public final class SettingsReader {
         }
     }
 
-    /** Like {@link #text}, for a setting that the caller already knows, such as a flag's. */
+    /**
+     * Like {@link #text}, but takes the setting instead of its key. Used for the settings that command-line flags
+     * stand for.
+     */
     public SettingsReader value(Setting<?> setting, String text, String source) {
         return text(setting.key(), text, source);
     }

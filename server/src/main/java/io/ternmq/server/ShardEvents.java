@@ -19,7 +19,10 @@ final class ShardEvents implements ShardListener {
     private final Predicate<Throwable> isExpectedEnd;
     private final ClusterListener clusterListener;
 
-    /** Receives the shard events that other nodes can help with. Implementations must not block. */
+    /**
+     * Receives the shard events that the cluster has to react to: leader changes, corruption and a full disk.
+     * Implementations must not block.
+     */
     interface ClusterListener {
         /** The no-op listener of a standalone server. */
         ClusterListener NONE = new ClusterListener() {
@@ -33,7 +36,10 @@ final class ShardEvents implements ShardListener {
             public void onDiskFull(boolean isFull) {}
         };
 
-        /** Another node is becoming leader. Called before the aborted requests get their responses. */
+        /**
+         * Another node is becoming leader. Called before responses are sent for the requests that the leader change
+         * aborted.
+         */
         void onLeaderChange();
 
         /** A range of the log is corrupt. */

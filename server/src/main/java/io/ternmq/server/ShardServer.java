@@ -40,12 +40,12 @@ final class ShardServer implements AutoCloseable {
     private final RemotingServer remoting;
     private final @Nullable GrpcServer grpc;
     private final @Nullable MqttServer mqtt;
-    /** Closes what was opened, last first. */
+    /** The actions that close the opened resources, in reverse order of opening. */
     private final Deque<Runnable> closers;
 
     /** A shard's settings, checked before anything is opened. */
     record Plan(int number, ServerConfig config, RemotingSettings remoting, GrpcSettings grpc) {
-        /** @throws SettingException if a setting names something missing or unusable */
+        /** @throws SettingException if a setting refers to a file or address that is missing or unusable */
         static Plan of(int number, ServerConfig config) {
             return new Plan(number, config, EngineSettings.remoting(config), EngineSettings.grpc(config));
         }
@@ -55,7 +55,8 @@ final class ShardServer implements AutoCloseable {
      * Starts a shard that is not running yet, and opens its ports.
      *
      * @param shard owned by the server from now on; closed if this method throws
-     * @param replies the responses that the shard's listener releases
+     * @param replies holds completed responses until the shard's listener passes them to the network layer after each
+     *     batch
      * @param cluster the other nodes and shards
      */
     static ShardServer start(
@@ -75,7 +76,8 @@ final class ShardServer implements AutoCloseable {
             broker.setClusterAdmin(cluster.operations());
             return new ShardServer(runtime, plan, broker, cluster, closers);
         } catch (RuntimeException | Error startFailure) {
-            closers.forEach(Runnable::run); // also releases the data directory, so that the start can be retried
+            // Closing the shard also releases the data directory, so that the start can be retried.
+            closers.forEach(Runnable::run);
             throw startFailure;
         }
     }
@@ -122,7 +124,10 @@ final class ShardServer implements AutoCloseable {
         logAccessWarnings(serverConfig, broker);
     }
 
-    /** Creates a new server's initial metadata on the metadata shard; other shards replicate it from there. */
+    /**
+     * On the metadata shard, creates a new server's initial metadata: the first administrator and the imported
+     * definitions. On any other shard, starts copying the metadata from the metadata shard.
+     */
     private static void initializeMetadata(
             ServerConfig serverConfig, AdminExecutor adminExecutor, NodeAdmin admin, ClusterView cluster) {
         MetadataShardView first = cluster.first();
@@ -213,8 +218,8 @@ final class ShardServer implements AutoCloseable {
     }
 
     /**
-     * Closes client connections after a leader change. RocketMQ clients treat an error response as final, but retry on
-     * the new leader when their connection is closed. Thread-safe.
+     * Closes client connections after a leader change. This makes RocketMQ clients retry on the new leader, whereas
+     * they would treat an error response as final. Thread-safe.
      */
     void closeClientConnections() {
         local.node().router().shard(local.number()).resign(local);

@@ -23,7 +23,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** An open shard of a server without a cluster, as the server's other shards see it. Thread-safe. */
+/**
+ * An open shard of a server without a cluster. The server's other shards read this shard's metadata and log through
+ * this object. Thread-safe.
+ */
 final class StandaloneShard implements MetadataShardView, PeerShardReader {
     private final ShardServer.Plan plan;
     private final ShardLog log;
@@ -107,7 +110,7 @@ final class StandaloneShard implements MetadataShardView, PeerShardReader {
         return new ShardReads(log::log, log::catalog, () -> true);
     }
 
-    /** Closes the log, unless its {@link ShardServer} has done so. */
+    /** Closes the log, unless this shard's {@link ShardServer} has already closed it. */
     void close() {
         shard.close();
     }

@@ -43,9 +43,10 @@ public final class TernServer implements AutoCloseable {
     /**
      * Recovers the data directory, then opens the ports.
      *
-     * @param serverConfig a broker port of 0 picks a free port, and a name server port of 0 shares it
+     * @param serverConfig the settings. A broker port of 0 picks a free port; a name server port of 0 means that the
+     *     name server uses the broker port.
      * @throws IOException if the data directory is unusable or locked by another process
-     * @throws SettingException if a setting names something missing or unusable
+     * @throws SettingException if a setting refers to a file or address that is missing or unusable
      * @throws io.ternmq.log.LogOpenException if the log cannot be opened without data loss
      * @throws io.ternmq.broker.core.CannotListenException if a port is in use
      */
@@ -82,7 +83,8 @@ public final class TernServer implements AutoCloseable {
             for (ShardServer.Plan plan : plans) {
                 opened.add(new StandaloneShard(runtime, plan));
             }
-            opened.forEach(shard -> serving.add(shard.serve(runtime, opened))); // the users' shard first
+            // Shard 0 starts first, because it stores the user accounts.
+            opened.forEach(shard -> serving.add(shard.serve(runtime, opened)));
             http = httpStart.await();
         } catch (IOException | RuntimeException | Error startFailure) {
             httpStart.abort();

@@ -10,7 +10,7 @@ record Text(Predicate<String> check, String expectation) implements ValueType<St
     private static final int NAME_LENGTH_MAX = 127;
     private static final int HOST_LENGTH_MAX = 255;
 
-    /** A name as RocketMQ clients accept it in routes. */
+    /** Accepts the cluster and broker names that RocketMQ clients allow in routes. */
     static Text name() {
         return new Text(
                 text -> consistsOf(text, NAME_LENGTH_MAX, "-_"),

@@ -6,7 +6,7 @@ import java.util.Optional;
 /**
  * An integer within an inclusive range.
  *
- * @param zeroMeans the meaning of 0 when it is outside the range; empty if 0 is not special
+ * @param zeroMeans what 0 stands for if 0 is accepted although it is outside the range; empty if 0 is not special
  */
 record WholeNumber(int min, int max, String zeroMeans) implements ValueType<Integer> {
 
@@ -20,7 +20,10 @@ record WholeNumber(int min, int max, String zeroMeans) implements ValueType<Inte
         return new WholeNumber(min, max, "");
     }
 
-    /** A port high enough that the port two below it is valid too. */
+    /**
+     * Accepts port numbers from 3 up, because the server also listens on the broker port minus 2 (RocketMQ's VIP
+     * channel).
+     */
     static WholeNumber port() {
         return of(3, 65_535);
     }

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Runs one workload against one contender. */
+/** Runs one workload against one of the servers being compared. */
 final class Bench {
     private static final String SENDS = "--mode sync --threads 64 --size 1024";
     private static final String READS = "--mode async --size 1024 --backlog 600000";
@@ -61,7 +61,10 @@ final class Bench {
         }
     }
 
-    /** Starts the client first, so that its startup time is not measured. */
+    /**
+     * Measures the time from server start to the first acknowledged message, then the server's idle resource use. The
+     * client is started before the server, so that the client's own startup time is not included.
+     */
     JsonLine start(Contender contender) throws IOException, InterruptedException {
         try (Tool.Running client = tool.start("first-send", List.of())) {
             client.nextLine();

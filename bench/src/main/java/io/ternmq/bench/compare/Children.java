@@ -1,6 +1,6 @@
 package io.ternmq.bench.compare;
 
-/** Kills all child processes when this process exits, except on SIGKILL. */
+/** Kills all child processes when this process exits. This does not work if this process is killed with SIGKILL. */
 final class Children {
     private Children() {}
 

@@ -125,7 +125,9 @@ public final class ClientsBench {
         return load(client, server, List.of("--mode", "sync", "--threads", threads, "--size", "1024"));
     }
 
-    /** Against the null responder, which needs no topics. */
+    /**
+     * Runs synchronous sends against the null responder. No topics are created, because the null responder needs none.
+     */
     private JsonLine fixed(Server server) throws IOException {
         return load(OWN, server, List.of("--mode", "sync", "--threads", threads, "--size", "1024", "--queues", "0"));
     }

@@ -12,6 +12,6 @@ interface Contender {
     /** Starts with an empty store and returns once clients can connect. */
     Server start(Flush flush) throws IOException, InterruptedException;
 
-    /** Returns the files and directories needed to run it. */
+    /** Returns the files and directories needed to run the server. */
     List<Path> distribution();
 }

@@ -14,10 +14,11 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * Apache Kafka as one combined broker and controller, started as by its own scripts, and its performance tools.
+ * Runs Apache Kafka as one combined broker and controller, started the way Kafka's own scripts start it. Also runs
+ * Kafka's performance tools.
  *
- * @param libraryDirectory its jars
- * @param workDirectory for its log, configuration and output
+ * @param libraryDirectory the directory with Kafka's jars
+ * @param workDirectory for Kafka's log, configuration and output
  */
 record Kafka(Path libraryDirectory, Path workDirectory) implements Contender {
     static final String ADDRESS = "127.0.0.1:" + Ports.KAFKA;

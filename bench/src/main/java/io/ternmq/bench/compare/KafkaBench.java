@@ -79,7 +79,7 @@ public final class KafkaBench {
     }
 
     private JsonLine sendToKafka(Server server, String topic) throws IOException, InterruptedException {
-        // Matches the warm-up of TernMQ's client, since a new JVM is slow at first.
+        // A new JVM is slow at first, so Kafka's producer gets a warm-up, as TernMQ's client does.
         String warmup = Integer.toString(messages / 2);
         List<String> tool = new ArrayList<>(List.of("--record-size", Integer.toString(size), "--throughput", "-1"));
         tool.addAll(List.of("--warmup-records", warmup, "--command-property", "acks=all"));

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** The null responder, which stores nothing in any flush mode. */
+/** Runs the null responder, a server that only responds and stores nothing. The flush mode is ignored. */
 record NullServer(Tool tool, Path workDirectory) implements Contender {
     @Override
     public String name() {

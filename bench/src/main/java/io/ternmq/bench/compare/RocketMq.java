@@ -9,9 +9,9 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Apache RocketMQ's name server and broker, started as by its own scripts but with smaller heaps.
+ * Apache RocketMQ's name server and broker, started the way RocketMQ's own scripts start them, but with smaller heaps.
  *
- * @param libraryDirectory its jars
+ * @param libraryDirectory the directory with RocketMQ's jars
  * @param workDirectory for store, configuration and logs
  * @param proxy how the gRPC proxy runs
  */

@@ -9,9 +9,9 @@ import java.util.Map;
 
 /**
  * Apache RocketMQ in controller mode: one name server with an embedded controller, and a replica group of three
- * brokers. A message is acknowledged once two have it. Heap sizes match the single-server comparison.
+ * brokers. A message is acknowledged once two brokers have it. Heap sizes match the single-server comparison.
  *
- * @param libraryDirectory its jars
+ * @param libraryDirectory the directory with RocketMQ's jars
  * @param workDirectory for stores, configuration and logs
  */
 record RocketMqCluster(Path libraryDirectory, Path workDirectory) implements ClusterContender {
@@ -102,7 +102,7 @@ record RocketMqCluster(Path libraryDirectory, Path workDirectory) implements Clu
                 "-Xmx" + heap,
                 "-XX:+UseG1GC",
                 "-XX:MaxDirectMemorySize=1g"));
-        // the controller's serialization uses reflection on both packages
+        // The controller's serialization uses reflection on java.lang and java.util.
         command.add("--add-opens=java.base/java.lang=ALL-UNNAMED");
         command.add("--add-opens=java.base/java.util=ALL-UNNAMED");
         command.add("-Drocketmq.home.dir=" + workDirectory.resolve("rocketmq-conf"));

@@ -9,7 +9,10 @@ import java.util.Locale;
  * @param limit a ratio of TernMQ's value to RocketMQ's, or an absolute value
  */
 record Target(Kind kind, double limit) {
-    /** A throughput target is also met at this fraction of the client's ceiling against the null responder. */
+    /**
+     * A throughput target also counts as met if TernMQ reaches this fraction of the client's ceiling. The ceiling is
+     * the client's throughput against the null responder, a server that only responds and stores nothing.
+     */
     private static final double CEILING_SHARE = 0.85;
 
     enum Kind {
@@ -27,7 +30,7 @@ record Target(Kind kind, double limit) {
         }
     }
 
-    /** @param nullResponder NaN if it was not measured */
+    /** @param nullResponder the value measured against the null responder; NaN if it was not measured */
     boolean isMet(double ternMq, double rocketMq, double nullResponder) {
         return switch (kind) {
             case RATIO_AT_LEAST -> ternMq >= limit * rocketMq || ternMq >= CEILING_SHARE * nullResponder;

@@ -46,7 +46,8 @@ public final class TimersBench {
         Children.endWithThisProcess();
         JsonLine line = new JsonLine().put("tool", "timers");
         Server server = ternMq.start(Flush.ASYNC);
-        JsonLine ignored = tool.run("timer-load", load("0")); // the memory baseline is taken on a warm server
+        // This first run warms the server up before the baseline of its memory use is taken.
+        JsonLine ignored = tool.run("timer-load", load("0"));
         line.put("before_anon_mib", server.processes().anonymousMib());
         line.putAll(tool.run("timer-load", load(pending)));
         line.put("after_anon_mib", server.processes().anonymousMib())

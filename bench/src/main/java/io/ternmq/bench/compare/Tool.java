@@ -27,8 +27,9 @@ record Tool(Path workDirectory, String classPath) {
     }
 
     /**
-     * Returns a copy in which the libraries with the given name prefix are replaced by those in a directory. TernMQ's
-     * client needs a different Netty than RocketMQ's, and finds no native transport if both are present.
+     * Returns a copy with a changed class path: the libraries whose names start with the prefix are replaced by the
+     * matching libraries in the directory. TernMQ's client needs a different Netty version than RocketMQ's client, and
+     * finds no native transport if both versions are on the class path.
      */
     Tool with(Path directory, String prefix) throws IOException {
         try (Stream<Path> libraries = Files.list(directory)) {
@@ -100,7 +101,10 @@ record Tool(Path workDirectory, String classPath) {
             return JsonLine.parse(line);
         }
 
-        /** Skips the output of client libraries. */
+        /**
+         * Returns the next JSON line, or null at the end of the output. Other lines, which client libraries print, are
+         * skipped.
+         */
         private @Nullable String nextResult() throws IOException {
             String line = lines.readLine();
             while (line != null && !line.startsWith("{")) {

@@ -33,7 +33,10 @@ enum Workload {
     enum Kind {
         /** Timed, against a warm server. */
         LOAD,
-        /** Timed, in the first minutes of a server and a client, after a send-only warm-up. */
+        /**
+         * Runs for a fixed time during the first minutes after the server and the client have started. The warm-up
+         * only sends and does not consume.
+         */
         EARLY,
         /** Until a fixed number of messages is read. */
         BACKLOG,
@@ -81,24 +84,31 @@ enum Workload {
     }
 
     /**
-     * Returns whether the client's JIT compilation would distort the result. The gRPC client cannot keep up until it
-     * is compiled, and at 1,000 messages per second each compilation shows in the 99th percentile.
+     * Returns whether the client must be warmed up because its JIT compilation would distort the result. There are two
+     * such cases. The gRPC client cannot sustain the send rate until its code is compiled. And at only 1,000 messages
+     * per second, each compilation delays enough messages to show in the 99th percentile.
      */
     boolean needsWarmClient() {
         return isOverGrpc() || this == END_TO_END;
     }
 
-    /** Returns whether it shares a server that was warmed up once. */
+    /** Returns whether this workload runs on a server that is warmed up once and then shared with other workloads. */
     boolean runsOnWarmServer() {
         return kind == Kind.LOAD || kind == Kind.BACKLOG;
     }
 
-    /** Returns whether it also runs against the null responder, which has no flush mode. */
+    /**
+     * Returns whether this workload also runs against the null responder, to measure the client's maximum throughput.
+     * Workloads with synchronous flush do not, because the null responder has no flush mode.
+     */
     boolean showsCeiling() {
         return runsOnWarmServer() && flush == Flush.ASYNC && !NEEDS_A_QUEUE.contains(this);
     }
 
-    /** Returns the workload whose null responder result is the client's ceiling for this one. */
+    /**
+     * Returns the workload to look up for this workload's ceiling. The ceiling is the client's maximum throughput,
+     * measured against the null responder.
+     */
     Workload ceiling() {
         return switch (this) {
             case SYNC_64_FORCED -> SYNC_64;

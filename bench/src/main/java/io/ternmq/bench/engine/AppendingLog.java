@@ -22,8 +22,8 @@ import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Writes a log as a shard does with asynchronous flush: encode, append with one key each, write and publish the batch,
- * fsync in the background. Single-threaded.
+ * Writes a log the way a shard does with asynchronous flush. It encodes each message and appends it with one key,
+ * writes and publishes each batch, and fsyncs in the background. Single-threaded.
  */
 final class AppendingLog implements AutoCloseable {
     private static final int BATCH_COUNT = 64;
@@ -58,7 +58,10 @@ final class AppendingLog implements AutoCloseable {
         return new AppendingLog(log, bodyBytes);
     }
 
-    /** Appends messages, each to the queue that {@code queueOf} gives for its number. */
+    /**
+     * Appends {@code count} messages. {@code queueOf} maps the sequence number of each message to the queue that
+     * receives it.
+     */
     void append(long count, LongToIntFunction queueOf) {
         long end = messageCount + count;
         while (messageCount < end) {

@@ -120,7 +120,7 @@ public final class EmbeddedBench {
                 }
             });
         }
-        permits.acquire(IN_FLIGHT_MAX / CHUNK); // the count is a multiple of the chunk size
+        permits.acquire(IN_FLIGHT_MAX / CHUNK); // All permits come back, because count is a multiple of CHUNK.
         return stopwatch.seconds();
     }
 

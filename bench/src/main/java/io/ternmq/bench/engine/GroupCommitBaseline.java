@@ -12,8 +12,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * The upper bound for group commit: once all threads wait, one thread writes and fsyncs their bytes and wakes them,
- * with no other work.
+ * Measures the best throughput that group commit can reach. Once all sender threads are waiting, one writer thread
+ * writes and fsyncs their bytes and wakes them. No other work is done.
  */
 final class GroupCommitBaseline {
     private final Path file;
@@ -68,7 +68,7 @@ final class GroupCommitBaseline {
         }
     }
 
-    @SuppressWarnings("ThreadPriorityCheck") // the awaited threads may need this core
+    @SuppressWarnings("ThreadPriorityCheck") // yields because the sender threads that it waits for may need this core
     private void awaitSent(int count) {
         while (sent.get() < count) {
             Thread.yield();

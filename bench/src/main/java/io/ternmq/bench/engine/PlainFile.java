@@ -48,7 +48,8 @@ final class PlainFile {
         ByteBuffer buffer = ByteBuffer.allocateDirect(bytes);
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
             long end = (long) bytes * count;
-            for (long at = 0; at < end; at += bytes) { // log segments are also preallocated with zeros
+            // Fills the file with zeros before measuring, because log segments are preallocated in the same way.
+            for (long at = 0; at < end; at += bytes) {
                 channel.write(buffer.clear(), at);
             }
             channel.force(true);

@@ -1,6 +1,6 @@
 /**
- * In-process benchmarks of the storage engine without a network: against plain disk writes, over ten million messages,
- * and over a hundred thousand queues.
+ * In-process benchmarks of the storage engine, without a network. They compare the engine with plain disk writes, and
+ * measure it with ten million messages and with a hundred thousand queues.
  */
 @NullMarked
 package io.ternmq.bench.engine;

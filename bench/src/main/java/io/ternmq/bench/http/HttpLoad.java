@@ -66,7 +66,8 @@ public final class HttpLoad {
      *
      * @return 0 if all requests succeeded
      */
-    @SuppressWarnings("deprecation") // the replacement is missing in the Netty version of RocketMQ's client
+    // NioEventLoopGroup is deprecated, but the Netty version that RocketMQ's client uses lacks its replacement
+    @SuppressWarnings("deprecation")
     public int run() throws InterruptedException {
         EventLoopGroup loop = new NioEventLoopGroup(1);
         List<Channel> open = new ArrayList<>();

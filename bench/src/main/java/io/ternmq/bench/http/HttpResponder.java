@@ -30,7 +30,8 @@ public final class HttpResponder {
     }
 
     /** Serves until the process is stopped. */
-    @SuppressWarnings("deprecation") // the replacement is missing in the Netty version of RocketMQ's client
+    // NioEventLoopGroup is deprecated, but the Netty version that RocketMQ's client uses lacks its replacement
+    @SuppressWarnings("deprecation")
     public int run() throws InterruptedException {
         Channel server = new ServerBootstrap()
                 .group(new NioEventLoopGroup(1))

@@ -59,7 +59,9 @@ public final class JdbcBench {
         WAITING,
         /** A thousand messages a second. */
         STEADY,
-        /** Like {@link #ASYNC}, with a transaction held open from before the first message. */
+        /**
+         * Like {@link #ASYNC}, while an unrelated database transaction, begun before the first message, stays open.
+         */
         HELD
     }
 
@@ -75,7 +77,8 @@ public final class JdbcBench {
         List<DatabaseKind> databases = databases(options);
         List<Queue> queues = chosen(options, Queue.class, "queues", "ternmq,polled-table,db-scheduler");
         List<Load> loads = chosen(options, Load.class, "loads", "async,waiting,steady,held");
-        String unused = options.text("work", ""); // each server uses its own temporary directory
+        // --work is accepted but ignored: each database server uses its own temporary directory.
+        String unused = options.text("work", "");
         options.rejectUnknown();
         for (DatabaseKind kind : databases) {
             for (Queue queue : queues) {

@@ -28,7 +28,10 @@ public final class JdbcSoak {
     private static final int WARM_UP_SECONDS = 10;
     private static final int REPORT_SECONDS = 60;
 
-    /** Longer than the send timeout, and than the redelivery of a disconnected consumer's messages. */
+    /**
+     * The run fails if no message is consumed for this long. It exceeds both the send timeout and the time until a
+     * disconnected consumer's messages are redelivered.
+     */
     private static final long STALL_NANOS = TimeUnit.MINUTES.toNanos(2);
 
     private final Options options;
@@ -58,7 +61,8 @@ public final class JdbcSoak {
         int bodyBytes = options.count("size", 1_024);
         boolean isHeld = options.text("held", "true").equals("true");
         List<DatabaseKind> databases = JdbcBench.databases(options);
-        String unused = options.text("work", ""); // each server uses its own temporary directory
+        // --work is accepted but ignored: each database server uses its own temporary directory.
+        String unused = options.text("work", "");
         options.rejectUnknown();
         if (seconds < WARM_UP_SECONDS + 2 * measured) {
             throw new IllegalArgumentException("--seconds: " + seconds + " (expected: at least "
@@ -110,8 +114,8 @@ public final class JdbcSoak {
     }
 
     /**
-     * Sends for one report interval at the rate that spreads the remaining messages over the remaining time; at full
-     * speed once the time is up.
+     * Sends for one report interval, at the rate that spreads the remaining messages evenly over the remaining time.
+     * If no time remains, sends at full speed.
      */
     private static void spread(Soaked soaked, long messagesLeft, long nanosLeft) throws InterruptedException {
         long now = Math.max(1, Math.min(REPORT_SECONDS, TimeUnit.NANOSECONDS.toSeconds(nanosLeft)));

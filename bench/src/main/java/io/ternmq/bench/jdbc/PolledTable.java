@@ -12,8 +12,9 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.LongConsumer;
 
 /**
- * The approach of simple libraries: one auto-increment row per send, and a reader that polls for 100 rows after the
- * last id every two seconds. It misses rows whose transactions commit out of id order.
+ * A queue as simple libraries build it. Each send inserts one row with an auto-increment id. Every two seconds, a
+ * reader selects up to 100 rows after the last id it has seen. The reader misses rows whose transactions commit out of
+ * id order.
  */
 final class PolledTable implements DatabaseQueue {
 

@@ -12,9 +12,9 @@ import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.remoting.exception.RemotingException;
 
 /**
- * Sends sequentially to a cluster during a leader failover, as an application would: with the client's retries, and
- * again once they are exhausted. Prints {@code leader} once sends succeed steadily, and finally the longest gap
- * between acknowledgements.
+ * Sends messages one at a time to a cluster during a leader failover. Like an application, it relies on the client's
+ * retries and sends again when those are exhausted. Prints the address of the {@code leader} once sends succeed
+ * steadily. At the end, prints the longest gap between two acknowledgements.
  */
 public final class FailoverLoad {
     private static final int STEADY_COUNT = 200;
@@ -44,7 +44,7 @@ public final class FailoverLoad {
      *
      * @return 0, or 3 if the cluster did not recover
      */
-    @SuppressWarnings("deprecation") // the client has no other API for the broker address
+    @SuppressWarnings("deprecation") // the deprecated API is the client's only way to get the broker address
     public int run() throws MQClientException, InterruptedException {
         long limitMs = options.secondsAsMs("seconds", 120);
         int routesEveryMs = options.count("routes-every-ms", 1_000);
@@ -96,7 +96,7 @@ public final class FailoverLoad {
         try {
             isStored = producer.send(new Message(topic, new byte[BODY_BYTES])).getSendStatus() == SendStatus.SEND_OK;
         } catch (MQClientException | RemotingException | MQBrokerException | IllegalStateException notNow) {
-            // sent again below
+            // Counted as a failure below; the caller sends again.
         }
         if (isStored) {
             long nowNanos = System.nanoTime();

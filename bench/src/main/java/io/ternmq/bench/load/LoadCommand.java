@@ -30,7 +30,10 @@ import java.util.concurrent.TimeUnit;
  * </pre>
  */
 public final class LoadCommand {
-    /** Time for the backlog of a faster warm-up to drain. */
+    /**
+     * The pause between a warm-up at a different rate and the measurement. It lets the backlog drain that a faster
+     * warm-up has built up.
+     */
     private static final long SETTLE_MS = 2_000;
 
     private final Options options;
@@ -69,7 +72,7 @@ public final class LoadCommand {
         options.text("endpoint", "127.0.0.1:8081");
         boolean consumes = options.flag("consume");
         Tally tally = new Tally(window, payload, consumes || backlogCount > 0);
-        // Not closed: that takes seconds, and the process exits anyway.
+        // The client is never closed, because closing takes seconds and the process exits anyway.
         LoadClient client = LoadClient.start(options, topic, name);
         SendJob job = new SendJob(shape, client, payload, tally, backlogCount > 0 ? backlogCount : Long.MAX_VALUE);
         options.rejectUnknown();

@@ -26,7 +26,7 @@ final class LoadConsumer {
 
     private final Tally tally;
 
-    /** @param tally receives each message from a consumer that runs until the process exits */
+    /** @param tally records each received message; the client's consumer keeps running until the process exits */
     LoadConsumer(Tally tally) {
         this.tally = tally;
     }
@@ -71,7 +71,10 @@ final class LoadConsumer {
         }
     }
 
-    /** Sends probes until a full round has arrived, so that consumer startup is not measured. */
+    /**
+     * Sends rounds of probe messages until the consumer has received as many probes as one round contains. This keeps
+     * consumer startup out of the measurement.
+     */
     void awaitReady(LoadClient client, Payload payload) throws InterruptedException {
         for (int round = 0; round < PROBE_ROUNDS_MAX; round++) {
             for (int i = 0; i < PROBES_EACH_TIME; i++) {
@@ -94,7 +97,9 @@ final class LoadConsumer {
         throw new IllegalStateException("the consumer received " + tally.probeCount() + " probes");
     }
 
-    /** Waits until all acknowledged messages have arrived, or none has for a while. */
+    /**
+     * Waits until all acknowledged messages have arrived, or until no message has arrived for {@code IDLE_TIMEOUT_MS}.
+     */
     void awaitAll() throws InterruptedException {
         long lastCount = -1;
         for (long idleMs = 0; idleMs < IDLE_TIMEOUT_MS; idleMs += POLL_MS) {

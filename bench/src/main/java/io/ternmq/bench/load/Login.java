@@ -17,8 +17,8 @@ final class Login {
     private Login() {}
 
     /**
-     * Returns the signing hook for {@code --credentials FILE}, as written by {@code tern user create --save}; null
-     * without that option.
+     * Returns the hook that signs requests, or null if {@code --credentials FILE} was not given. The file has the
+     * format that {@code tern user create --save} writes.
      */
     static @Nullable RPCHook of(Options options) {
         String file = options.text("credentials", "");

@@ -92,7 +92,8 @@ final class Producers implements LoadClient, AutoCloseable {
         return producer;
     }
 
-    @SuppressWarnings("deprecation") // the only API for this outside RocketMQ's admin tools
+    // createTopic is deprecated, but is the only way to create a topic without RocketMQ's admin tools
+    @SuppressWarnings("deprecation")
     static void createTopic(TransactionMQProducer producer, String topic, int queues)
             throws MQClientException, InterruptedException {
         for (int tries = 1; ; tries++) {
@@ -119,7 +120,8 @@ final class Producers implements LoadClient, AutoCloseable {
     }
 
     /** Switches a group to POP mode for the topics, creating the group if needed. */
-    @SuppressWarnings("deprecation") // the only API for this outside RocketMQ's admin tools
+    // the deprecated API is the only way to set POP mode without RocketMQ's admin tools
+    @SuppressWarnings("deprecation")
     void readByLease(String group)
             throws MQClientException, RemotingException, MQBrokerException, InterruptedException {
         for (String topic : topics) {

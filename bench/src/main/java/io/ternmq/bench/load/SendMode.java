@@ -12,9 +12,9 @@ enum SendMode {
     ASYNC,
     /** One message, never acknowledged. */
     ONE_WAY,
-    /** Several messages in one request, waits. */
+    /** Sends several messages in one request and waits for the acknowledgement. */
     BATCH,
-    /** Several messages in one request, by callback. */
+    /** Sends several messages in one request; the acknowledgement comes by callback. */
     BATCH_ASYNC;
 
     static SendMode parse(String text) {

@@ -31,8 +31,8 @@ final class SendPacer {
     }
 
     /**
-     * Returns the start time for the request's latency. A delayed request counts from when it was due, to avoid
-     * coordinated omission.
+     * Returns the time from which the request's latency is measured. If the sender is behind schedule, this is the
+     * time at which the request was due, which avoids coordinated omission.
      */
     long startNs() {
         long nowNs = System.nanoTime();

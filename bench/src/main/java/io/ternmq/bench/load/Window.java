@@ -50,7 +50,9 @@ final class Window {
         busyCpu += MachineCpu.busySeconds();
     }
 
-    /** Adjusts the bounds when they are known only afterwards. */
+    /**
+     * Replaces the start and end of the window, for runs in which these times are known only after the measurement.
+     */
     void narrow(long firstNs, long lastNs) {
         startNs = firstNs;
         endNs = Math.max(firstNs + 1, lastNs);

@@ -20,7 +20,8 @@ public final class MachineCpu {
     }
 
     /**
-     * Returns the total busy CPU seconds of all cores. Time used by neither client nor server indicates interference.
+     * Returns the total busy CPU seconds of all cores. Busy time that neither the client nor the server accounts for
+     * shows that other processes disturbed the measurement.
      */
     public static double busySeconds() {
         String total;
@@ -31,7 +32,7 @@ public final class MachineCpu {
         }
         String[] fields = total.trim().split("\\s+", -1);
         long ticks = 0;
-        // user nice system (idle iowait) irq softirq
+        // Sums the columns user, nice, system, irq and softirq; skips idle and iowait.
         for (int field : new int[] {1, 2, 3, 6, 7}) {
             ticks += Long.parseLong(fields[field]);
         }

@@ -53,7 +53,7 @@ public final class Options {
     }
 
     /**
-     * Returns an option given in seconds as milliseconds.
+     * Reads an option whose value is in seconds and returns it in milliseconds.
      *
      * @throws IllegalArgumentException if the value is not a number
      */

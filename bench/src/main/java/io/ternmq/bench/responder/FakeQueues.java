@@ -6,8 +6,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Counts the messages per queue and synthesizes that many records for a consumer. Each carries the last producer's run
- * id and a sequence number unique to its queue and offset. Event loop only.
+ * Counts the messages sent to each queue and synthesizes that many records for a consumer. Each record carries the run
+ * id of the most recent producer, and a sequence number that is derived from the record's queue and offset and is
+ * therefore unique. Event loop only.
  */
 final class FakeQueues {
     private static final int MAGIC = 0xDAA320A7;
@@ -26,7 +27,10 @@ final class FakeQueues {
         runId = body.getLong(body.readerIndex());
     }
 
-    /** Gives consumers as much to decode as a real server does, which adds the region property. */
+    /**
+     * Sets the properties of all synthesized records. The region property is added, as a real server adds it, so that
+     * consumers have the same amount to decode.
+     */
     void properties(byte[] ofEachMessage) {
         properties = Arrays.copyOf(REGION, REGION.length + ofEachMessage.length);
         System.arraycopy(ofEachMessage, 0, properties, REGION.length, ofEachMessage.length);

@@ -35,7 +35,10 @@ final class NullRequestHandler extends SimpleChannelInboundHandler<ByteBuf> {
     private final RequestHeader header = new RequestHeader();
     private String clientId = "";
 
-    /** @param queues shared by all connections: a producer fills them on one, a consumer reads them on another */
+    /**
+     * @param queues shared by all connections, because a producer fills the queues over one connection and a consumer
+     *     reads them over another
+     */
     NullRequestHandler(NullResponses nullResponses, FakeQueues queues) {
         this.nullResponses = nullResponses;
         this.queues = queues;

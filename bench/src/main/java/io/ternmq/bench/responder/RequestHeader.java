@@ -15,7 +15,10 @@ final class RequestHeader {
     private static final int HEADER_LENGTH_MASK = 0xFF_FFFF;
     private static final int HEADER_LENGTH_BITS = 24;
 
-    /** The offset in a binary header: code (2 bytes), language (1), version (2), opaque (4). */
+    /**
+     * The position of the opaque value in a binary header. It follows the code (2 bytes), the language (1 byte) and
+     * the version (2 bytes), and is 4 bytes long.
+     */
     private static final int BINARY_OPAQUE = 5;
 
     private byte[] bytes = new byte[1_024];

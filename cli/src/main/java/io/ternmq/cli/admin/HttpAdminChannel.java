@@ -14,7 +14,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
-/** Carries calls on alerts to a server's HTTP port. */
+/** Carries the admin calls that concern alerts to a server's HTTP port. */
 public final class HttpAdminChannel implements AdminChannel {
     private static final int OK = 200;
 
@@ -23,7 +23,7 @@ public final class HttpAdminChannel implements AdminChannel {
     private final HttpRequest.Builder requests;
 
     /**
-     * @param token empty for none
+     * @param token the bearer token; empty to send no token
      * @throws IllegalArgumentException if the URL is invalid
      */
     public HttpAdminChannel(String url, String token, Duration timeout) {

@@ -16,7 +16,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Sends each operation to a node, which runs it on one shard or on all. Not thread-safe. */
+/**
+ * Sends each admin operation to a node of the server. That node runs the operation on one shard or on all shards. Not
+ * thread-safe.
+ */
 public final class RemoteAdmin extends ForwardingAdmin implements ServerAdmin {
     private static final String ALL_SHARDS = "";
 
@@ -69,7 +72,10 @@ public final class RemoteAdmin extends ForwardingAdmin implements ServerAdmin {
         return response;
     }
 
-    /** Every response describes the server, so a request of its own is needed only before the first. */
+    /**
+     * Returns the server's capabilities and shards. Every response carries them, so a separate request is sent only if
+     * no response has been received yet.
+     */
     private AdminCallResponse description() {
         return lastResponse != null ? lastResponse : send(new AdminCallRequest("", ALL_SHARDS, who, List.of()), false);
     }

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 /** The local host name. */
 final class ThisHost {
 
-    /** Read first on Linux, because a DNS lookup may take seconds. */
+    /** On Linux, the host name is read from this file, because the fallback, a DNS lookup, may take seconds. */
     private static final Path NAME = Path.of("/proc/sys/kernel/hostname");
 
     private ThisHost() {}

@@ -51,7 +51,10 @@ final class AssignedQueues {
         hasBegun = true;
     }
 
-    /** Returns whether the topic existed at the last rebalance; its first message may create it. */
+    /**
+     * Returns whether the topic existed at the last rebalance. A missing topic may appear later, because the first
+     * message sent to it can create it.
+     */
     boolean topicExists() {
         return topicExists;
     }
@@ -59,9 +62,9 @@ final class AssignedQueues {
     /**
      * Recomputes the assignment.
      *
-     * @param clientId this member
-     * @param membership the membership, which knows the other members
-     * @return the revoked queues
+     * @param clientId this member's client id
+     * @param membership this member's registration in the group, which supplies the ids of all members
+     * @return the queues that are no longer assigned to this member
      */
     List<QueueProgress> rebalance(String clientId, ClientRegistration.Membership membership) {
         Map<Partition, Filter> assigned = new TreeMap<>();

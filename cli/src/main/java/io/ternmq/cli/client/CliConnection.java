@@ -45,9 +45,14 @@ public final class CliConnection implements AutoCloseable {
     public static final int TOOLS_COUNT_MAX = 32;
 
     private static final int IO_THREADS = 1;
-    /** Never reached: commands limit their in-flight requests themselves. */
+    /**
+     * The connection's limit on in-flight requests. It is never reached, because each command applies a lower limit of
+     * its own.
+     */
     private static final int REQUESTS_MAX = 1 << 17;
-    /** Never reached: each request has its own timeout. */
+    /**
+     * The timeout for waiting on a future. It is never reached, because each request has a shorter timeout of its own.
+     */
     private static final Duration LONGEST = Duration.ofDays(1);
 
     private final Options options;

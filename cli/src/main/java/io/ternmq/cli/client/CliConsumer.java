@@ -34,11 +34,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A consumer group member that works like RocketMQ's own clients: it computes its queue assignment, keeps one long
- * poll open per queue, and commits its offsets. Unlike the API's consumer it returns messages one at a time, and an
- * unacknowledged message is redelivered.
+ * poll open per queue, and commits its offsets. Unlike the public API's consumer, it returns messages one at a time. A
+ * message that is not acknowledged is redelivered.
  *
- * <p>All work happens on the thread that calls {@link #next}; other threads enqueue events (responses, server
- * requests) for it. Only {@link #wakeUp} is thread-safe.
+ * <p>All work happens on the thread that calls {@link #next}. Other threads only enqueue events (responses, server
+ * requests) for that thread. Only {@link #wakeUp} is thread-safe.
  */
 public final class CliConsumer implements QueueAccess.Member {
 

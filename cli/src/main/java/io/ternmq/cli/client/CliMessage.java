@@ -5,7 +5,8 @@ import java.util.Map;
 /**
  * A message to send.
  *
- * @param properties tag, keys, delay level and user properties, by RocketMQ's names; a unique key among them is kept
+ * @param properties the tag, keys, delay level and user properties, under RocketMQ's property names. If they include a
+ *     unique key, it is used as the message id instead of a generated id.
  * @param body at least one byte; not copied
  */
 @SuppressWarnings("ArrayRecordComponent") // messages are sent, never compared

@@ -11,8 +11,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A user's name and secret in a file: the lines {@code user=NAME} and {@code secret=SECRET}. RocketMQ's {@code tools.yml}, which has {@code
- * accessKey: NAME} and {@code secretKey: SECRET}, is read as well.
+ * Reads and writes a file with a user's name and secret, in the lines {@code user=NAME} and {@code secret=SECRET}. It
+ * can also read RocketMQ's {@code tools.yml}, which has the lines {@code accessKey: NAME} and
+ * {@code secretKey: SECRET}.
  */
 public final class CredentialsFile {
 

@@ -69,8 +69,8 @@ public final class MessageSender {
     }
 
     /**
-     * Retries a failed send, unless the first attempt stored the message after all. The queue may have moved to
-     * another server meanwhile.
+     * Sends a message again after a failed attempt, unless a lookup shows that the failed attempt did store it. The
+     * route is refreshed first, because the queue may have moved to another server since that attempt.
      */
     public CompletableFuture<RawSendResult> sendUnlessStored(WireMessage wireMessage) {
         Partition queue = wireMessage.partition();

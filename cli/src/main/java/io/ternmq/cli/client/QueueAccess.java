@@ -28,7 +28,9 @@ public interface QueueAccess extends AutoCloseable {
         /** Sends the message; the future completes when it is stored. */
         CompletableFuture<RawSendResult> send();
 
-        /** Retries a failed send, unless the earlier attempt stored the message after all. */
+        /**
+         * Sends the message again after a failed attempt, unless a lookup shows that the failed attempt did store it.
+         */
         CompletableFuture<RawSendResult> sendUnlessStored();
     }
 
@@ -104,7 +106,8 @@ public interface QueueAccess extends AutoCloseable {
     Function<CliMessage, PreparedSend> sender(String topic);
 
     /**
-     * Creates a group member that has not joined yet. Close it before this object.
+     * Creates a group member that has not joined its group yet. Close the member before closing this
+     * {@code QueueAccess}.
      *
      * @param notices receives a line when an operation fails and is retried
      */

@@ -67,7 +67,7 @@ final class CliMessageConverter {
         return withProperties(Message.to(outgoing.topic()).body(outgoing.body()), outgoing.properties());
     }
 
-    /** @param properties under their wire names */
+    /** @param properties the properties to add, keyed by the names that RocketMQ's wire protocol uses */
     static Message withProperties(Message original, Map<String, String> properties) {
         Message message = original;
         for (Map.Entry<String, String> each : properties.entrySet()) {

@@ -18,8 +18,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The admin interface of a queue in a database, which is one shard. It has topics, groups, offset resets, dead letters and
- * timers; other operations are rejected as unsupported. A database keeps no rates, sizes or ages, so views report them as 0.
+ * The admin interface of a queue in a database. Such a queue counts as a single shard. Topics, groups, offset resets,
+ * dead letters and timers are supported; other operations are rejected as unsupported. A database does not track
+ * rates, sizes or ages, so views report these values as 0.
  */
 public final class DatabaseAdmin extends ForwardingAdmin implements ServerAdmin {
     private static final String BROKER = "database";

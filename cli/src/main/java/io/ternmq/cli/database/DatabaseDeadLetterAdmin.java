@@ -22,8 +22,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The dead letters of a queue in a database. The offset id of one is its partition and offset, such as
- * {@code %DLQ%billing/database/0/4}. A redrive and its mark are one transaction. */
+/**
+ * The dead letters of a queue in a database. A dead letter's offset id consists of its partition and offset, such as
+ * {@code %DLQ%billing/database/0/4}. A redrive sends the message again and records the dead letter as redriven, both
+ * in one transaction.
+ */
 final class DatabaseDeadLetterAdmin implements DeadLetterAdmin {
     static final String TOPIC_PREFIX = "%DLQ%";
     private static final int SCAN_COUNT = 256;
@@ -94,7 +97,10 @@ final class DatabaseDeadLetterAdmin implements DeadLetterAdmin {
                 : dead.partition().topic();
     }
 
-    /** There is no index, so a producer's id is found by a scan. It returns the newest match. */
+    /**
+     * Finds a dead letter by its offset id or its producer-assigned id. Producer-assigned ids are not indexed, so all
+     * of the group's dead letters are scanned and the newest match is returned.
+     */
     @Override
     public DeadLetter get(String group, String id) {
         Matcher offsetId = Pattern.compile(Pattern.quote(partition(group) + "/") + "(\\d{1,18})")
@@ -140,7 +146,10 @@ final class DatabaseDeadLetterAdmin implements DeadLetterAdmin {
                 .toList();
     }
 
-    /** Returns why the dead letter was not sent; null if it was. */
+    /**
+     * Redrives the dead letter at the offset. Returns null on success, or else the reason why the dead letter was not
+     * sent.
+     */
     private @Nullable String send(Partition partition, long offset, MessageAdmin.Edit edit, boolean onlyOnce) {
         StoredMessage dead = database.stored(partition, offset, 1).messages().stream()
                 .filter(message -> message.offset() == offset)

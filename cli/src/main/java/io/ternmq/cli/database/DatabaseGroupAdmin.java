@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The consumer groups of a queue in a database. They have no settings: each consumer brings its own. */
+/**
+ * The consumer groups of a queue in a database. No settings are stored for a group; each consumer uses the settings
+ * that it was configured with.
+ */
 final class DatabaseGroupAdmin implements GroupAdmin {
     private final DatabaseQueueAccess database;
 

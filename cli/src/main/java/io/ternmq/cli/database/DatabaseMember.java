@@ -18,10 +18,16 @@ import java.util.function.Consumer;
 import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
 
-/** A group member for a queue in a database. Not thread-safe; it waits in short intervals, so it needs no wake-up. */
+/**
+ * A group member for a queue in a database. Not thread-safe. {@code wakeUp} does nothing, because {@code next} never
+ * blocks for more than a short interval.
+ */
 final class DatabaseMember implements QueueAccess.Member {
 
-    /** How long the next program in a pipe may take to read a message before it is redelivered to another member. */
+    /**
+     * How long a delivered message stays invisible to other members. If the next program in the pipe has not read the
+     * message within this time, the message is redelivered to another member.
+     */
     private static final Duration INVISIBLE = Duration.ofMinutes(5);
 
     private static final Duration WAIT_MAX = Duration.ofMillis(500);

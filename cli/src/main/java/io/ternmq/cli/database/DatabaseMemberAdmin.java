@@ -7,7 +7,7 @@ import io.ternmq.admin.MemberView;
 import io.ternmq.admin.Page;
 import java.util.List;
 
-/** The consumers of a queue in a database, which knows only their names. */
+/** The consumers of a queue in a database. The database stores only the name of each consumer. */
 final class DatabaseMemberAdmin implements MemberAdmin {
     private final DatabaseQueueAccess database;
 

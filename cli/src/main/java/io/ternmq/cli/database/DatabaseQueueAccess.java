@@ -158,7 +158,10 @@ public final class DatabaseQueueAccess implements QueueAccess {
         };
     }
 
-    /** The engine itself resolves the outcome of a send whose response was lost. */
+    /**
+     * A send to a database. If the database's response is lost, the engine finds out whether the message was stored,
+     * so the caller does not have to.
+     */
     private final class DatabaseSend implements PreparedSend {
         private final Partition partition;
         private final io.ternmq.engine.OutgoingMessage message;

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The delayed messages of a queue in a database. A listing has their ids, but not their content. */
+/** The delayed messages of a queue in a database. A listing includes the id of each message, but not its content. */
 final class DatabaseTimerAdmin implements TimerAdmin {
     private final DatabaseQueueAccess database;
 

@@ -3,7 +3,7 @@ package io.ternmq.cli.terminal;
 import picocli.CommandLine.Option;
 
 /** Options of every command. */
-@SuppressWarnings("unused") // two of the fields are read only by picocli
+@SuppressWarnings("unused") // verbose and help are read only by picocli
 public final class CommonOptions {
 
     @Option(names = "--json", description = "print JSON instead of human-readable text")

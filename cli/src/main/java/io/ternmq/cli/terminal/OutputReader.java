@@ -3,8 +3,8 @@ package io.ternmq.cli.terminal;
 import java.util.function.BooleanSupplier;
 
 /**
- * The reader of standard output. A message counts as consumed only once it was read, so that
- * {@code tern sub … | head -1} consumes exactly one.
+ * Whoever reads this process's standard output. A message counts as consumed only after the reader has read its
+ * printed form, so that {@code tern sub … | head -1} consumes exactly one message.
  */
 public interface OutputReader {
 
@@ -24,8 +24,8 @@ public interface OutputReader {
     /**
      * Waits until all written output has been read.
      *
-     * @param stopped polled to abort the wait
-     * @return false if it will never be read
+     * @param stopped polled while waiting; the wait is aborted when it returns true
+     * @return false if the output will never be read
      */
     boolean hasRead(BooleanSupplier stopped);
 

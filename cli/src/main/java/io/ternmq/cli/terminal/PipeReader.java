@@ -12,8 +12,9 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The process at the other end of a pipe. The OS reports how many bytes are unread and whether the reader is still
- * there. The latter needs reflective access to the JDK, which the launcher script grants.
+ * The process at the other end of the pipe that standard output is written to. The OS reports how many bytes are
+ * unread and whether the reader has closed the pipe. Detecting a closed pipe needs reflective access to JDK internals,
+ * which the launcher script grants.
  */
 public final class PipeReader implements OutputReader {
 

@@ -20,9 +20,9 @@ import java.util.List;
  * Recovers this process's arguments byte for byte. Without a UTF-8 locale (containers, cron), the JVM replaces all
  * non-ASCII bytes with question marks before {@code main} runs.
  *
- * <p>An argument is decoded as UTF-8, else in the locale's charset, else rejected. Only a message body may contain
- * arbitrary bytes: each byte that is not valid UTF-8 is represented as a lone surrogate, U+DC80 to U+DCFF, which
- * {@link #bytes} converts back.
+ * <p>An argument is decoded as UTF-8. If that fails, it is decoded in the locale's charset, and if that fails too, it
+ * is rejected. Only a message body may contain arbitrary bytes. In a body, each byte that is not valid UTF-8 is
+ * represented as a lone surrogate, U+DC80 to U+DCFF, which {@link #bytes} converts back to the byte.
  */
 public final class RawArguments {
 
@@ -56,7 +56,10 @@ public final class RawArguments {
                 : texts(words.subList(words.size() - decoded.length, words.size()), localeCharset());
     }
 
-    /** A question mark may be a replaced byte. */
+    /**
+     * Returns whether the JVM certainly decoded the argument without loss. A question mark is suspect, because the JVM
+     * substitutes it for bytes that it cannot decode.
+     */
     private static boolean isIntact(String word) {
         return word.chars().allMatch(c -> c < 128 && c != '?');
     }

@@ -5,7 +5,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Lets a long-running command shut down gracefully on Ctrl-C or SIGTERM. The exit status is OK unless the command sets
- * another.
+ * a different status.
  */
 public final class StopSignal implements AutoCloseable {
 

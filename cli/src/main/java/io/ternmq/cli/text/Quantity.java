@@ -5,12 +5,14 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * A number with a unit, held in the smallest unit: sizes in bytes, durations in milliseconds.
+ * The type of a value that is written as a number with a unit. Parsed values are in the smallest unit: bytes for
+ * sizes, milliseconds for durations.
  *
- * @param what {@code a size} or {@code a duration}
+ * @param what the kind of value for error messages: {@code a size} or {@code a duration}
  * @param min the minimum, in the smallest unit
  * @param max the maximum, in the smallest unit
- * @param zeroMeans the meaning of 0 when it is outside the range, such as {@code no limit}; empty if 0 is not special
+ * @param zeroMeans what 0 stands for if 0 is accepted although it is outside the range, such as {@code no limit};
+ *     empty if 0 is not special
  * @param units the accepted units, smallest first
  */
 public record Quantity(String what, long min, long max, String zeroMeans, List<Unit> units) implements ValueType<Long> {
@@ -31,7 +33,7 @@ public record Quantity(String what, long min, long max, String zeroMeans, List<U
     private static final long SHOWN_FACTOR_MAX = 1L << 30;
 
     /**
-     * @param factor the size in the smallest unit
+     * @param factor how many of the smallest unit make up this unit
      * @param name the canonical name
      * @param aliases accepted aliases
      */
@@ -101,7 +103,10 @@ public record Quantity(String what, long min, long max, String zeroMeans, List<U
         return "units: " + units.stream().map(Unit::name).collect(Collectors.joining(", "));
     }
 
-    /** Formats a value, given in the smallest unit, with the largest unit that divides it. */
+    /**
+     * Formats a value using the largest unit in which the value is a whole number. The argument is in the smallest
+     * unit.
+     */
     public String format(long value) {
         Unit best = units.get(0);
         for (Unit unit : units) {

@@ -20,7 +20,8 @@ public final class TextFile {
     /**
      * Reads a text file.
      *
-     * @throws IOException with a message for the user that names the cause, but neither the file nor its content
+     * @throws IOException if the file cannot be read; the message is meant for the user and states the cause, without
+     *     the file's name or content
      */
     public static String read(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {

@@ -162,7 +162,7 @@ public final class ClusterNode implements AutoCloseable {
     }
 
     /**
-     * Reports that the log has started or stopped rejecting messages because the disk is full. While it is full,
+     * Reports that the log has started or stopped rejecting messages because the disk is full. While the disk is full,
      * leadership moves to a node with free space. Thread-safe and non-blocking.
      */
     public void diskFull(boolean isFull) {
@@ -178,10 +178,10 @@ public final class ClusterNode implements AutoCloseable {
     }
 
     /**
-     * Sends a request about the encryption key for user secrets to another node. Encrypted only with inter-node TLS.
-     * Blocks for up to two seconds.
+     * Sends another node a request that concerns the key with which user secrets are encrypted. The request is
+     * encrypted in transit only if inter-node TLS is enabled. Blocks for up to two seconds.
      *
-     * @return null if that node runs an earlier version
+     * @return null if that node runs an older version
      */
     public @Nullable String requestKeyExchange(NodeAddress node, String request) throws IOException {
         return PeerRpc.KEY.call(node, settings.identity(), request, KEY_MS_MAX);
@@ -192,8 +192,8 @@ public final class ClusterNode implements AutoCloseable {
     }
 
     /**
-     * Returns the shard's replicas as known locally, addressed as in {@code ReplicaPlacement}; empty while this node belongs
-     * to no cluster.
+     * Returns the shard's replicas as known locally; empty while this node belongs to no cluster. As in
+     * {@code ReplicaPlacement}, each node is identified by its address for the metadata shard.
      */
     public List<NodeAddress> members() {
         RemoteShard shard = state.remote();
@@ -220,8 +220,8 @@ public final class ClusterNode implements AutoCloseable {
     }
 
     /**
-     * Returns the position up to which {@link #read} finds messages (possibly slightly beyond), or {@link #NOT_OPEN}.
-     * Thread-safe.
+     * Returns the position up to which {@link #read} finds messages, or {@link #NOT_OPEN}. A read may also find
+     * messages slightly beyond that position. Thread-safe.
      */
     public long readableTo() {
         RemoteShard shard = state.remote();
@@ -283,8 +283,8 @@ public final class ClusterNode implements AutoCloseable {
     }
 
     /**
-     * Transfers leadership if this node is the leader, and flushes its state. The node keeps reporting the current
-     * leader until it is closed.
+     * Transfers leadership if this node is the leader, and flushes this node's state. Until this node is closed, it
+     * keeps reporting which node is the current leader.
      *
      * @return whether leadership was transferred
      */

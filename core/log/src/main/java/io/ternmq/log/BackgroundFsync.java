@@ -1,8 +1,8 @@
 package io.ternmq.log;
 
 /**
- * Fsyncs the log on request (asynchronous flush), and the flushed-position file once a second. Runs on the maintenance
- * thread.
+ * Runs on the maintenance thread. Fsyncs the log on request (asynchronous flush). Once a second, it also fsyncs the
+ * file that records the flushed position.
  */
 final class BackgroundFsync implements Maintenance.Task {
     private static final long POSITION_FSYNC_INTERVAL_MS = 1_000;

@@ -31,7 +31,7 @@ final class CheckpointInput implements AutoCloseable {
     /**
      * Reads the whole file.
      *
-     * @param sink receives each valid slice, even if a later slice turns out to be corrupt
+     * @param sink receives each valid slice (section of the checkpoint), even if a later slice turns out to be corrupt
      * @return null if the checkpoint is corrupt
      */
     @Nullable

@@ -5,12 +5,15 @@ import io.ternmq.log.storage.SliceOutput;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The writer thread's side of checkpointing: decides when a checkpoint is due and produces a few slices per call.
- * Writer thread only, except for {@link #task}.
+ * The writer thread's side of checkpointing. Decides when a checkpoint is due, and produces the checkpoint in small
+ * sections, called slices, a few per call. Writer thread only, except for {@link #task}.
  */
 final class CheckpointProducer {
     private static final int SLICES_PER_CALL = 2;
-    /** The key index slice comes first: it records how far the key index was sealed when the checkpoint began. */
+    /**
+     * The key index takes one slice. That slice comes first, because it records how much of the key index was sealed
+     * when the checkpoint began.
+     */
     private static final int KEY_SLICES = 1;
 
     private final Indexes indexes;

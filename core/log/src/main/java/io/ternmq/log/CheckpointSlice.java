@@ -3,9 +3,9 @@ package io.ternmq.log;
 import io.ternmq.log.storage.SliceOutput;
 
 /**
- * A checkpoint slice waiting to be written.
+ * One section (slice) of a checkpoint, waiting to be written.
  *
- * @param owner one of the owner constants of {@link CheckpointLayout}
+ * @param owner the component that the slice belongs to; one of the owner constants of {@link CheckpointLayout}
  * @param number index among the owner's slices
  * @param stamp the log end position when the slice was produced
  */

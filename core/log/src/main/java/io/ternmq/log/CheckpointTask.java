@@ -52,7 +52,10 @@ final class CheckpointTask {
         endPosition = position;
     }
 
-    /** Returns the log end position at the last slice, or -1 while more slices are to come. */
+    /**
+     * Returns the position at which the log ended when the last slice was produced, or -1 while more slices are to
+     * come.
+     */
     long endPosition() {
         return endPosition;
     }

@@ -66,8 +66,8 @@ final class CheckpointWriter implements Maintenance.Task {
     }
 
     /**
-     * Fsyncs the log, then the index files, then the checkpoint, so that everything a checkpoint refers to is durable
-     * before it.
+     * Fsyncs the log, then the index files, then the checkpoint. This order makes all data that the checkpoint refers
+     * to durable before the checkpoint becomes durable.
      */
     private void finish(CheckpointTask current, CheckpointOutput out) throws IOException {
         force.fsync();

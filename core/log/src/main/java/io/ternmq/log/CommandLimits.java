@@ -3,9 +3,9 @@ package io.ternmq.log;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Size limits for one command. All records of a command go into one entry, so sizes are counted as stored: each record
- * plus its row in the entry's table, its destination and its key hashes. A command that exceeds these limits should be
- * rejected before it is submitted. Thread-safe.
+ * Size limits for one command. All records of a command go into one log entry, so a record counts with its stored
+ * size: the record's bytes, its row in the entry's record table, its destination (queue and offset) and its key
+ * hashes. A command that exceeds these limits should be rejected before it is submitted. Thread-safe.
  *
  * @param recordBytesMax maximum size of one record
  * @param commandBytesMax maximum sum of {@link #messageBytes} and {@link #controlBytes} over a command's records
@@ -18,7 +18,7 @@ public record CommandLimits(int recordBytesMax, int commandBytesMax) {
      * Returns the number of bytes that a message occupies in the log.
      *
      * @param recordBytes size of the encoded record
-     * @param keyHashCount number of indexed keys; one more in a compacted topic
+     * @param keyHashCount number of indexed keys; add 1 for a message of a compacted topic
      */
     public static long messageBytes(int recordBytes, int keyHashCount) {
         return (long) recordBytes

@@ -45,10 +45,13 @@ public final class CommitLog implements AutoCloseable {
 
     /** A batch that reaches this size is written to the file early, without being fsynced or published. */
     private static final int SPILL_BYTES = 1024 * 1024;
-    /** Number of queues swept per call. */
+    /** Number of queues checked per call for index blocks that can be freed. */
     private static final int SWEEP_ROWS = 256;
 
-    /** Maximum number of moved messages that may be waiting for fsync. */
+    /**
+     * Maximum number of messages that compaction has copied to a new position and whose copies may be waiting for
+     * fsync.
+     */
     private static final int MOVES_MAX = 4_096;
 
     private static final long WAIT_NS = 200_000;
@@ -77,7 +80,9 @@ public final class CommitLog implements AutoCloseable {
     private final Maintenance maintenance;
     private final CommandOffsets offsets = new CommandOffsets();
     private final long[] keyHashes = new long[EntryLayout.KEYS_MAX];
-    /** Message moves and checkpoint slices alternate. */
+    /**
+     * True if checkpoint slices go next. Copying messages for compaction and producing checkpoint slices take turns.
+     */
     private boolean checkpointsTurn;
 
     private final PublishedBounds bounds = new PublishedBounds();
@@ -200,9 +205,9 @@ public final class CommitLog implements AutoCloseable {
     }
 
     /**
-     * Makes a corrupt log writable again by writing, fsyncing and publishing a record that the operator accepted the
-     * corruption; later replays see that record too. Unreadable ranges are overwritten first, because if they became
-     * readable again they would contradict later decisions. Does nothing if the log is writable.
+     * Makes a corrupt log writable again. Writes, fsyncs and publishes a record stating that the operator accepted the
+     * corruption; later replays see that record too. Unreadable ranges are overwritten first: if they became readable
+     * again, their old content would contradict decisions made without it. Does nothing if the log is writable.
      */
     public void acceptCorruption() {
         if (readOnlyReason == null) {
@@ -229,7 +234,8 @@ public final class CommitLog implements AutoCloseable {
     /**
      * Begins a batch.
      *
-     * @param timeMs timestamp for its records; raised to the previous batch's timestamp if it is earlier
+     * @param timeMs timestamp for the batch's records; if it is lower than the previous batch's timestamp, the
+     *     previous timestamp is used
      */
     public void beginBatch(long timeMs) {
         logFailureLatch.check();
@@ -279,15 +285,16 @@ public final class CommitLog implements AutoCloseable {
     }
 
     /**
-     * Returns whether a message may be moved now. Moves pause while too many are waiting for fsync, and while it is a
-     * checkpoint's turn, because checkpoint slices must wait for pending moves.
+     * Returns whether compaction may now move a message, that is, copy it to the end of the log. Moves pause while too
+     * many copies are waiting for fsync. They also pause while it is a checkpoint's turn, because checkpoint slices
+     * can only be produced when no move is pending.
      */
     public boolean acceptsMoves() {
         return indexes.queues().pendingMoveCount() < MOVES_MAX
                 && !(checkpointsTurn && checkpointProducer.hasSlicesLeft());
     }
 
-    /** Returns whether the index points to the new position of every moved message. */
+    /** Returns whether the index points to the new position of every message that compaction has relocated. */
     public boolean movesSettled() {
         return indexes.queues().pendingMoveCount() == 0;
     }
@@ -457,8 +464,8 @@ public final class CommitLog implements AutoCloseable {
      * Returns whether there is enough disk space. Call before appending.
      *
      * @param bytes the size to append, counted as described in {@link CommandLimits}
-     * @param mayUseReserve true for control records and copied-forward data, which may use the disk reserve and then the
-     *     preallocated space
+     * @param mayUseReserve true for control records and for existing data that is copied to the end of the log; such
+     *     writes may use the disk reserve and then the preallocated space
      */
     public boolean hasSpace(long bytes, boolean mayUseReserve) {
         return diskSpaceGuard.fits(bytes + entries.pendingBytes() + EntryLayout.HEADER_BYTES, mayUseReserve);
@@ -486,17 +493,20 @@ public final class CommitLog implements AutoCloseable {
     }
 
     /**
-     * Blocks until this node is confirmed to still be the leader. Call on the writer thread before sending a response
-     * that wrote no entry.
+     * Blocks until this node is confirmed to still be the leader. Call on the writer thread before responding to a
+     * command that wrote no entry.
      */
     public void confirmLeadership() {
         sealed.confirmLeadership();
     }
 
     /**
-     * Appends committed entries from the leader: skips those already in the log, verifies that the rest continue it,
-     * writes them, indexes their messages, applies their control records to the state, and publishes them. If the disk
-     * is full, only the write remains; the next call retries it and may pass an empty buffer.
+     * Appends committed entries from the leader. Skips the entries that are already in the log and verifies that the
+     * rest continue the log. Then writes them, indexes their messages, applies their control records to the state, and
+     * publishes them.
+     *
+     * <p>If the disk is full, the entries are indexed and applied but not yet written. The next call retries the write
+     * and may pass an empty buffer.
      *
      * @param bytes whole entries; a trailing partial entry is left in the buffer
      * @return whether all consumed entries are written
@@ -633,8 +643,8 @@ public final class CommitLog implements AutoCloseable {
     // ---- housekeeping
 
     /**
-     * Does a bounded amount of work between batches: starts a checkpoint if one is due, produces a few of its slices,
-     * frees a few index blocks, and updates the index for moved messages.
+     * Does a bounded amount of work between batches: starts a checkpoint if one is due, produces a few of its slices
+     * (sections), frees a few index blocks, and updates the index for messages relocated by compaction.
      *
      * @return the amount of work done; call again soon unless it is 0
      */
@@ -697,10 +707,11 @@ public final class CommitLog implements AutoCloseable {
     }
 
     /**
-     * Returns the start position that retention allows: the first position of a segment, with two verified checkpoints
-     * after it. Returns {@link #startPosition} if there is nothing to delete.
+     * Returns the position to which retention may advance the log start. It is the first position of a segment, and
+     * two verified checkpoints lie after it. Returns {@link #startPosition} if there is nothing to delete.
      *
-     * @param neededPosition data at or after this position must be kept; {@link Long#MAX_VALUE} if there is none
+     * @param neededPosition data at or after this position must be kept; {@link Long#MAX_VALUE} if no data must be
+     *     kept
      */
     public long retentionPosition(long nowMs, long neededPosition) {
         return retentionPosition(timeMs -> nowMs - timeMs, neededPosition);
@@ -716,8 +727,9 @@ public final class CommitLog implements AutoCloseable {
     }
 
     /**
-     * Advances the log start position; called while applying a record. Earlier segments are deleted once they have no
-     * readers and two checkpoints follow them, which may be later on a follower.
+     * Advances the log start position. Called while a record is being applied. A segment before the new start is
+     * deleted once it has no readers and two checkpoints lie after it. A follower may reach that point later than the
+     * leader.
      */
     public void trim(long position) {
         if (position > bounds.startPosition()) {

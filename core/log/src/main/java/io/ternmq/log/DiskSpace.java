@@ -13,7 +13,7 @@ public record DiskSpace(long totalBytes, long usableBytes) {
     static DiskSpace of(LogDirectory directory) {
         try {
             return new DiskSpace(directory.totalBytes(), directory.usableBytes());
-        } catch (IOException e) { // the log writer reports a missing directory
+        } catch (IOException e) { // The log writer reports a missing directory, so the error is not reported here.
             return new DiskSpace(0, 0);
         }
     }

@@ -6,19 +6,23 @@ import java.util.function.BooleanSupplier;
 import org.agrona.concurrent.EpochClock;
 
 /**
- * Decides whether a write fits on the disk. Queries the file system at most every {@value #REFRESH_INTERVAL_MS} ms unless
- * space is low. Client messages must leave the reserve free. Control records and copied-forward records may use the
- * reserve and then the preallocated zeros, which no other process can take. Writer thread only, except for
- * {@link #full} and {@link #usableBytes}.
+ * Decides whether a write fits on the disk. Queries the file system at most every {@value #REFRESH_INTERVAL_MS} ms
+ * unless space is low.
+ *
+ * <p>Client messages must leave the disk reserve free. Control records, and existing records that are copied to the
+ * end of the log, may use the reserve. After that they may use the zero-filled space preallocated in segment files,
+ * which no other process can take.
+ *
+ * <p>Writer thread only, except for {@link #full} and {@link #usableBytes}.
  */
 final class DiskSpaceGuard {
     private static final long REFRESH_INTERVAL_MS = 200;
     /**
-     * With less free space than this or the reserve, index files are preallocated and the file system is queried after
-     * each write.
+     * Space is low when it falls below this value or below the reserve. Index files are then preallocated, and the
+     * file system is queried after each write.
      */
     private static final long LOW_SPACE_BYTES = 16L * 1024 * 1024;
-    /** A failed write is attributed to a full disk if less than this would have remained after it. */
+    /** A failed write is attributed to a full disk if the write would have left fewer free bytes than this. */
     private static final long SLACK_BYTES = 1024 * 1024;
 
     private final SegmentFiles files;

@@ -9,8 +9,9 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Builds the entries of a batch in one buffer. Positions and offsets are known as soon as a record is appended,
- * because the table follows the records; an entry's checksum is computed when it is closed. Writer thread only.
+ * Builds the entries of a batch in one buffer. An entry consists of a header, the records, and a table with one row
+ * per record. Because the table comes last, a record's position and offset are known as soon as the record is
+ * appended. An entry's checksum is computed when the entry is closed. Writer thread only.
  */
 final class EntryBuilder implements AutoCloseable {
     private static final int INITIAL_BYTES = 128 * 1024;
@@ -59,7 +60,7 @@ final class EntryBuilder implements AutoCloseable {
         timeMs = next.timeMs();
     }
 
-    /** Advances the timestamp; an earlier value is ignored. */
+    /** Advances the timestamp. A value below the current timestamp is ignored. */
     void advanceTime(long newTimeMs) {
         timeMs = Math.max(timeMs, newTimeMs);
     }

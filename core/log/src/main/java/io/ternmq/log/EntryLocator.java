@@ -8,9 +8,10 @@ import java.util.function.LongSupplier;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Finds the entry that contains a position; the entry's table holds the record's checksum. No index maps positions to
- * entries, so the header is searched backwards, starting with a few KiB; this takes about 0.1 ms for a typical entry.
- * Thread-safe if each thread uses its own {@link ReadScratch}.
+ * Finds the entry that contains a log position. The entry is needed because its table holds the checksum of each
+ * record. No index maps positions to entries, so this class searches backwards from the position for the entry's
+ * header, reading a few KiB at first. The search takes about 0.1 ms for a typical entry. Thread-safe if each thread
+ * uses its own {@link ReadScratch}.
  */
 final class EntryLocator {
     private static final int STEP_BYTES_MIN = 4 * 1024;
@@ -19,7 +20,7 @@ final class EntryLocator {
     private static final int SIGNATURE_BYTES = EntryLayout.POSITION + Long.BYTES;
 
     enum Found {
-        /** A valid message; {@link ReadScratch#entry} is positioned at its row. */
+        /** A valid message. {@link ReadScratch#entry} is positioned at the message's row in the entry's table. */
         MESSAGE,
         /** A message that fails its checksum. */
         DAMAGED_MESSAGE,

@@ -7,7 +7,10 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** A flyweight over an entry in a buffer, with a cursor over the rows of its table. Not thread-safe. */
+/**
+ * A flyweight over a log entry in a buffer, with a cursor over the entry's table, which has one row per record. Not
+ * thread-safe.
+ */
 final class EntryView {
     private final RangeChecksum checksum = new RangeChecksum();
     private final UnsafeBuffer buffer = new UnsafeBuffer(0, 0);

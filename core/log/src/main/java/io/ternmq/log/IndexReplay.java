@@ -28,7 +28,10 @@ final class IndexReplay {
         mismatched = false;
     }
 
-    /** Indexes the current row's message: a hole if it is corrupt, the new position if it was moved. */
+    /**
+     * Indexes the message of the current table row. A corrupt message is indexed as a hole (an offset without a
+     * message). For a copy made by compaction, the existing index entry is pointed at the copy.
+     */
     void message(EntryView entry, boolean valid) {
         if (mismatched) {
             return;
@@ -79,8 +82,8 @@ final class IndexReplay {
     }
 
     /**
-     * Fills a large offset gap with holes in steps. The index would treat one large jump as a mismatch, but here it is
-     * known to be caused by corruption.
+     * Fills a large gap between offsets with holes, in several steps. The index would treat a single large jump as a
+     * mismatch with the log, but here the gap is known to be caused by corruption.
      */
     private void fillLongGap(int queueNo, long offset, long position) {
         QueueIndex queues = indexes.queues();

@@ -52,9 +52,10 @@ public final class LogDump implements AutoCloseable {
             long position, int bytes, long entryIndex, long term, long timeMs, int recordCount, boolean chained) {}
 
     /**
-     * A record's row in the entry's table. Only the first destination is given; records currently have at most one.
+     * A record's row in the entry's table. Only the first destination (queue and offset) is given; records currently
+     * have at most one.
      *
-     * @param kind 0 for a message, 129 for a moved message
+     * @param kind 0 for a message, 129 for a message relocated by compaction
      * @param queueNo the destination queue; -1 for a control record
      * @param queueOffset the offset in that queue; -1 for a control record
      * @param valid whether the record's checksum matches
@@ -62,7 +63,10 @@ public final class LogDump implements AutoCloseable {
     public record Row(
             long position, int kind, int queueNo, long queueOffset, int tagHash, int keyCount, boolean valid) {}
 
-    /** Number of reads before a position counts as corrupt; a live log may be writing it. */
+    /**
+     * How often a position is read before it counts as corrupt. A running server may still be writing at that
+     * position.
+     */
     private static final int READ_ATTEMPTS = 20;
 
     private final FoundSegments segments;
@@ -133,8 +137,8 @@ public final class LogDump implements AutoCloseable {
     }
 
     /**
-     * Rereads a position that may have looked corrupt only because it was being written. On success it is the scan's
-     * current entry.
+     * Rereads a position that may have looked corrupt only because it was being written. On success, the entry at that
+     * position becomes the scan's current entry.
      */
     private boolean wasBeingWritten(long position) throws IOException {
         for (int i = 0; i < READ_ATTEMPTS; i++) {

@@ -3,8 +3,8 @@ package io.ternmq.log;
 import java.io.IOException;
 
 /**
- * Fsyncs the log and records the flushed position. Called inline by the writer thread or by the maintenance thread,
- * one at a time.
+ * Fsyncs the log and records the flushed position. Called directly by the writer thread or by the maintenance thread;
+ * only one call runs at a time.
  */
 final class LogFlusher {
     private final SegmentFiles files;

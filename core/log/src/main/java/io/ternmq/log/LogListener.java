@@ -24,12 +24,15 @@ public interface LogListener {
     default void onSegmentDeleted(String name) {}
 
     /**
-     * An expired segment could not be deleted, or a full segment's preallocated tail not be truncated. Called once per
-     * segment; the operation is retried.
+     * An expired segment could not be deleted, or the preallocated tail of a full segment could not be truncated.
+     * Called once per segment; the operation is retried.
      */
     default void onSegmentDeletionFailed(String name, Throwable cause) {}
 
-    /** Free disk space dropped to the reserve ({@code full} is true) or recovered. */
+    /**
+     * Free disk space dropped to the reserve ({@code full} is true), or rose above the reserve again ({@code full} is
+     * false).
+     */
     default void onDiskFull(boolean full) {}
 
     /** A write or fsync failed, or an invariant was violated. The log accepts no more writes and must be reopened. */

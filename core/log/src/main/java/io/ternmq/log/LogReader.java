@@ -15,11 +15,14 @@ import org.jspecify.annotations.Nullable;
  * {@link ReadScratch}, but never from an application thread: an interrupt would close the files for all readers.
  */
 public final class LogReader {
-    /** Record prefix length that includes the store timestamp, even with an IPv6 born host. */
+    /**
+     * How many leading bytes of a record must be read to include its store timestamp, even if the born host is an IPv6
+     * address.
+     */
     private static final int TIME_BYTES =
             MessageRecordLayout.BORN_HOST + MessageRecordLayout.HOST_BYTES_IPV6 + Long.BYTES;
 
-    /** Record prefix length that includes the record's stored position. */
+    /** How many leading bytes of a record must be read to include its stored position. */
     private static final int PROBE_BYTES = MessageRecordLayout.PHYSICAL_OFFSET + Long.BYTES;
 
     private final SegmentFiles files;
@@ -140,16 +143,17 @@ public final class LogReader {
     }
 
     /**
-     * Like {@link #readAt}, but returns the detailed result. Corruption is counted and reported once. Bytes that do
-     * not look like a record for that position are not corruption, since clients may pass any position.
+     * Like {@link #readAt}, but returns the detailed result. Corruption is counted and reported once. If the bytes at
+     * the position do not look like the start of a record, that does not count as corruption, because clients may pass
+     * any position.
      */
     public ReadStatus tryReadAt(long position, RecordSink sink, ReadScratch scratch) {
         return readWithRetry(position, scratch, segment -> readAt(segment, position, sink, scratch));
     }
 
     /**
-     * Like {@link #tryReadAt(long, RecordSink, ReadScratch)}, with a hint of the message's queue. The queue index
-     * holds the checksum, which avoids reading the whole entry.
+     * Like {@link #tryReadAt(long, RecordSink, ReadScratch)}, with a hint of the message's queue. With the hint, the
+     * record's checksum is taken from the queue index, so the whole log entry need not be read.
      *
      * @param queueNo -1 if unknown
      */

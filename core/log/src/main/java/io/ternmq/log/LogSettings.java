@@ -11,10 +11,11 @@ import java.util.concurrent.ThreadLocalRandom;
  * @param entryBytes size at which an entry is closed, at a command boundary
  * @param recordBytesMax maximum record size
  * @param commandBytesMax maximum command size, counted as in {@link CommandLimits}
- * @param reserveBytes free disk space reserved for control records and copied-forward records
+ * @param reserveBytes free disk space reserved for control records and for existing records that are copied to the end
+ *     of the log
  * @param keyRunEntries number of keys per sorted run of the key index
- * @param scrubBytesPerSecond read rate of the background scan for corruption; 0 disables it
- * @param backgroundThread false if the owner calls {@link CommitLog#maintain} itself
+ * @param scrubBytesPerSecond read rate of the background scan for corruption; 0 disables the scan
+ * @param backgroundThread false if the log has no maintenance thread and its owner calls {@link CommitLog#maintain}
  * @param newLogId the id to use if a new log is created; any number
  */
 public record LogSettings(

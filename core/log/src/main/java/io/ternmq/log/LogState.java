@@ -5,25 +5,30 @@ import io.ternmq.log.storage.SliceOutput;
 import org.agrona.DirectBuffer;
 
 /**
- * The state machine built from control records, implemented by the log's owner. Recovery calls {@link #attach}, then
- * {@link #restoreSlice} for each slice of the newest valid checkpoint (if any), then {@link #apply} for each later
- * control record. Calls come from the thread that opens the log, and afterwards from the writer thread.
+ * The state machine built from control records, implemented by the log's owner. A checkpoint stores the state in
+ * independent parts, called slices.
+ *
+ * <p>Recovery calls {@link #attach}, then {@link #restoreSlice} for each slice of the newest valid checkpoint (if
+ * any), then {@link #apply} for each control record after that checkpoint. Calls come from the thread that opens the
+ * log, and afterwards from the writer thread.
  */
 public interface LogState {
     /**
-     * Called once, first. The log is not open yet: only {@link CommitLog#queues()} and {@link CommitLog#trim} may be
-     * used.
+     * Called once, before any other method. The log is not open yet: only {@link CommitLog#queues()} and
+     * {@link CommitLog#trim} may be used.
      */
     default void attach(CommitLog log) {}
 
     /**
-     * Applies a replayed or replicated control record. Must be deterministic and read no clock. A slice whose stamp is
-     * after {@code position} already includes the record, which must not be applied to that slice again.
+     * Applies a replayed or replicated control record. Must be deterministic and read no clock.
+     *
+     * <p>Each restored slice has a stamp: the log end position when the slice was written. If the stamp is after
+     * {@code position}, the slice already includes the record, and the record must not be applied to that slice again.
      *
      * @param kind 1 to 127, as passed to {@link CommitLog#appendControl}
      * @param buffer holds the record's payload; valid only during the call
      * @param position the record's log position
-     * @param timeMs the timestamp of its entry
+     * @param timeMs the timestamp of the record's entry
      * @throws UnknownRecordKindException if this version does not know the kind; opening the log then fails
      */
     void apply(int kind, DirectBuffer buffer, int index, int length, long position, long timeMs);
@@ -36,7 +41,10 @@ public interface LogState {
      */
     default void message(DirectBuffer buffer, int index, int length, long position) {}
 
-    /** Returns the number of slices of the state. Read when a checkpoint begins; must not change until it ends. */
+    /**
+     * Returns the number of slices of the state. The number is read when a checkpoint begins, and must not change
+     * until that checkpoint ends.
+     */
     int sliceCount();
 
     /** Writes the current content of one slice. Keep it to a few hundred KiB, since this blocks the writer thread. */
@@ -45,7 +53,8 @@ public interface LogState {
     /**
      * Restores one slice.
      *
-     * @param stamp the log end position when the slice was written; the slice includes exactly the records before it
+     * @param stamp the log end position when the slice was written; the slice includes exactly the records before that
+     *     position
      */
     void restoreSlice(int slice, SliceInput in, long stamp);
 }

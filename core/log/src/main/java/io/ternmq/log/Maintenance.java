@@ -12,10 +12,10 @@ final class Maintenance {
     /** An incremental background task. */
     interface Task {
         /**
-         * Does a bounded amount of work. A task reports and retries its own I/O errors, except a failed write or fsync
-         * of the log; any other exception is a bug and stops the log.
+         * Does a bounded amount of work. A task reports its own I/O errors and retries, unless the error is a failed
+         * write or fsync of the log. Any other exception is a bug and stops the log.
          *
-         * @return whether it did something and may have more to do
+         * @return whether the task did something and may have more to do
          */
         boolean work(long nowMs);
     }

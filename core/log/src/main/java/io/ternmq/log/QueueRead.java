@@ -3,8 +3,8 @@ package io.ternmq.log;
 import io.ternmq.log.index.IndexEntries;
 
 /**
- * One read of a queue: filters index entries, coalesces nearby records into spans, and tracks what was delivered. Not
- * thread-safe.
+ * One read of a queue. Filters the index entries, fetches records that lie close together with a single file read (a
+ * span), and tracks what was delivered. Not thread-safe.
  */
 final class QueueRead {
     /** Up to about this size, reading across a gap of other queues' messages is cheaper than another system call. */
@@ -51,8 +51,8 @@ final class QueueRead {
     }
 
     /**
-     * Reads the matching entries and passes them to the sink. Stops at a record deleted since its entry was copied: it
-     * may have been moved, so the index must be queried again.
+     * Reads the matching entries and passes them to the sink. Stops at a record that was deleted after its index entry
+     * was copied. Compaction may have relocated that message, so the index must be queried again.
      *
      * @return false if a limit was reached or the sink stopped the read
      */

@@ -12,7 +12,10 @@ public final class ReadScratch implements AutoCloseable {
     static final int ENTRIES_MAX = 256;
 
     private static final int INITIAL_BYTES = 64 * 1024;
-    /** Longer spans are split; only a single larger record grows the buffer beyond this. */
+    /**
+     * Maximum size of a span, a range of records fetched with one file read. Longer spans are split. The buffer grows
+     * beyond this size only for a single larger record.
+     */
     static final int SPAN_BYTES_MAX = 512 * 1024;
 
     private final IndexEntries entries = new IndexEntries(ENTRIES_MAX);

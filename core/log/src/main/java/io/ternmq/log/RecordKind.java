@@ -6,12 +6,15 @@ final class RecordKind {
     static final int OWNER_MIN = 1;
     static final int OWNER_MAX = 127;
     /**
-     * The operator accepted the preceding corruption, so the log is writable again. Payload: eight bytes, meant for
-     * the position of the first corruption but currently zero.
+     * The operator accepted the preceding corruption, so the log is writable again. The payload is eight bytes. They
+     * are intended for the position of the first corruption, but are currently always zero.
      */
     static final int CORRUPTION_ACCEPTED = 128;
 
-    /** A message copied forward so that it outlives retention: same queue and offset, new position. */
+    /**
+     * A message copied to the end of the log so that retention does not delete it. The copy has the same queue and
+     * offset, and a new position.
+     */
     static final int MOVED = 129;
 
     private RecordKind() {}

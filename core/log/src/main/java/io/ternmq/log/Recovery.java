@@ -93,7 +93,10 @@ final class Recovery {
         return new Outcome(newLogId, ChainLink.FIRST, RecoveryReport.OF_NEW_LOG, List.of());
     }
 
-    /** Checkpoints alone hold topics and committed offsets, but no messages. */
+    /**
+     * Refuses to open a log that has checkpoints but no segments. Checkpoints hold topics and committed offsets, but
+     * no messages.
+     */
     private static void requireSegments(FoundSegments found, @Nullable CheckpointSummary checkpoint) {
         if (found.isEmpty()) {
             String expected = checkpoint == null ? "" : " of " + checkpoint.position() + " bytes";
@@ -105,7 +108,8 @@ final class Recovery {
     }
 
     /**
-     * An unreadable checkpoint or flushed-position file proves that a log existed, so the segments must hold entries.
+     * Refuses to open the log if the segments hold no valid entry. Called when a checkpoint or the flushed-position
+     * file exists but is unreadable, which proves that a log existed.
      */
     private static void requireEntries(FoundSegments found, EntryScan scan) throws IOException {
         if (found.resync(scan, found.begin()) == EntryScan.NOT_FOUND) {

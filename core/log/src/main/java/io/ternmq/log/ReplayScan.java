@@ -3,9 +3,9 @@ package io.ternmq.log;
 import java.io.IOException;
 
 /**
- * Scans the entries from a checkpoint to the end of the log and distinguishes corruption from a torn tail. After the
- * known durable position, the first entry that is invalid or breaks the chain ends the log. Before that position it is
- * corruption, and replay continues with the next valid entry.
+ * Scans the entries from a checkpoint to the end of the log and distinguishes corruption from a torn tail. An entry is
+ * bad if it is invalid or breaks the checksum chain. After the known durable position, the first bad entry ends the
+ * log. Before that position, a bad entry is corruption, and replay continues with the next valid entry.
  */
 final class ReplayScan {
     private final FoundSegments segments;
@@ -16,7 +16,8 @@ final class ReplayScan {
     /** Data at or after this position may be torn. */
     private final long durablePosition;
     /**
-     * False if the flushed position is missing; then only later valid entries distinguish corruption from a torn tail.
+     * False if the flushed position is missing. A bad entry can then be recognised as corruption, rather than a torn
+     * tail, only if valid entries follow it.
      */
     private final boolean durableKnown;
 
@@ -42,7 +43,7 @@ final class ReplayScan {
 
     /**
      * Returns whether fsynced bytes at the end of the log are missing or unreadable. The next entry is then written
-     * after them.
+     * after the lost range.
      */
     boolean tailLost() {
         return tailLost;

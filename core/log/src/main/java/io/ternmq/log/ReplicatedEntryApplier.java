@@ -115,7 +115,7 @@ final class ReplicatedEntryApplier {
         }
     }
 
-    /** Notifies the state of the message in the current row. */
+    /** Notifies the state of the message in the current row of the entry's table. */
     static void notifyMessage(EntryView entry, LogState state) {
         if (entry.kind() == RecordKind.MESSAGE) {
             state.message(entry.buffer(), entry.recordIndex(), entry.recordBytes(), entry.recordPosition());

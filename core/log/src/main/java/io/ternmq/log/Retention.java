@@ -29,8 +29,8 @@ final class Retention {
     }
 
     /**
-     * Returns the start of a segment, not after {@code needed}; the start of the first segment if nothing can be
-     * deleted.
+     * Returns the position to which the log may be trimmed. It is the start of a segment and is not after
+     * {@code needed}. If nothing can be deleted, it is the start of the first segment.
      */
     long position(LongUnaryOperator ageMs, long needed) {
         Segment[] segments = files.all();
@@ -63,8 +63,8 @@ final class Retention {
     }
 
     /**
-     * Returns the timestamp of the segment's first entry, an upper bound for all earlier entries. The entry is
-     * verified first, since a corrupt timestamp could be anything.
+     * Returns the timestamp of the segment's first entry. No entry in a preceding segment has a higher timestamp. The
+     * entry is verified first, since a corrupt timestamp could be anything.
      */
     private long firstTimeMs(Segment segment) {
         if (segment.firstTimeMs() != UNREADABLE || !segment.acquire()) {

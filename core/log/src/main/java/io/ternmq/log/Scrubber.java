@@ -13,7 +13,10 @@ final class Scrubber implements Maintenance.Task, AutoCloseable {
     private static final int BUDGET_BYTES_MIN = 256 * 1024;
     /** Maximum bytes read per round. */
     private static final int BUDGET_BYTES_MAX = 1024 * 1024;
-    /** Maximum unreadable pages tried per round, because each may block for seconds and delay other tasks. */
+    /**
+     * Maximum number of unreadable pages tried per round, because each attempt may block for seconds and delay other
+     * tasks.
+     */
     private static final int UNREAD_PAGES_MAX = 4;
 
     private static final long UNREAD_PAUSE_MS = 10_000;
@@ -124,7 +127,7 @@ final class Scrubber implements Maintenance.Task, AutoCloseable {
         position = validAt;
     }
 
-    /** Skips the attempted range; the next round continues after it. */
+    /** Skips the range that could not be read. The next round continues after that range. */
     private void skipUnreadable(Segment segment, IOException cause) {
         long triedEnd = Math.min(segment.end(), Math.max(position + 1, unread.end()));
         if (!needsResync) {

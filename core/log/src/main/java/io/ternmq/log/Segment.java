@@ -8,8 +8,10 @@ import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * One file of the log. Reference-counted: it may be closed and deleted once retention has retired it and the last
- * reader has released it. The preallocated end changes under the segment's lock, because the writer may overtake the
+ * One file of the log. Reference-counted: the segment may be closed and deleted once retention has retired it and the
+ * last reader has released it.
+ *
+ * <p>The end of the preallocated space is changed only under the segment's lock, because the writer may overtake the
  * preallocating thread.
  */
 final class Segment {
@@ -114,8 +116,8 @@ final class Segment {
     }
 
     /**
-     * Extends the preallocated zeros unless the segment is sealed. Runs on the maintenance thread; blocks the writer
-     * only if it writes past the preallocated end.
+     * Extends the preallocated zeros unless the segment is sealed. Runs on the maintenance thread. The writer has to
+     * wait for this method only if the writer appends past the preallocated end.
      */
     synchronized boolean fill(ByteBuffer zeros) throws IOException {
         if (sealed) {

@@ -4,10 +4,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Preallocates by writing and fsyncing zeros ahead of the writer, so that a foreground fsync need not flush file
- * metadata, and prepares the spare file for the next segment. Stops at the disk reserve and rechecks periodically.
- * Within the reserve it still keeps a small preallocated range, which guarantees space for control records. Runs on
- * the maintenance thread.
+ * Preallocates space by writing and fsyncing zeros ahead of the writer, so that a foreground fsync need not flush file
+ * metadata. Also prepares the spare file that becomes the next segment. Runs on the maintenance thread.
+ *
+ * <p>When free space falls to the disk reserve, normal preallocation stops and the free space is rechecked
+ * periodically. A small range is still kept preallocated, which guarantees space for control records.
  */
 final class SegmentPreallocator implements Maintenance.Task {
     private static final int STEP_BYTES_MAX = 1024 * 1024;

@@ -18,7 +18,10 @@ final class SegmentRepairer {
         this.corruptionTracker = corruptionTracker;
     }
 
-    /** Returns true if the range is repaired or already deleted by retention. Otherwise the old bytes are restored. */
+    /**
+     * Returns true if the range is now repaired, or if retention has already deleted it. If the repair fails, the old
+     * bytes are restored.
+     */
     synchronized boolean repair(long position, ByteBuffer bytes) throws IOException {
         Segment segment = files.acquire(position);
         if (segment == null) {
@@ -50,11 +53,13 @@ final class SegmentRepairer {
         try {
             return segment.file().read(into, at) == into.capacity();
         } catch (IOException unreadable) {
-            return false; // expected: the range is being repaired
+            return false; // a read error is expected here, since this is the range that needs repair
         }
     }
 
-    /** Returns whether the entry at or around the position, and its records from there on, are valid. */
+    /**
+     * Returns whether the entry that contains the position is valid, including its records at or after the position.
+     */
     private boolean isValid(Segment segment, long position, ReadScratch scratch) throws IOException {
         boolean found = entryLocator.load(segment, position, segment.end(), scratch)
                 || entryLocator.find(segment, position, segment.end(), scratch) != EntryLocator.Found.NO_ENTRY;

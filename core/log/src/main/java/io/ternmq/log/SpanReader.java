@@ -23,7 +23,7 @@ final class SpanReader {
     private @Nullable Segment acquired;
     private long spanBegin;
     private int spanBytes;
-    /** Set when no file contains the span; recovery has already reported that. */
+    /** Set when no file contains the span. Recovery has already reported the missing file. */
     private boolean missing;
 
     private @Nullable IOException problem;

@@ -15,8 +15,8 @@ final class SpareSegment {
 
     private final LogDirectory directory;
     /**
-     * Set by the maintenance thread when the file is ready, and cleared by the writer after the rename, so neither
-     * blocks the other.
+     * The size of the spare file, or 0 if it is not ready. The maintenance thread sets the value when the file is
+     * ready, and the writer clears the value after renaming the file, so neither thread blocks the other.
      */
     private volatile long filledBytes;
 

@@ -50,8 +50,8 @@ final class TailTruncation {
     }
 
     /**
-     * Handles the loss of fsynced bytes before {@code end}: starts a new segment there and leaves the remaining data
-     * untouched.
+     * Handles the loss of fsynced bytes before {@code end}. Starts a new segment at {@code end} and leaves the
+     * surviving data untouched.
      */
     void continueAfterLoss(long end) throws IOException {
         while (!segments.isEmpty() && segments.last().begin() >= end) {

@@ -127,7 +127,10 @@ final class UnreadablePages {
         return at - begin;
     }
 
-    /** Returns the end of the next piece: a known unreadable range, or untried bytes within one page. */
+    /**
+     * Returns the end of the next piece to read. A piece is either a range known to be unreadable, or bytes within one
+     * page that have not been tried yet.
+     */
     private long partOrPageEnd(Segment segment, long from, long limit) {
         if (overlaps(from, from + 1)) {
             return nextEnd(from, limit);

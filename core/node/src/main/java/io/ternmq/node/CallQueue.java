@@ -11,11 +11,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The unfinished calls from one event loop to one replicated shard, oldest first. A call does not start while an
- * older one is held or still runs at a former leader, so a leader change does not reorder calls. Confined to the loop.
+ * The unfinished calls from one event loop to one replicated shard, oldest first. A call that cannot start yet, for
+ * example because there is no leader, is held in this queue. A call does not start while an older call is held or is
+ * still running at a former leader, so a leader change does not reorder calls. Use only on that event loop.
  */
 final class CallQueue {
-    /** Longer than an election takes. */
+    /** How long a call may be held while it waits for a leader. Longer than an election takes. */
     static final long HOLD_MS_MAX = 5_000;
 
     /** How long a former leader may take to finish its calls. */
@@ -30,7 +31,7 @@ final class CallQueue {
     private final Set<Call<?>> calls = new LinkedHashSet<>();
     private final Runnable tick = this::tick;
     private int runningCount;
-    /** Where the running calls are; null if there are none. */
+    /** The leader at which the running calls were started; null if no call is running. */
     private @Nullable ShardLeader runningAt;
 
     private long drainedMs;
@@ -118,7 +119,10 @@ final class CallQueue {
             return !isDone && leader == null;
         }
 
-        /** Counts one tick of waiting, and ends the call if that was the last. */
+        /**
+         * Adds one timer tick to the time that this call has been held. Rejects the call if it was held too long or
+         * the caller has disconnected. Returns whether the call is still waiting.
+         */
         boolean keepsWaiting() {
             heldMs += TICK_MS;
             if (heldMs > HOLD_MS_MAX || !caller.isOpen()) {
@@ -156,7 +160,10 @@ final class CallQueue {
             }
         }
 
-        /** A remote leader cannot see that the caller has gone, and a local one drops such a long poll silently. */
+        /**
+         * Ends a running call whose caller has disconnected. Nothing else would end it: a remote leader cannot see the
+         * disconnect, and a local leader drops an abandoned long poll without invoking the callback.
+         */
         void endIfDisconnected() {
             if (attempt != null && !caller.isOpen()) {
                 cancel();
@@ -195,7 +202,8 @@ final class CallQueue {
         @Override
         public void onRejected(RejectedException rejection) {
             ErrorCode code = rejection.errorCode();
-            boolean isClosing = code == ErrorCode.BUSY && handle.leader() != leader; // a closed mailbox looks full
+            // a shard that is shutting down reports BUSY, as if its command queue were full
+            boolean isClosing = code == ErrorCode.BUSY && handle.leader() != leader;
             if (code == ErrorCode.OUTCOME_UNKNOWN) {
                 onUnknown(rejection.detail());
             } else if (!isDone && (code == ErrorCode.STOPPED || isClosing)) {
@@ -206,7 +214,10 @@ final class CallQueue {
             }
         }
 
-        /** A rejection promises that nothing changed, which an earlier attempt may have made untrue. */
+        /**
+         * Ends the call with a rejection. A rejection promises that nothing changed, so if a previous attempt of this
+         * call had an unknown outcome, an unknown outcome is reported instead.
+         */
         private void reject(RejectedException rejection) {
             finish();
             if (unknownOutcomes > 0) {

@@ -9,8 +9,9 @@ import io.ternmq.shard.claim.Connection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The origin of a request, not bound to a shard. {@link LocalShard#client} binds it to one; see {@link Client} for the
- * contract of the methods that both have. Use it only on its event loop unless that contract says otherwise.
+ * The origin of a request, not yet bound to a shard. {@link LocalShard#client} binds it to a shard. Methods that also
+ * exist in {@link Client} have the contract described there. Use a caller only on its event loop unless that contract
+ * says otherwise.
  */
 public interface Caller {
     String id();

@@ -56,7 +56,7 @@ public final class CallerLoop implements Executor {
         try {
             timer.schedule(delayMs, () -> runAsBatch(task));
         } catch (RejectedExecutionException stopped) {
-            // As above.
+            // The loop has stopped and its connections are closed, so nobody waits for the task.
         }
     }
 

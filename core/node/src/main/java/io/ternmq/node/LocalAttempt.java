@@ -6,7 +6,9 @@ import io.ternmq.shard.command.RejectedException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One execution of a request on a local shard. It is the request's client and its callback. */
+/**
+ * One execution of a request on a local shard. This object acts as both the client and the callback of the request.
+ */
 final class LocalAttempt<R> extends BoundClient implements Callback<R>, Cancellable {
     private static final Logger LOG = LoggerFactory.getLogger(LocalAttempt.class);
 

@@ -16,7 +16,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A shard for as long as this node leads it, with the services that live as long. Thread-safe. */
+/**
+ * A shard that this node leads, together with its services. The instance and the services exist only for the duration
+ * of that leadership. Thread-safe.
+ */
 public final class LocalShard implements ShardLeader, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LocalShard.class);
 

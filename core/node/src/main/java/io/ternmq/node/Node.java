@@ -23,7 +23,10 @@ import java.util.function.Function;
 import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
 
-/** What a process has once, whichever shards it leads at the moment. Thread-safe. */
+/**
+ * The state and services that exist once per process, regardless of which shards the process currently leads.
+ * Thread-safe.
+ */
 public final class Node implements AutoCloseable {
     private static final HostAddress LOOPBACK = HostAddress.of(new byte[] {127, 0, 0, 1}, 0);
 
@@ -36,7 +39,7 @@ public final class Node implements AutoCloseable {
     private final Map<Class<?>, Function<LocalShard, ?>> factories = new ConcurrentHashMap<>();
     private final List<Consumer<LocalShard>> leadListeners = new CopyOnWriteArrayList<>();
     private final Set<CompletableFuture<?>> pendingCalls = ConcurrentHashMap.newKeySet();
-    /** Its thread starts with the first task. */
+    /** The event loop for the node's own calls. Its thread starts with the first task. */
     private final ScheduledThreadPoolExecutor internalLoop = new ScheduledThreadPoolExecutor(1, Node::newThread);
 
     private final Caller internalCaller = new DetachedCaller(
@@ -109,9 +112,11 @@ public final class Node implements AutoCloseable {
     }
 
     /**
-     * Lets other nodes send these requests, which the wire identifies by their simple class names.
+     * Registers request types that other nodes may send to this node. On the wire, a type is identified by its simple
+     * class name.
      *
-     * @param types {@link ShardRequest} records, or sealed interfaces that stand for all their records
+     * @param types {@link ShardRequest} records, or sealed interfaces, which register all the records that implement
+     *     them
      */
     public void register(Class<?>... types) {
         for (Class<?> type : types) {
@@ -150,7 +155,10 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    /** Routes the shard's requests to the broker until the result is closed. */
+    /**
+     * Makes this node the shard's leader: requests for the shard go to the given broker until the returned object is
+     * closed.
+     */
     public LocalShard lead(int number, Broker broker, ShardIdentity identity) {
         var shard = new LocalShard(this, number, broker, identity);
         router.shard(number).lead(shard);
@@ -221,7 +229,8 @@ public final class Node implements AutoCloseable {
     @Override
     public void close() {
         internalLoop.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-        internalLoop.shutdown(); // an interrupt could close a file channel that the thread shares with a shard
+        // not shutdownNow(): an interrupt could close a file channel that the thread shares with a shard
+        internalLoop.shutdown();
         pendingCalls.forEach(call -> call.completeExceptionally(unknown("the server is stopping")));
         for (ShardHandle handle : router.shards()) {
             LocalShard local = handle.local();

@@ -8,14 +8,20 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The way to one shard. It lives as long as the node; a leader change swaps what is behind it. Thread-safe. */
+/**
+ * The entry point for requests to one shard. A handle lives as long as the node; on a leader change it starts routing
+ * to the new leader. Thread-safe.
+ */
 public final class ShardHandle {
     private final int number;
     private final String brokerName;
     private final @Nullable Supplier<Catalog> replicaCatalog;
     private final AtomicReference<@Nullable LocalShard> local = new AtomicReference<>();
     private volatile @Nullable ShardLeader remote;
-    /** Outlives an unreplicated shard, so that a stopping server still knows its users. */
+    /**
+     * The catalog of an unreplicated shard, kept after the shard has closed so that a stopping server still knows its
+     * users.
+     */
     private volatile Catalog lastCatalog = new Catalog();
 
     /** Where a request would run now. */
@@ -89,8 +95,9 @@ public final class ShardHandle {
     }
 
     /**
-     * Runs the request at the shard's leader. Calls from one event loop start in order. During an election a call is
-     * held for up to five seconds; it is repeated if it was not executed, or is idempotent.
+     * Runs the request at the shard's leader. Calls from one event loop start in order. During an election a call
+     * waits for up to five seconds. A call that a leader change interrupted is retried if it was not executed or if
+     * the request is idempotent.
      *
      * @param callback invoked once on the caller's event loop, possibly before this method returns
      */

@@ -17,7 +17,7 @@ public interface ShardLeader {
         return true;
     }
 
-    /** Returns whether this node's view of the shard has all that the leader had two seconds ago. */
+    /** Returns whether this node's view of the shard contains everything that the leader had two seconds ago. */
     default boolean isReplicaCurrent() {
         return true;
     }

@@ -24,8 +24,8 @@ public interface ShardRequest<R> {
     }
 
     /**
-     * Returns whether the request changes topics, groups or settings. A remote result is then held, for at most two
-     * seconds, until {@link ShardHandle#catalog} shows the change on the calling node.
+     * Returns whether the request changes topics, groups or settings. If so, a result from a remote leader is delayed
+     * until {@link ShardHandle#catalog} shows the change on the calling node, but for at most two seconds.
      */
     default boolean changesCatalog() {
         return false;
@@ -37,8 +37,8 @@ public interface ShardRequest<R> {
     }
 
     /**
-     * Runs at the leader if a result that {@linkplain #needsDelivery needs delivery} did not reach the caller: it
-     * cancelled or disconnected, or the node that forwarded the request failed.
+     * Runs at the leader if a result that {@linkplain #needsDelivery needs delivery} did not reach the caller. That
+     * happens if the caller cancelled or disconnected, or if the node that forwarded the request failed.
      */
     default void onUndelivered(LocalShard shard, Client client, R result) {}
 }

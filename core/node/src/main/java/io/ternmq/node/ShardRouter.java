@@ -30,7 +30,7 @@ public final class ShardRouter {
         return shards.get(number);
     }
 
-    /** Returns shard 0, which holds what exists once in a cluster, such as users. */
+    /** Returns shard 0, the metadata shard, which holds cluster-wide state such as users. */
     public ShardHandle metadata() {
         return shards.get(0);
     }

@@ -18,9 +18,9 @@ public final class BufferAccess {
     private BufferAccess() {}
 
     /**
-     * Must be called before the first buffer is used. Thread-safe and idempotent.
+     * Exports the package. Must be called before the first buffer is used. Thread-safe and idempotent.
      *
-     * @throws IllegalStateException if this JVM forbids it; the message names the required JVM option
+     * @throws IllegalStateException if this JVM forbids the export; the message names the required JVM option
      */
     public static void open() {
         openTo(DirectBuffer.class.getModule());
@@ -47,8 +47,8 @@ public final class BufferAccess {
     }
 
     /**
-     * Creates a trusted lookup through {@code ReflectionFactory}, which lets serialisation libraries call any
-     * constructor. Loaded by name, because some runtimes lack the module {@code jdk.unsupported}.
+     * Creates a trusted lookup through {@code ReflectionFactory}, the JDK class that lets serialisation libraries call
+     * any constructor. That class is loaded by name, because some runtimes lack the module {@code jdk.unsupported}.
      */
     private static MethodHandles.Lookup trustedLookup() throws ReflectiveOperationException {
         Class<?> factoryClass = Class.forName("sun.reflect.ReflectionFactory");

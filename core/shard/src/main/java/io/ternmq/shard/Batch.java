@@ -55,7 +55,10 @@ final class Batch implements Decision, StagedChanges.Target {
     private long nowMs;
     private long bytes;
     private @Nullable Command deciding;
-    /** True once the current command has finished deciding; part of the batch may already have been written. */
+    /**
+     * True once the current command's {@code decide} method has returned. From then on, part of the batch may already
+     * have been written to disk.
+     */
     private boolean isDecided;
 
     private @Nullable Command waiting;

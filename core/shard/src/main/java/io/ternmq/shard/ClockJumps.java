@@ -8,10 +8,10 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks forward jumps of the wall clock, caused by a clock adjustment or by downtime. The two are indistinguishable,
- * and a briefly wrong clock must not delete recent messages, so jumps do not count towards the age of older data. This
- * needs no more disk space than running without the gap. The jumps are persisted as a setting in the log. Shard thread
- * only.
+ * Tracks forward jumps of the wall clock, called gaps here. A gap is caused by a clock adjustment or by downtime, and
+ * the two cannot be told apart. A briefly wrong clock must not make retention delete recent messages, so a gap does
+ * not count towards the age of the data written before it. Keeping that data longer needs no more disk space than
+ * running without the gap would. The gaps are persisted as a setting in the log. Shard thread only.
  */
 final class ClockJumps {
     static final SettingKey KEY = new SettingKey("TERN_TIME", "unseen");

@@ -5,9 +5,11 @@ import org.agrona.concurrent.NanoClock;
 /**
  * Decides how long a batch waits for more producers before an fsync.
  *
- * <p>Producers acknowledged by the last fsync are likely to send again immediately, but need time to wake up. An fsync
- * started without them would delay them by its full duration and split the producers into two alternating groups
- * permanently. A batch therefore waits for as many producers as were pending at the last fsync, as long as they arrive
+ * <p>Producers acknowledged after the last fsync are likely to send again immediately, but need time to wake up. If
+ * the next fsync started without them, they would have to wait for all of it, and the producers would split
+ * permanently into two alternating groups.
+ *
+ * <p>A batch therefore waits for as many producers as were pending at the last fsync. It waits only while they arrive
  * in quick succession, and for at most the duration of one fsync. If fewer arrive, fewer are expected next time. Shard
  * thread only.
  */
@@ -40,7 +42,7 @@ final class GroupCommit {
     /**
      * Called after the producers waiting for the fsync were acknowledged.
      *
-     * @param writers their count, plus the commands that arrived in the meantime
+     * @param writers the number of those producers, plus the number of commands that arrived during the fsync
      */
     void onAcknowledged(int writers) {
         expected = writers;

@@ -16,7 +16,10 @@ import java.util.function.Consumer;
 final class Housekeeping {
     /** Offsets committed within this interval may be lost in a crash, which causes redelivery. */
     static final long PROGRESS_INTERVAL_MS = 1_000;
-    /** On an idle shard, the pause that lets checkpoint slices be written before the next ones are produced. */
+    /**
+     * How long an idle shard pauses between checkpoint steps, so that the parts of the state already serialized can be
+     * written before more are produced.
+     */
     private static final long CHECKPOINT_PAUSE_MS = 2;
 
     private final CommitLog log;

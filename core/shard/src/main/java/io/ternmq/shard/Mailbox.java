@@ -91,8 +91,8 @@ final class Mailbox {
     }
 
     /**
-     * Wakes the shard thread and prevents any further sleep, including one about to begin, which {@link #wake} alone
-     * would miss.
+     * Wakes the shard thread and prevents it from sleeping again. Unlike {@link #wake}, this also works if the thread
+     * is just about to fall asleep.
      */
     void close() {
         closed = true;

@@ -15,8 +15,8 @@ import org.agrona.ExpandableArrayBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects the shard state to the log: replays records into it and serializes it in slices for checkpoints. Shard
- * thread only.
+ * Connects the shard state to the log: replays log records into the state, and serializes the state for checkpoints in
+ * parts called slices. Shard thread only.
  */
 final class ReplayedState implements LogState, StateEffects {
     private final ShardState state = new ShardState(this);

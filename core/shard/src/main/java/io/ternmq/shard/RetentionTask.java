@@ -13,17 +13,22 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Enforces retention by advancing the start of the log. Pending data is preserved: messages in a delay level pin their
- * part of the log until they are delivered (at most two hours), while timers, pending half messages and the latest
- * message per key of compacted topics are first copied forward to the end of the log in small steps. Old data is
- * deleted only after all copies are durable. Shard thread only.
+ * Enforces retention by advancing the start of the log, without losing data that is still needed.
+ *
+ * <p>Messages waiting in a delay level keep their part of the log from being deleted until they are delivered, which
+ * takes at most two hours. Timers, pending half messages and the latest message per key of compacted topics are first
+ * copied to the end of the log, in small steps. Old data is deleted only after all copies are durable. Shard thread
+ * only.
  */
 final class RetentionTask {
     private static final long INTERVAL_MS = 10_000;
     /** Pause between steps, and while waiting for the copies to become durable. */
     private static final long PAUSE_MS = 10;
 
-    /** Small, because this record is what frees space; other records leave more than this free. */
+    /**
+     * The free space required to write the record that trims the log. It is small because trimming is what frees
+     * space. All other records leave more than this free.
+     */
     private static final long RECORD_BYTES = 1_024;
 
     private static final long NONE = -1;
@@ -39,7 +44,10 @@ final class RetentionTask {
     private boolean failed;
     private long nextMs;
     private long target = NONE;
-    /** All pending data before the target was delivered or copied before this position; {@link #NONE} until then. */
+    /**
+     * The end of the log at the moment when all pending data before {@code target} had been delivered or copied;
+     * {@link #NONE} until then.
+     */
     private long clearedPosition = NONE;
 
     RetentionTask(

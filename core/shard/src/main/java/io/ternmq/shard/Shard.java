@@ -34,19 +34,24 @@ import org.jspecify.annotations.Nullable;
  * A shard: one commit log, its state and a single writer. Any thread may submit commands, which complete once their
  * records are committed. Reads go directly to the log and see only committed data.
  *
- * <p>The writer is the thread that holds the writer lock. Under load that is the shard's own thread. While it sleeps,
- * {@link #work} lets the submitting event loop run an iteration inline, because two context switches cost more than
- * the iteration. Slow work is left to the shard's own thread: timed tasks and fsync, except the fsync of a single
- * command on a fast disk. In comments, "shard thread" means the holder of the writer lock.
+ * <p>The writer is the thread that holds the writer lock. Under load that is the shard's own thread. While the shard's
+ * own thread sleeps, {@link #work} lets the submitting event loop run an iteration inline, because two context
+ * switches cost more than the iteration.
+ *
+ * <p>Timed tasks and fsync are slow, so they are left to the shard's own thread. The exception is the fsync of a
+ * single command on a fast disk. In comments, "shard thread" means the holder of the writer lock.
  */
 public final class Shard implements AutoCloseable {
     /**
      * One iteration for the queued commands, one for the waiters they wake, and one to confirm that nothing is left.
      */
     private static final int INLINE_ITERATIONS = 3;
-    /** With more commands, the event loop should read the next batch instead of blocking on fsync. */
+    /**
+     * The most commands that an event loop executes inline when they need an fsync. With more commands queued, the
+     * event loop should read further requests instead of blocking on the fsync.
+     */
     private static final int INLINE_FSYNC_COMMANDS_MAX = 1;
-    /** An event loop must never block on replication. */
+    /** The inline command limit of a replicated shard, because an event loop must never block on replication. */
     private static final int NO_COMMANDS = 0;
 
     private final CommitLog log;
@@ -161,8 +166,9 @@ public final class Shard implements AutoCloseable {
     }
 
     /**
-     * Processes the enqueued commands: on the shard's thread if it is awake or required, otherwise inline. Call only
-     * from a broker thread that is never interrupted, and never from a command's callback.
+     * Has the enqueued commands processed. They run inline on the calling thread, unless the shard's own thread is
+     * awake or the work is too slow to run inline. Call only from a broker thread that is never interrupted, and never
+     * from a command's callback.
      */
     public void work() {
         if (!mailbox.isUnattended()) {

@@ -14,7 +14,10 @@ import org.agrona.concurrent.NanoClock;
  * <p>{@link #advance} and {@link #drainJumpMs} are for the shard thread only; the other methods are thread-safe.
  */
 final class ShardClock {
-    /** While ahead of the wall clock, shard time loses elapsed time divided by this value. */
+    /**
+     * While shard time is ahead of the wall clock, it runs slow: of each elapsed interval, it drops the interval
+     * divided by this value.
+     */
     private static final long SLOWDOWN_DIVISOR = 8;
 
     /** Smaller differences count as normal clock slewing, not as a jump. */

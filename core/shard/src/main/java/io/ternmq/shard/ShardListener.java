@@ -42,8 +42,9 @@ public interface ShardListener extends LogListener {
     default void clockJumped(long jumpMs) {}
 
     /**
-     * Retention is paused although this many bytes exceed its limits: most are pending timed messages, which would
-     * only be copied forward. Called once each time the pause starts.
+     * Retention is paused although the log exceeds the retention limits by the given number of bytes. Most of those
+     * bytes are pending timed messages, which would only be copied to the end of the log. Called once each time the
+     * pause starts.
      */
     default void retentionPaused(long bytes) {}
 }

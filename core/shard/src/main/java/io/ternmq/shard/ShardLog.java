@@ -126,8 +126,9 @@ public final class ShardLog implements AutoCloseable {
     }
 
     /**
-     * Makes the shard created from this log acknowledge sends once they are sequenced, before the commit, so they can
-     * be lost with this node. Readers still see only committed messages.
+     * Makes the shard created from this log acknowledge a send as soon as its messages have their place in the log,
+     * before the commit. Acknowledged messages can then be lost if this node fails. Readers still see only committed
+     * messages.
      */
     public void enableEarlyAck() {
         earlyAck = true;

@@ -329,8 +329,9 @@ final class ShardLoop {
     }
 
     /**
-     * Runs an iteration while the batch cannot be written because another process used up the reported free space. No
-     * command may build on the unwritten batch, so all are rejected until space is available. Reads still work.
+     * Runs an iteration while the batch cannot be written because another process used up the disk space that had been
+     * reported as free. No command may build on the unwritten batch, so all commands are rejected until space is
+     * available. Reads still work.
      */
     private int workOnFullDisk() {
         nowMs = clock.advance();

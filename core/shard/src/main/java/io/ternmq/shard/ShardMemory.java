@@ -46,7 +46,7 @@ final class ShardMemory {
     }
 
     /**
-     * Ends the long polls of disconnected clients when long polls use much memory; otherwise they last until their
+     * If long polls use much memory, ends those of disconnected clients, which would otherwise last until their
      * deadline. Returns the number ended.
      */
     int purgeAbandoned(long nowMs) {

@@ -42,7 +42,10 @@ public record ShardSettings(
     private static final int FLUSH_INTERVAL_MS = 500;
     private static final long QUEUE_LOCK_MS_MAX = 600_000;
     private static final int IN_FLIGHT_MIN = 1_024;
-    /** An in-flight message uses a quarter of this; the rest is left for other uses of the heap. */
+    /**
+     * The heap size required for each allowed in-flight message. The message uses only a quarter of this; the rest is
+     * left for other uses of the heap.
+     */
     private static final int HEAP_BYTES_PER_IN_FLIGHT_MESSAGE = 1_024;
 
     public ShardSettings {

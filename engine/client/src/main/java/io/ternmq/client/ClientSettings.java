@@ -104,7 +104,9 @@ record ClientSettings(
                     .orElseThrow(() -> invalid(name, value, expected));
         }
 
-        /** Returns the settings with a prefix, which their consumer validates. */
+        /**
+         * Returns the settings whose names start with the prefix. The code that uses these settings validates them.
+         */
         Map<String, String> withPrefix(String prefix) {
             Map<String, String> found = new HashMap<>(settings);
             found.keySet().removeIf(name -> !name.startsWith(prefix));

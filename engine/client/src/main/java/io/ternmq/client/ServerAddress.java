@@ -15,7 +15,7 @@ public final class ServerAddress {
 
     public static final String SCHEME = "tern";
 
-    /** The prefix before a service registry's own address. */
+    /** The prefix that marks a service registry address: {@code tern+} in {@code tern+consul://host}. */
     private static final String REGISTRY = SCHEME + "+";
 
     private static final int PORT = 9_876;

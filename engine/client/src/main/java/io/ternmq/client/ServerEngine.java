@@ -63,7 +63,9 @@ import org.jspecify.annotations.Nullable;
 /** The engine for remote servers. It only wires together the subpackages, which do the work. */
 final class ServerEngine implements Engine {
 
-    /** Members poll for a missing topic every half second. */
+    /**
+     * How long to allow for other members to notice a new topic. Members poll for a missing topic every half second.
+     */
     private static final Duration PEER_START_GRACE = Duration.ofSeconds(1);
 
     private final EpochClock clock;

@@ -99,8 +99,8 @@ final class ServerGroupMember implements GroupMember {
     }
 
     /**
-     * Only partitioned members need resets: broadcast members store their own offsets, and the broker tracks those of
-     * leasing members.
+     * Registers the listener only for a partitioned member. The other modes need no notice of an offset reset: a
+     * broadcast member stores its own offsets, and the broker tracks the offsets of a member that consumes by lease.
      */
     @Override
     public void onReset(Consumer<Map<Partition, Long>> listener) {

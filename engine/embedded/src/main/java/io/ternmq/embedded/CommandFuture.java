@@ -8,8 +8,8 @@ import io.ternmq.shard.command.RejectedException;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The result of a command as a future. It completes on the shard thread, so only this module's own stages may be
- * attached directly.
+ * The result of a command as a future. It completes on the shard thread, so application callbacks must not be attached
+ * to it directly; only code of this module may be.
  *
  * @param <T> the result type
  */

@@ -62,8 +62,8 @@ final class EmbeddedEngine implements Engine {
     private final Executor callbacks;
 
     /**
-     * Runs continuations after a topic or group is created. Separate from the callback thread, because a callback may
-     * wait for a creation.
+     * Runs continuations after a topic or group is created. Separate from the callback thread, because an application
+     * callback may block until a topic or group has been created.
      */
     private final CallbackThread creationThread = new CallbackThread("ternmq-made");
 
@@ -108,7 +108,8 @@ final class EmbeddedEngine implements Engine {
         access.submitEventually(access.shard()
                 .leases()
                 .releaseHeld(
-                        new CommandFuture<>())); // leases do not outlive the process, since neither do its consumers
+                        // Leases from a previous run are released, because their consumers ended with that process.
+                        new CommandFuture<>()));
         time.attach(this::processDue);
         schedules.start();
     }
@@ -333,7 +334,10 @@ final class EmbeddedEngine implements Engine {
         return admin;
     }
 
-    /** Waits for running work to finish. When called on an engine thread, it closes asynchronously instead. */
+    /**
+     * Closes the engine and waits for running work to finish. When called on an engine thread, this method does not
+     * wait, and the engine closes asynchronously.
+     */
     @Override
     public void close() {
         if (!closed.compareAndSet(false, true)) {

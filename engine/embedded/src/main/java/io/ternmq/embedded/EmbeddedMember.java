@@ -61,7 +61,8 @@ final class EmbeddedMember implements GroupMember {
 
     /**
      * A message that one member filters out counts as consumed for the whole group, so members with different filters
-     * would lose each other's messages. Members of different lanes receive different messages anyway.
+     * would lose each other's messages. Members of different canary lanes may have different filters, because they
+     * receive different messages anyway.
      *
      * @throws InvalidRequestException if the other member has a different filter
      */

@@ -8,8 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * The result of a send as a future. It completes on the shard thread, so only this module's own stages may be attached
- * directly.
+ * The result of a send as a future. It completes on the shard thread, so application callbacks must not be attached to
+ * it directly; only code of this module may be.
  *
  * @param <T> a receipt, a list of receipts, or a half message
  */

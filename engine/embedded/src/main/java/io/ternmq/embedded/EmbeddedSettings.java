@@ -57,7 +57,7 @@ record EmbeddedSettings(
     private static final Duration DURATION_MIN = Duration.ofMillis(1);
     private static final Duration DURATION_MAX = Duration.ofMillis(Long.MAX_VALUE);
 
-    /** A segment and the reserve are each limited to one of this many parts of the memory. */
+    /** A segment and the reserve are each limited to the memory size divided by this value. */
     private static final int MEMORY_PARTS = 8;
 
     private static final int CHECKPOINTS_PER_PART = 4;

@@ -20,7 +20,10 @@ final class EmbeddedShardAccess implements AutoCloseable {
 
     private static final long POLL_NANOS = TimeUnit.MICROSECONDS.toNanos(50);
 
-    /** Maximum number of polls for mailbox capacity: two seconds, unless the sleeps overrun. */
+    /**
+     * The maximum number of polls for mailbox capacity. They add up to two seconds, unless the sleeps between them
+     * take longer than requested.
+     */
     private static final int POLLS_MAX = 40_000;
 
     /** The retry delay for commands that must not be lost. */
@@ -47,7 +50,11 @@ final class EmbeddedShardAccess implements AutoCloseable {
         return result;
     }
 
-    /** @param none the result of {@code waiting} if a manual clock never ends the wait */
+    /**
+     * Bounds a long poll in real time, so that it ends even if a manual clock stands still.
+     *
+     * @param none the result with which {@code waiting} is completed in that case
+     */
     <T> void limit(CompletableFuture<T> waiting, T none, Duration wait) {
         time.limit(waiting, none, wait);
     }
@@ -59,7 +66,7 @@ final class EmbeddedShardAccess implements AutoCloseable {
         }
     }
 
-    /** @param failing fails if the command cannot be submitted */
+    /** @param failing a future that is completed exceptionally if the command cannot be submitted */
     void submit(Command command, CompletableFuture<?> failing) {
         if (!submit(command)) {
             failing.completeExceptionally(

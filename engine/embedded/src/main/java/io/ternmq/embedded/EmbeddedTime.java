@@ -36,7 +36,7 @@ public interface EmbeddedTime extends NanoClock {
     default <T> void limit(CompletableFuture<T> waiting, T none, Duration wait) {}
 
     /**
-     * Returns the duration to request for something that a member renews periodically; see
+     * Returns the duration to request for something that a group member renews periodically, such as a lease; see
      * {@link io.ternmq.engine.Engine#renewable}.
      *
      * @param usual the duration for a real clock

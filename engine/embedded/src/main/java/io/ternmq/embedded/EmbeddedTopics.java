@@ -30,7 +30,8 @@ final class EmbeddedTopics {
 
     /**
      * @param partitions the partition count of auto-created topics
-     * @param creationExecutor runs continuations after a creation, since they may be application code
+     * @param creationExecutor runs the continuations that follow the creation of a topic or group; they may be
+     *     application code, which must not run on the shard thread
      */
     EmbeddedTopics(EmbeddedShardAccess access, int partitions, Executor creationExecutor) {
         this.access = access;

@@ -52,7 +52,7 @@ final class ReaderThreads implements Readers {
         run(result, scratch -> result.complete(reading.apply(scratch)));
     }
 
-    /** Runs a read that completes the future itself; the future fails if the read throws. */
+    /** Runs a read that is responsible for completing the future. If the read throws, the future fails. */
     void run(CompletableFuture<?> failing, Consumer<ReadScratch> reading) {
         try {
             threads.execute(() -> {
@@ -91,8 +91,8 @@ final class ReaderThreads implements Readers {
     }
 
     /**
-     * Waits without a timeout for running reads, because the memory that they read is released next. Must not be
-     * called on a reader thread.
+     * Waits without a timeout for running reads, because the memory that they access is released right after this
+     * returns. Must not be called on a reader thread.
      */
     @Override
     public void close() {

@@ -85,7 +85,10 @@ final class Reads {
             };
         }
 
-        /** Continues from the next offset if all messages were filtered out or the requested ones have expired. */
+        /**
+         * Continues from the next offset if all messages were filtered out, or if retention has deleted the requested
+         * messages.
+         */
         @Override
         public void onSuccess(OffsetReadResult end) {
             boolean shouldContinue = end.kind() == OffsetReadResult.Kind.PASSED_OVER

@@ -19,10 +19,10 @@ import java.util.concurrent.FutureTask;
 /**
  * A database that has passed the startup checks and has the schema.
  *
- * @param source   opens connections that are configured for the engine
- * @param isPooled whether they come from a pool, to which idle ones are returned
- * @param dialect  for its product and schema version
- * @param timeMs   its clock at startup
+ * @param source opens connections that are configured for the engine
+ * @param isPooled whether the connections come from a pool, in which case idle connections are returned to it
+ * @param dialect the SQL dialect for the database product and the schema version
+ * @param timeMs the time on the database's clock at startup
  */
 record Database(BorrowedConnection.Source source, boolean isPooled, Dialect dialect, long timeMs) {
 
@@ -33,8 +33,8 @@ record Database(BorrowedConnection.Source source, boolean isPooled, Dialect dial
         if (!address.mayBeInTransaction()) {
             return prepare(address, settings);
         }
-        // A transaction-aware DataSource gives this thread the connection of its transaction, which must not be
-        // committed.
+        // Open on another thread. On this thread, a transaction-aware DataSource would return the connection of the
+        // application's transaction, which the engine must not commit.
         FutureTask<Database> opening = new FutureTask<>(() -> prepare(address, settings));
         Thread thread = new Thread(opening, "ternmq-startup");
         thread.setDaemon(true);
@@ -95,7 +95,11 @@ record Database(BorrowedConnection.Source source, boolean isPooled, Dialect dial
         };
     }
 
-    /** A session's isolation level would stay on a server connection that the pooler gives to other clients. */
+    /**
+     * Requires READ COMMITTED as the default behind a connection pooler. The engine cannot set the level for its
+     * session, because the setting would stay on the server connection when the pooler gives that connection to other
+     * clients.
+     */
     private static void requireReadCommitted(Connection connection) throws SQLException {
         try (Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery("SHOW default_transaction_isolation")) {

@@ -27,11 +27,14 @@ sealed interface DatabaseAddress {
      * Returns whether connections are pooled.
      *
      * @param held a connection from {@link #connect}
-     * @throws UnavailableException when the pool has no other
+     * @throws UnavailableException when the pool cannot supply a second connection
      */
     boolean checkPool(Connection held);
 
-    /** Returns whether a connection that the calling thread gets could be that of its current transaction. */
+    /**
+     * Returns whether a connection obtained on the calling thread could belong to a transaction that the application
+     * has open on that thread.
+     */
     boolean mayBeInTransaction() throws SQLException;
 
     /** @throws IllegalArgumentException when the address and the options do not name exactly one database */
@@ -65,7 +68,8 @@ sealed interface DatabaseAddress {
             this.options = options;
             try {
                 Driver unused = DriverManager.getDriver(url);
-            } catch (SQLException missing) { // its message shows the URL, perhaps with a password
+            // Do not attach the exception: its message shows the URL, which may contain a password.
+            } catch (SQLException missing) {
                 throw new IllegalArgumentException("address: no driver for jdbc:" + url.split(":", 3)[1]
                         + " (expected: the database's JDBC driver on the class path)");
             }
@@ -79,7 +83,8 @@ sealed interface DatabaseAddress {
                 properties.setProperty("password", credentials.secretKey());
             });
             if (url.startsWith("jdbc:postgresql")) {
-                // Bodies are then transferred in binary from the first use on. The URL may override it.
+                // With this setting, bodies are transferred in binary from a statement's first execution. The URL may
+                // override the setting.
                 properties.setProperty("prepareThreshold", "1");
             } else if (multiQueries) {
                 properties.setProperty("allowMultiQueries", "true");
@@ -98,10 +103,13 @@ sealed interface DatabaseAddress {
         }
     }
 
-    /** Borrows from the application. */
+    /** Borrows connections from the application's DataSource. */
     final class OfDataSource implements DatabaseAddress {
 
-        /** Longer than the default timeout of common pools; some have none. */
+        /**
+         * How long to wait for a connection. This is longer than the default timeout of common pools, and bounds the
+         * wait for pools that have no timeout.
+         */
         private static final Duration BORROW_TIMEOUT = Duration.ofSeconds(35);
 
         private static final List<String> DRIVER_CLASSES = List.of(
@@ -125,7 +133,10 @@ sealed interface DatabaseAddress {
             }
         }
 
-        /** A pool wraps the driver's connections, except for the one that comes with MariaDB's driver. */
+        /**
+         * Recognises a pool by the fact that it wraps the driver's connections. The pool in MariaDB's driver does not
+         * wrap them, so it is recognised by the class name of the DataSource.
+         */
         @Override
         public boolean checkPool(Connection held) {
             requireSecondConnection(held);
@@ -133,11 +144,13 @@ sealed interface DatabaseAddress {
                     || source.getClass().getSimpleName().contains("Pool");
         }
 
-        @SuppressWarnings("ReferenceEquality") // a source of a single connection returns the same object
+        // a DataSource that has only one connection returns the same object every time
+        @SuppressWarnings("ReferenceEquality")
         private void requireSecondConnection(Connection held) {
             FutureTask<Boolean> borrowing = new FutureTask<>(() -> {
                 try (Connection second = source.getConnection()) {
-                    return second.getMetaData() != null && second != held; // a lazy proxy borrows on first use
+                    // getMetaData() forces a lazy proxy to actually borrow a connection
+                    return second.getMetaData() != null && second != held;
                 }
             });
             Thread thread = new Thread(borrowing, "ternmq-pool-check");

@@ -16,10 +16,16 @@ import java.util.concurrent.CompletableFuture;
 /** Checks the queue's health by querying the database. Thread-safe. */
 final class DatabaseHealth {
 
-    /** Due messages normally reach the log within milliseconds. */
+    /**
+     * A message that is overdue by this much is reported as late. Due messages normally reach the log within
+     * milliseconds.
+     */
     private static final Duration LATE = Duration.ofMinutes(1);
 
-    /** Truncating a table may have to wait for a backup that reads it. */
+    /**
+     * How long all log tables may be in use before this is reported. Truncating the oldest table may have to wait for
+     * a backup that is reading it.
+     */
     private static final Duration RETENTION_GRACE = Duration.ofHours(1);
 
     private final Session writing;
@@ -44,7 +50,9 @@ final class DatabaseHealth {
                 .thenCompose(written -> querying.submit("checking the queue's health", this::inspect));
     }
 
-    /** A no-op update, which a read-only database still rejects. */
+    /**
+     * Tests whether the database is writable. The update changes nothing, but a read-only database still rejects it.
+     */
     private boolean write(Connection connection) throws SQLException {
         String update = dialect.sql("UPDATE tern_chore SET until = until WHERE name = 'health'");
         try (PreparedStatement statement = connection.prepareStatement(update)) {

@@ -37,7 +37,10 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class DatabaseTools implements AutoCloseable {
 
-    /** Redrive markers are stored in {@code tern_once} under this pseudo group. */
+    /**
+     * The pseudo group id under which {@code tern_once} records the dead letters that have been redriven, that is,
+     * sent to their topic again.
+     */
     private static final int NO_GROUP = 0;
 
     private final JdbcEngine engine;
@@ -134,11 +137,12 @@ public final class DatabaseTools implements AutoCloseable {
     }
 
     /**
-     * Redrives a dead letter, storing the new message and the redrive marker in one transaction.
+     * Redrives a dead letter. One transaction stores the new message and records that the dead letter has been
+     * redriven.
      *
      * @param message the message to send; it keeps the dead letter's id
      * @param onlyOnce whether to skip a dead letter that was already redriven
-     * @return false if it was skipped
+     * @return false if the dead letter was skipped
      */
     public CompletableFuture<Boolean> redrive(StoredMessage dead, Message message, boolean onlyOnce) {
         OutgoingMessage outgoing = new OutgoingMessage(dead.id(), message, (byte[]) message.body());

@@ -17,7 +17,9 @@ import java.util.concurrent.CompletableFuture;
 /** Lists and reschedules pending delayed messages for operators. Thread-safe. */
 public final class DelayedMessages {
 
-    /** Markers of messages rescheduled to an earlier time are stored in {@code tern_once} under this pseudo group. */
+    /**
+     * The pseudo group id under which {@code tern_once} records the messages that were rescheduled to an earlier time.
+     */
     private static final int ADVANCED_GROUP = -1;
 
     private final Session session;
@@ -122,7 +124,11 @@ public final class DelayedMessages {
         });
     }
 
-    /** Written before the update, so that a recall does not mistake an early delivery for a cancellation. */
+    /**
+     * Records that a message was rescheduled to an earlier time. This must precede the update of the due time.
+     * Otherwise a recall could find the row gone before the original due time, and report the delivered message as
+     * cancelled.
+     */
     private void markAdvanced(Connection connection, long seq) throws SQLException {
         String insert = dialect.insertIgnore(
                 "INSERT INTO tern_once (grp, part, pos, since) VALUES (" + ADVANCED_GROUP + ", 0, ?, $now)");
@@ -133,8 +139,8 @@ public final class DelayedMessages {
     }
 
     /**
-     * Returns the earliest database time at which a message that is no longer pending may have been delivered; empty
-     * if it was recalled before it was due.
+     * For a message that is no longer pending, returns the earliest database time at which it may have been delivered.
+     * Empty if the message cannot have been due yet, which means that it was recalled.
      */
     Optional<Long> deliveredSince(Connection connection, JdbcRecallHandle handle) throws SQLException {
         String select =

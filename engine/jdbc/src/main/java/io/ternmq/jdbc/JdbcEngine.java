@@ -193,7 +193,7 @@ final class JdbcEngine implements Engine {
     private void every(Duration pause, Runnable task) {
         schedule(pause, () -> {
             if (!closed.get()) {
-                every(pause, task); // first, so that a task that throws runs again
+                every(pause, task); // schedule the next run first, so that the task runs again even if it throws
                 task.run();
             }
         });

@@ -5,17 +5,20 @@ import io.ternmq.InvalidRequestException;
 /**
  * Identifies a delayed message. The text form is {@code seq[/transaction] partition dueMs id}.
  *
- * @param seq         the key of its row in {@code tern_waiting}
- * @param transaction the id of the PostgreSQL transaction that it joined; otherwise 0
- * @param partition   the number of its partition
- * @param dueMs       its original due time, by the database's clock
- * @param id          the message id
+ * @param seq the key of the message's row in {@code tern_waiting}
+ * @param transaction the id of the application's PostgreSQL transaction in which the message was sent; otherwise 0
+ * @param partition the number of the message's partition
+ * @param dueMs the original due time, by the database's clock
+ * @param id the message id
  */
 record JdbcRecallHandle(long seq, long transaction, int partition, long dueMs, String id) {
 
     private static final int WORDS = 4;
 
-    /** Returns the handle of a message that has no row and no partition yet. */
+    /**
+     * Returns a reserved handle: one that is issued before the message is sent, when it has neither a row nor a
+     * partition.
+     */
     static JdbcRecallHandle reserved(long dueMs, String id) {
         return new JdbcRecallHandle(0, 0, -1, dueMs, id);
     }

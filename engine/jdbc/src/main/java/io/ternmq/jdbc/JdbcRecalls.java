@@ -24,15 +24,21 @@ import java.util.function.BiFunction;
 /** Cancels delayed messages by deleting their rows. Thread-safe. */
 final class JdbcRecalls {
 
-    /** A message can be in the log this long before it is due. */
+    /** A message may be moved to the log up to this long before its due time. */
     private static final long EARLY_MS = 1_000;
 
-    /** A row that an open transaction holds is polled, so that no connection of the engine waits for the lock. */
+    /**
+     * The pause between checks of a row that an open transaction has locked. Polling avoids blocking one of the
+     * engine's connections on the lock.
+     */
     private static final Duration RETRY_PAUSE = Duration.ofMillis(100);
 
     private static final int ATTEMPTS_MAX = 50;
 
-    /** How far the estimate of the database's clock may move between the reservation of a message and its send. */
+    /**
+     * How far the estimate of the database's clock may shift between issuing a reserved handle and sending its
+     * message.
+     */
     private static final long CLOCK_DRIFT_MS = 5_000;
 
     private final Session session;
@@ -49,7 +55,10 @@ final class JdbcRecalls {
         LOCKED
     }
 
-    /** @param session used for nothing else, since a transaction may lock a row between the probe and the delete */
+    /**
+     * @param session a session used only for recalls, because it can block: a transaction may lock a row between the
+     *     probe and the delete
+     */
     JdbcRecalls(
             Session session,
             Dialect dialect,
@@ -69,7 +78,10 @@ final class JdbcRecalls {
         return locate(JdbcRecallHandle.parse(handle)).thenCompose(located -> recall(topic, located, 1));
     }
 
-    /** Finds the row of a reserved handle through the index on the due time. */
+    /**
+     * Finds the row for a reserved handle, which was issued before the row existed. The query uses the index on the
+     * due time.
+     */
     private CompletableFuture<JdbcRecallHandle> locate(JdbcRecallHandle handle) {
         if (!handle.isReserved()) {
             return CompletableFuture.completedFuture(handle);
@@ -134,7 +146,11 @@ final class JdbcRecalls {
         return outcome(topic, handle);
     }
 
-    /** Under REPEATABLE READ, InnoDB locks the gap of a missing key, which would block other senders until the commit. */
+    /**
+     * Returns false if MySQL or MariaDB has no such row, so that the caller skips the delete. Under REPEATABLE READ,
+     * deleting a missing key makes InnoDB lock the gap around the key, which would block other senders until the
+     * caller commits.
+     */
     private boolean mayExist(JdbcRecallHandle handle) {
         return !dialect.family().equals("mysql") || probe(handle) != Row.ABSENT;
     }
@@ -143,7 +159,10 @@ final class JdbcRecalls {
         return Awaiting.get(session.submit("finding message " + handle.id(), connection -> probe(connection, handle)));
     }
 
-    /** PostgreSQL hides an uncommitted row even from locking reads, so it would look like one that was cancelled. */
+    /**
+     * Returns whether the transaction that sent the message is visible to this connection. PostgreSQL hides an
+     * uncommitted row even from locking reads, so without this check the message would appear to have been cancelled.
+     */
     private static boolean isSendVisible(Connection connection, JdbcRecallHandle handle) throws SQLException {
         if (handle.transaction() == 0) {
             return true;
@@ -182,7 +201,10 @@ final class JdbcRecalls {
         }
     }
 
-    /** Runs on a connection of the engine: the snapshot of a caller's transaction may be older than the delivery. */
+    /**
+     * Determines what became of a message whose row is gone. Uses one of the engine's connections, because the
+     * snapshot of the caller's transaction may be too old to show the delivery.
+     */
     private CompletableFuture<RecallResult> outcome(String topic, JdbcRecallHandle handle) {
         return jdbcTopics
                 .find(topic)

@@ -42,7 +42,7 @@ final class JdbcRequestReply implements LogPoller.Subscriber, AutoCloseable {
     private static final int WAITING_MAX = 100_000;
     private static final int READ_COUNT = 256;
 
-    /** The property of a response whose body is the reason of a failure. */
+    /** The property that marks a response as a failure. The body of such a response is the failure reason. */
     private static final String FAILED = "TERN_REQUEST_FAILED";
 
     private final JdbcTopics jdbcTopics;
@@ -74,7 +74,10 @@ final class JdbcRequestReply implements LogPoller.Subscriber, AutoCloseable {
         this.seed = seed;
     }
 
-    /** Completes with this process's reply partition once its read position is set. */
+    /**
+     * Prepares to read responses. Completes with the number of this process's reply partition, once the offset to read
+     * from has been set.
+     */
     CompletableFuture<Integer> ready() {
         return jdbcTopics.getOrCreate(JdbcNames.REPLIES).thenCompose(jdbcTopic -> {
             JdbcPartition mine = replyPartition(jdbcTopic);
@@ -125,7 +128,7 @@ final class JdbcRequestReply implements LogPoller.Subscriber, AutoCloseable {
         return send(request, "{\"" + FAILED + "\":\"true\"}", reason.getBytes(UTF_8), nowMs);
     }
 
-    /** Versions that send no timeout also do not understand failure responses. */
+    /** A request without a timeout comes from an older TernMQ version, which does not understand failure responses. */
     static RequestState state(StoredMessage message, Instant now) {
         Map<String, String> properties = ((RowOrigin) message.origin()).all();
         String timeoutMs = properties.get(PropertyNames.TTL);

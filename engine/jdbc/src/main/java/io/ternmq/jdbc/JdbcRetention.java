@@ -16,8 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes old messages a table at a time: after each sixth of the retention time all partitions continue in the next log table, and the oldest
- * table is emptied once its last message has expired. One process does this at a time.
+ * Deletes old messages, one log table at a time. Whenever a sixth of the retention time has passed, all partitions
+ * switch to the next log table. The oldest table is emptied once its last message has expired. Only one process does
+ * this work at a time.
  */
 final class JdbcRetention {
 
@@ -28,15 +29,21 @@ final class JdbcRetention {
     /** The duration of the exclusive lease on this task. */
     private static final long LEASE_MS = 60_000;
 
-    /** Deleting stops well before another process can take over. */
+    /**
+     * How long a process keeps deleting after it has acquired the lease. It stops well before the lease expires and
+     * another process can take over.
+     */
     private static final long TURN_NANOS = Duration.ofSeconds(40).toNanos();
 
-    /** Deduplication rows are kept this long for acknowledged messages, in case a process was paused. */
+    /**
+     * The minimum age at which the deduplication row of an acknowledged message is deleted. The row is kept in case a
+     * paused process resumes and handles the message again.
+     */
     private static final long DEDUP_RETENTION_MS = Duration.ofHours(1).toMillis();
 
     /**
-     * During a long-running transaction, deleted rows still slow down scans. So the pause between cleanups is this
-     * multiple of the last cleanup's duration.
+     * The pause between cleanups is this multiple of the last cleanup's duration. Cleanups become slow during a
+     * long-running transaction, because scans must still visit the deleted rows.
      */
     private static final long CLEANUP_COST_FACTOR = 50;
 
@@ -48,7 +55,7 @@ final class JdbcRetention {
     private final LogTable table;
     private final LongSupplier nanoTime;
 
-    /** The earliest next cleanup; confined to the thread that holds the connection. */
+    /** The earliest time for the next cleanup. Confined to the thread that holds the connection. */
     private long nextCleanupNanos;
 
     /** Whether the last pass left rows to delete. */
@@ -72,7 +79,8 @@ final class JdbcRetention {
     /**
      * Applies retention unless another process holds the lease.
      *
-     * @param querying an always-connected session for the lease check, since there is usually nothing to do
+     * @param querying the session that tries to acquire the lease; it is always connected, which avoids opening a
+     *     connection when there is nothing to do
      * @param background the session on whose thread this method is called
      */
     void enforce(Session querying, Session background) {
@@ -121,7 +129,9 @@ final class JdbcRetention {
             logs.add(newest);
         }
         for (LogRow each :
-                logs.subList(0, logs.size() - 1)) { // includes partitions that were concurrently created in an old log
+                // all old logs are checked, because a partition that was created during a rollover may still write to
+                // one
+                logs.subList(0, logs.size() - 1)) {
             int unused = dialect.rollOver(connection, each.number(), newest.number());
         }
         if (logs.size() > 1 && nowMs - logs.get(1).beganMs() > retentionMs) {
@@ -165,7 +175,7 @@ final class JdbcRetention {
                 Dialect.ONCE_KEY,
                 "since < $now - " + DEDUP_RETENTION_MS + " AND EXISTS (SELECT 1 FROM tern_claim c"
                         + " WHERE c.grp = tern_once.grp AND c.part = tern_once.part AND c.done > tern_once.pos)");
-        dialect.deleteUnlocked( // markers that belong to no group
+        dialect.deleteUnlocked( // the markers of redriven and rescheduled messages, which use pseudo group ids
                 connection, "tern_once", Dialect.ONCE_KEY, "grp <= 0 AND since < $now - " + 2 * retentionMs);
         update(
                 connection,

@@ -56,12 +56,18 @@ record JdbcSettings(
                 true);
     }
 
-    /** For tools, which do not know the applications' retention time. */
+    /**
+     * Returns these settings with retention disabled. Used by tools, which do not know the applications' retention
+     * time.
+     */
     JdbcSettings withoutRetention() {
         return new JdbcSettings(prefix, createsSchema, partitions, retention, truncate, poll, heartbeat, false);
     }
 
-    /** On MySQL and MariaDB a TRUNCATE makes a running {@code mysqldump --single-transaction} fail, so it is not the default. */
+    /**
+     * Returns whether to empty log tables by TRUNCATE. This is the default only on PostgreSQL: on MySQL and MariaDB, a
+     * TRUNCATE makes a running {@code mysqldump --single-transaction} fail.
+     */
     boolean truncates(Dialect dialect) {
         return truncate.orElse(dialect.family().equals("postgresql"));
     }

@@ -49,7 +49,10 @@ final class OnceRows {
         }
     }
 
-    /** A process that was paused for hours may present a message whose row has already been purged. */
+    /**
+     * Treats a message below the group's committed offset as already processed. Its deduplication row may have been
+     * purged, yet a process that was paused for hours may still try to handle the message.
+     */
     private boolean isBelowCommittedOffset(Connection connection, int group, int part, long pos) throws SQLException {
         String select = dialect.sql("SELECT done FROM tern_claim WHERE grp = ? AND part = ?");
         try (PreparedStatement statement = connection.prepareStatement(select)) {

@@ -13,14 +13,18 @@ import org.springframework.jdbc.datasource.DataSourceUtils;
 /** Finds the connection of the current thread's Spring transaction. Loaded only if Spring is on the class path. */
 final class SpringTransaction {
 
-    /** Bound by {@code ternmq-spring}; yields whether the transaction can still commit a write. */
+    /**
+     * The key under which {@code ternmq-spring} binds a resource to the transaction. The resource is a BooleanSupplier
+     * that tells whether the transaction can still commit a write.
+     */
     private static final String SCOPE = "io.ternmq.spring.TransactionScope";
 
     private SpringTransaction() {}
 
     /**
-     * Spring also returns connections that it will never commit: in the callbacks of a completed transaction, and
-     * under {@code SUPPORTS} and {@code NOT_SUPPORTED}.
+     * Runs an action on the connection of the current Spring transaction. The checks are needed because Spring also
+     * returns connections that it will never commit: in the callbacks of a completed transaction, and under the
+     * propagations {@code SUPPORTS} and {@code NOT_SUPPORTED}.
      *
      * @throws InvalidRequestException unless a transaction is open on the data source
      */
@@ -55,7 +59,10 @@ final class SpringTransaction {
         return isActualTransactionActive() && (!isSynchronizationActive() || isCalledFromAfterCommit());
     }
 
-    /** Spring has no API for this, so the innermost stack frame of its transaction support is inspected. */
+    /**
+     * Returns whether the caller runs in an afterCommit callback. Spring has no API that tells this, so the innermost
+     * stack frame of Spring's transaction classes is inspected.
+     */
     private static boolean isCalledFromAfterCommit() {
         return StackWalker.getInstance()
                 .walk(frames -> frames.filter(

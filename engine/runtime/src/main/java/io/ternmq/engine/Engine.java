@@ -53,8 +53,9 @@ public interface Engine extends AutoCloseable {
     }
 
     /**
-     * Returns the duration to request for something a consumer renews periodically, such as a lease or a long poll.
-     * Normally this is {@code usual}; it is longer under a manual test clock, which may jump past any renewal.
+     * Returns the duration to request for something that a consumer renews periodically, such as a lease or a long
+     * poll. Normally the result is {@code usual}. Under a manual test clock the result is longer, because that clock
+     * may jump past the time of the next renewal.
      */
     default Duration renewable(Duration usual) {
         return usual;
@@ -64,7 +65,7 @@ public interface Engine extends AutoCloseable {
      * Called on the handler thread before a handler starts, so that a manual test clock can wait briefly for running
      * handlers.
      *
-     * @return a callback to run once the outcome has been submitted to the engine
+     * @return a callback to run once the handler's outcome has been submitted to the engine
      */
     default Runnable handling() {
         return () -> {};
@@ -138,7 +139,10 @@ public interface Engine extends AutoCloseable {
                 new UnsupportedException("failure responses are not supported by this engine"));
     }
 
-    /** Returns a handle for {@link #recall} of a message that is yet to be sent with this id and delivery time. */
+    /**
+     * Returns the handle that {@link #recall} will accept for a message that has not been sent yet. The message must
+     * later be sent with this id and delivery time.
+     */
     default Optional<String> recallHandle(String topic, String id, Instant deliverAt) {
         return Optional.empty();
     }
@@ -151,12 +155,13 @@ public interface Engine extends AutoCloseable {
     CompletableFuture<RecallResult> recall(String topic, String handle);
 
     /**
-     * Cancels a delayed message as part of the caller's transaction. May block: the resource belongs to the calling thread.
+     * Cancels a delayed message as part of the caller's transaction. May block, because the resource belongs to the
+     * calling thread.
      *
-     * @param topic    the topic of the message
-     * @param handle   from its receipt
+     * @param topic the topic of the message
+     * @param handle the recall handle from the message's receipt
      * @param resource the transaction to join
-     * @return completes with the result that holds if the transaction commits
+     * @return a future of the result, which takes effect only if the transaction commits
      */
     default CompletableFuture<RecallResult> recall(String topic, String handle, Object resource) {
         return CompletableFuture.failedFuture(new UnsupportedException(

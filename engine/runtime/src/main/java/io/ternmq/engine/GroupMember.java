@@ -7,7 +7,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** A member of a consumer group. Leases held at close remain in force until they expire. Thread-safe. */
+/**
+ * A member of a consumer group. Leases that the member holds when it is closed remain in force until they expire.
+ * Thread-safe.
+ */
 public interface GroupMember extends AutoCloseable {
 
     /** Returns this member's name, which is one of {@link #members}. */
@@ -58,7 +61,10 @@ public interface GroupMember extends AutoCloseable {
      */
     CompletableFuture<Void> release(LeasedMessage lease);
 
-    /** Dead-letters a message. The caller must extend the lease first so that it cannot expire during the move. */
+    /**
+     * Dead-letters a message. The caller must extend the lease first, so that the lease cannot expire while the
+     * message is being moved to the dead-letter topic.
+     */
     CompletableFuture<Void> deadLetter(LeasedMessage lease);
 
     /** Like {@link #deadLetter(LeasedMessage)}, and records a one-line reason if the engine supports it. */
@@ -82,8 +88,9 @@ public interface GroupMember extends AutoCloseable {
     }
 
     /**
-     * Registers a listener for offset resets by an operator, so that a member that reads partitions can seek. Engines
-     * that only lease messages, or that look up offsets for each read, never call it.
+     * Registers a listener that is called when an operator resets the group's offsets, so that a member that reads
+     * partitions can seek. An engine never calls the listener if it only leases messages, or if it looks up the
+     * offsets for each read.
      *
      * @param listener receives the new offsets on an engine thread; must not block
      */

@@ -15,9 +15,9 @@ public record ReadRequest(
         String group, Partition partition, long offset, Filter filter, int countMax, Duration waitAtMost) {
 
     /**
-     * The group for browsing messages without consuming them: RocketMQ's tools group, which exists on every broker.
-     * Using a real group would swallow notifications meant for its members, such as an offset reset, which RocketMQ
-     * sends only once.
+     * The group used to browse messages without consuming them. It is RocketMQ's tools group, which exists on every
+     * broker. Browsing under an application's group would intercept notifications meant for that group's members, such
+     * as an offset reset, which RocketMQ sends only once.
      */
     public static final String TOOLS_GROUP = "TOOLS_CONSUMER";
 }

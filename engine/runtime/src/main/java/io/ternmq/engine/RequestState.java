@@ -8,16 +8,19 @@ public enum RequestState {
     NOT_A_REQUEST,
     /** The caller is waiting for a response or a failure. */
     PENDING,
-    /** The caller is waiting, but would mistake a failure for a response: a RocketMQ client, or an older TernMQ. */
+    /**
+     * The caller is waiting, but would mistake a failure reply for a normal response. Such a caller is a RocketMQ
+     * client or an older version of TernMQ.
+     */
     PENDING_SUCCESS_ONLY,
     /** The caller's timeout has passed. */
     EXPIRED;
 
     /**
-     * Returns the state of a request from another process. The timeout counts from the later of the sender's and the
-     * store's timestamps, so that one slow clock does not expire requests early.
+     * Returns the state of a request from another process. The timeout counts from the send timestamp or the store
+     * timestamp, whichever is later, so that one slow clock does not expire requests early.
      *
-     * @param timeoutMs       the caller's timeout as sent; a request without a valid one never expires
+     * @param timeoutMs the caller's timeout as sent; a request without a valid timeout never expires
      * @param acceptsFailures whether the caller understands {@link Engine#replyFailure}
      */
     public static RequestState of(

@@ -6,9 +6,10 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Wakes blocked callers in batches. When an engine completes many requests at once, callers are woken only after the
- * last completion, and a caller that is about to block again first wakes a few others. Otherwise Linux preempts the
- * busy engine thread for almost every wake-up, at two context switches each. Thread-safe.
+ * Wakes blocked callers in batches. When an engine completes many requests at once, their callers are woken only after
+ * the last completion. A woken caller helps: before it blocks again, it wakes a few other callers. Without this
+ * batching, Linux preempts the busy engine thread for almost every wake-up, which costs two context switches each
+ * time. Thread-safe.
  */
 public final class Wakeups {
 
@@ -37,7 +38,7 @@ public final class Wakeups {
     /** Wakes a caller by releasing a permit: immediately, or at the end of the running batch. */
     public void wake(Semaphore signal) {
         pending.add(signal);
-        if (activeBatches.get() == 0) { // otherwise the end of the running batch wakes it
+        if (activeBatches.get() == 0) { // otherwise the caller is woken when the running batch ends
             wakeUpTo(Integer.MAX_VALUE);
         }
     }

@@ -23,7 +23,7 @@ public final class CallbackThread implements Executor, AutoCloseable {
     /** The number of queued callbacks above which new work is rejected. */
     private static final int QUEUED_MAX = 16_384;
 
-    /** The completed count is published after this many callbacks. */
+    /** The count of completed callbacks is made visible to other threads once per this many callbacks. */
     private static final int REPORT_EVERY = 256;
 
     private final Queue<Runnable> queue = new ConcurrentLinkedQueue<>();
@@ -63,8 +63,9 @@ public final class CallbackThread implements Executor, AutoCloseable {
      */
     public void wake() {
         VarHandle
-                .fullFence(); // publish the enqueue before reading sleeper; the thread rechecks the queue after setting
-        // sleeper
+                // Make the queued callback visible before reading the sleeper field. The callback thread rechecks the
+                // queue after it sets that field, so no wake-up is lost.
+                .fullFence();
         if (queue.isEmpty() && !closing) {
             return;
         }
@@ -72,13 +73,15 @@ public final class CallbackThread implements Executor, AutoCloseable {
         if (asleep != null) {
             LockSupport.unpark(asleep);
         } else if (ended) {
-            drain(); // the engine is closed, so no engine thread can be blocked
+            // Running callbacks on the calling thread is safe here: the engine is closed, so no engine thread can be
+            // blocked.
+            drain();
         }
     }
 
     /**
-     * Returns whether new application work should be rejected. Always false on the callback thread itself, which must
-     * drain the queue.
+     * Returns whether new application work should be rejected. Always false when called on the callback thread,
+     * because that thread is the one that must drain the queue.
      */
     public boolean isFull() {
         return full && Thread.currentThread() != thread;

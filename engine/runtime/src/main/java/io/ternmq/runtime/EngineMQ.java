@@ -75,17 +75,19 @@ public final class EngineMQ implements TernMQ {
     }
 
     /**
-     * Returns whether a transaction is still open in this process. A transaction check for it should report that and
-     * not count as an attempt.
+     * Returns whether a transaction is still open in this process. A check of an open transaction should report it as
+     * open, and should not count as a check attempt.
      */
     public static boolean isOpen(StoredMessage prepared) {
         return OpenTransactions.contains(prepared.id());
     }
 
     /**
-     * Runs the application's checker for a pending half message, unless its transaction is still open in this process.
+     * Runs the application's checker for a pending half message, unless the message's transaction is still open in
+     * this process.
      *
-     * @return {@link Decision#UNKNOWN} also if the checker throws or returns null, so that the check is repeated
+     * @return the checker's decision; {@link Decision#UNKNOWN} if the transaction is open, or the checker throws or
+     *     returns null, so that the check is repeated
      */
     public static Decision check(StoredMessage prepared, OpenOptions options) {
         if (isOpen(prepared)) {

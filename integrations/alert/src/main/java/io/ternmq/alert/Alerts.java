@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
  * threads. Notifications are sent by dedicated threads, which exit when idle. Thread-safe.
  */
 public final class Alerts implements AutoCloseable {
-    /** The rule evaluation interval in milliseconds. Alerts of one evaluation are notified together. */
+    /** The rule evaluation interval in milliseconds. The alerts of one evaluation are sent in one notification. */
     public static final long EVERY_MS = 15_000;
 
     /** Maximum number of rules, of channels and of silences. */
@@ -66,7 +66,9 @@ public final class Alerts implements AutoCloseable {
     private final ActiveAlerts active = new ActiveAlerts();
     private final Map<String, AlertRule> rules = new TreeMap<>();
     private final Map<String, ChannelNotifier> notifiers = new TreeMap<>();
-    /** Channels that this node cannot decrypt yet. Their notifiers have no secrets. */
+    /**
+     * The channels whose secrets this node cannot decrypt yet. Their notifiers hold the channel without its secrets.
+     */
     private final Map<String, StoredChannel> sealed = new TreeMap<>();
 
     private final Map<String, AlertSilence> silences = new TreeMap<>();
@@ -117,7 +119,8 @@ public final class Alerts implements AutoCloseable {
     }
 
     /**
-     * Decrypts a channel if it is still sealed. Called before each use, so that a key file copied later takes effect.
+     * Decrypts a channel's secrets if they are still encrypted. Called before each use, so that a key file that is
+     * copied to this node after startup takes effect.
      *
      * @return the reason if decryption fails, otherwise null
      */
@@ -162,7 +165,8 @@ public final class Alerts implements AutoCloseable {
                         ? ruleEvaluator.evaluate(rule, admin.schedules().list())
                         : ruleEvaluator.evaluate(rule);
                 update(rule, found, nowMs);
-            } catch (RejectedException | AdminException unknown) { // another rule reports a stopped server
+            // If the cause is a stopped server, another rule raises an alert for that.
+            } catch (RejectedException | AdminException unknown) {
                 LOG.debug(
                         "Failed to evaluate alert rule {}, skipping it this round: {}",
                         rule.name(),
@@ -198,8 +202,8 @@ public final class Alerts implements AutoCloseable {
     }
 
     /**
-     * Persists new alerts as not yet notified before sending, so that after a crash they are notified again or
-     * reported as resolved.
+     * Sends a notification. Its firing alerts are first persisted as not yet notified, so that after a crash they are
+     * either sent again or reported as resolved.
      */
     private void deliver(ChannelNotifier channelNotifier, AlertNotification alertNotification) {
         if (!alertNotification.firing().isEmpty()) {
@@ -239,7 +243,10 @@ public final class Alerts implements AutoCloseable {
         }
     }
 
-    /** The outcome of a delivery. One that reached only some recipients is delivered and has a problem. */
+    /**
+     * The outcome of a delivery attempt. An attempt that reached only some recipients counts as delivered, and also
+     * has a problem.
+     */
     private record Attempt(boolean isDelivered, @Nullable String problem) {}
 
     private Attempt attempt(Channel channel, AlertNotification alertNotification) {

@@ -41,7 +41,10 @@ final class ChannelChanges {
                 Objects.requireNonNullElse(change.enabled(), true));
     }
 
-    /** A stored password is never sent to a different mail server than the one it was set for. */
+    /**
+     * Returns whether the mail server and its login are unchanged. A stored password is kept only in that case, so
+     * that it is never sent to a different server.
+     */
     private static boolean isSameServer(@Nullable MailServer mail, @Nullable MailServer existing) {
         if (mail == null || existing == null) {
             return true;

@@ -12,9 +12,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes a channel's next notification as the difference between the active alerts and those already notified. The
- * next notification thus makes up for a failed one, and includes any changes since. Guarded by the lock of
- * {@link Alerts}.
+ * Computes a channel's next notification as the difference between the active alerts and the alerts already notified.
+ * After a failed notification, the next one therefore contains the missed alerts as well as any later changes. Guarded
+ * by the lock of {@link Alerts}.
  */
 final class ChannelNotifier {
     private static final long RETRY_MS_MIN = 30_000;

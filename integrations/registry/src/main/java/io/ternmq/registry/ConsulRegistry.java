@@ -16,10 +16,13 @@ final class ConsulRegistry implements Registry {
 
     private static final String GET = "GET";
     private static final String PUT = "PUT";
-    /** The minimum that Consul supports. */
+    /** How long a server stays critical before Consul deregisters it. This is the minimum that Consul supports. */
     private static final String DELETED_AFTER = "1m";
 
-    /** Consul adds a jitter of up to this fraction to the wait time of a blocking query. */
+    /**
+     * Consul extends the wait time of a blocking query by a random jitter of up to the wait time divided by this
+     * value.
+     */
     private static final int WAIT_SPREAD = 16;
 
     private static final int NOT_FOUND = 404;
@@ -67,7 +70,8 @@ final class ConsulRegistry implements Registry {
                 "Check",
                 check);
         send(PUT, "/v1/agent/service/register", RegistryJson.write(entry)).requireSuccess();
-        updateCheck(instance).requireSuccess(); // re-registering keeps the old status and deadline
+        // The check must be updated separately, because registering again keeps the check's old status and deadline.
+        updateCheck(instance).requireSuccess();
     }
 
     @Override

@@ -78,7 +78,8 @@ public final class Discovery implements AutoCloseable {
                                     new IOException("no server that this client may see is registered at " + address))
                             : CompletableFuture.completedFuture(found));
         } catch (IOException | RuntimeException problem) {
-            if (isKnown() && registryOutage.begins(problem)) { // otherwise the caller gets the error
+            // If no servers are known, the caller gets the error, so it need not be logged.
+            if (isKnown() && registryOutage.begins(problem)) {
                 LOG.warn(
                         "Server lookup at {} failed, retrying and using the last known servers: {}",
                         address,

@@ -21,7 +21,10 @@ import java.util.TreeMap;
 final class EtcdRegistry implements Registry {
 
     private static final String READY = "ready";
-    /** The first line confirms the watch and the second reports a change. */
+    /**
+     * The number of lines to read from a watch response. The first line confirms the watch, and the second reports a
+     * change.
+     */
     private static final int WATCH_LINES = 2;
 
     private final RegistryHttp http;
@@ -53,7 +56,7 @@ final class EtcdRegistry implements Registry {
         }
     }
 
-    /** Also returns false if the key was deleted manually. */
+    /** Renews the lease. Returns false if the lease has expired, and also if the server's key was deleted manually. */
     @Override
     public boolean renew(ServiceInstance instance) throws IOException, InterruptedException {
         Object response = call("/v3/lease/keepalive", Map.of("ID", lease));
@@ -99,7 +102,7 @@ final class EtcdRegistry implements Registry {
             Response unused =
                     send("/v3/watch", RegistryJson.write(Map.of("create_request", watched)), waitMax, WATCH_LINES);
         } catch (ResponseTimeoutException nothingChanged) {
-            return; // or etcd is down, which the next request reveals
+            return; // A timeout may also mean that etcd is down; the next request reveals that.
         }
     }
 
@@ -153,8 +156,9 @@ final class EtcdRegistry implements Registry {
     }
 
     /**
-     * Logs in if necessary, and once more after any rejection: etcd reports an expired token, and a JWT that predates a
-     * change of users or roles, with different statuses and texts from version to version.
+     * Sends a request, logging in first if necessary. After any rejection of an existing token, logs in again and
+     * repeats the request once. The reason for a rejection cannot be relied on: etcd reports an expired token, or a
+     * JWT issued before a change of users or roles, with statuses and texts that differ between versions.
      */
     private Response send(String target, String body, Duration timeout, int linesMax)
             throws IOException, InterruptedException {

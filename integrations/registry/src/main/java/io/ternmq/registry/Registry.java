@@ -7,7 +7,7 @@ import java.util.List;
 /** The operations of a service registry. All methods block. Used by one thread, which may be interrupted. */
 interface Registry {
 
-    /** Registers a server or replaces its entry, for one time to live. */
+    /** Registers a server or replaces its entry. The entry expires after the time to live unless it is renewed. */
     void register(ServiceInstance instance) throws IOException, InterruptedException;
 
     /**

@@ -20,8 +20,8 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends HTTP requests to a registry, staying with the last server that responded and failing over to the next. Not
- * thread-safe.
+ * Sends HTTP requests to a registry. Keeps using the registry server that last responded, and moves on to the next
+ * server when that one fails. Not thread-safe.
  */
 final class RegistryHttp {
 
@@ -122,7 +122,10 @@ final class RegistryHttp {
         }
     }
 
-    /** The JDK reports a closed connection with varying or missing messages. */
+    /**
+     * Describes a failure in fixed words, because the JDK reports a closed connection with varying or missing
+     * messages.
+     */
     private static String reason(String server, @Nullable Throwable cause) {
         if (cause instanceof SSLException) {
             return server + ": " + cause.getMessage();

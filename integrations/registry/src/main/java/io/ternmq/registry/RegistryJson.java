@@ -28,7 +28,7 @@ final class RegistryJson {
         }
     }
 
-    /** Jackson limits the recursion depth. */
+    /** Reads a value recursively. The recursion is bounded, because Jackson limits the nesting depth. */
     private static Object value(JsonParser parser) throws IOException {
         if (parser.currentToken() == JsonToken.START_OBJECT) {
             Map<String, Object> members = new LinkedHashMap<>();

@@ -9,7 +9,8 @@ final class RegistryOutage {
     private @Nullable Class<?> kind;
 
     /**
-     * Records a failure and returns whether to log it: the first one, or a change between unreachable and rejected.
+     * Records a failure and returns whether to log it. A failure is logged if it is the first of an outage, or if the
+     * registry has changed from being unreachable to rejecting requests or the reverse.
      */
     boolean begins(Exception problem) {
         Class<?> newKind =

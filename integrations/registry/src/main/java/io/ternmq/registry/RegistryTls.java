@@ -36,7 +36,10 @@ final class RegistryTls {
     private static final List<String> KEY_KINDS = List.of("EC", "RSA", "Ed25519");
     private static final char[] NO_PASSWORD = new char[0];
 
-    /** Up to the end of the file if the block is truncated, so that it is reported and not skipped. */
+    /**
+     * Matches a PEM certificate block. A truncated block is matched up to the end of the file, so that it is reported
+     * instead of skipped.
+     */
     private static final Pattern CERTIFICATE =
             Pattern.compile("-----BEGIN CERTIFICATE-----.*?(-----END CERTIFICATE-----|\\z)", Pattern.DOTALL);
 
@@ -126,7 +129,9 @@ final class RegistryTls {
                 : new ByteArrayInputStream(blocks.getBytes(StandardCharsets.ISO_8859_1));
     }
 
-    /** PEM blocks are ASCII, so dropping NUL bytes decodes them from UTF-16 too. */
+    /**
+     * Reads a PEM file as text. PEM blocks are ASCII, so dropping the NUL bytes also decodes a file that is in UTF-16.
+     */
     private static String ascii(Path file) throws IOException {
         return Files.readString(file, StandardCharsets.ISO_8859_1).replace("\0", "");
     }

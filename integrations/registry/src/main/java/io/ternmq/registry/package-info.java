@@ -1,7 +1,7 @@
 /**
- * Service registration and discovery with Consul or etcd. {@link io.ternmq.registry.RegistryRegistration} keeps a server
- * registered, and {@link io.ternmq.registry.Discovery} finds servers and watches for changes. Neither blocks its user
- * during a registry outage: the last known state stays valid.
+ * Service registration and discovery with Consul or etcd. {@link io.ternmq.registry.RegistryRegistration} keeps a
+ * server registered, and {@link io.ternmq.registry.Discovery} finds servers and watches for changes. Neither class
+ * blocks its caller during a registry outage, because the last known state stays in use.
  *
  * <p>To support another registry, implement {@code Registry} and add a constant to {@code RegistryKind}.
  */

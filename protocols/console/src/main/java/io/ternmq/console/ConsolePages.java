@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConsolePages implements Pages {
     private static final String INDEX_PAGE = "index.html";
-    /** Must run before the first paint, so it is not a module. */
+    /** This script must run before the page is first painted, so it is not loaded as a JavaScript module. */
     private static final String THEME_SCRIPT = "theme.js";
 
     private static final String PATH_PREFIX = "/console/";

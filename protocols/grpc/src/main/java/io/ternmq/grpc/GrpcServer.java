@@ -44,7 +44,7 @@ public final class GrpcServer implements AutoCloseable {
     private static final long CLOSE_MS_MAX = 2_000;
     private static final int BACKLOG = 1_024;
 
-    /** The heap estimate of an idle HTTP/2 connection with its header tables, and with TLS. */
+    /** The estimated heap size of an idle HTTP/2 connection, including its header tables and TLS state. */
     private static final int CONNECTION_BYTES = 24 * 1024;
 
     /** Compression is disabled: no RocketMQ client uses it, and the decompressed size is unknown in advance. */

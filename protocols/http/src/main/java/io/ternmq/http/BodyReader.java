@@ -80,7 +80,8 @@ final class BodyReader {
     /** Returns the Content-Length, or 0 for a chunked body. */
     private int declaredLength() {
         String header = request.getHeader(HttpHeaders.CONTENT_LENGTH);
-        long declared = header == null ? 0 : Long.parseLong(header); // the decoder has validated it
+        // Parsing cannot fail, because the HTTP decoder has validated the header.
+        long declared = header == null ? 0 : Long.parseLong(header);
         checkLength(declared);
         return (int) declared;
     }

@@ -14,14 +14,15 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Vert.x NIO transport, extended to put a custom handler first in each new pipeline, where it sees the first byte.
- * Vert.x has no hook for this, and uses the first bytes itself to detect the HTTP version.
+ * The Vert.x NIO transport, extended to put a custom handler at the front of each new pipeline, so that the handler
+ * sees the connection's first byte. Vert.x has no hook for adding such a handler, and reads the first bytes itself to
+ * detect the HTTP version.
  */
 final class FirstHandlerTransport extends NioTransport implements Transport {
     private final Acceptor acceptor;
 
     /**
-     * @param gate may take a connection away first
+     * @param gate is asked first, and may divert a new connection to another node
      * @param admission decides whether a new connection is accepted; rejected ones are closed immediately
      * @param handlers creates the first handler of a connection
      */

@@ -18,7 +18,9 @@ public interface HttpGate {
         }
     };
 
-    /** Returns whether requests are executed; otherwise they are told that there is no leader. */
+    /**
+     * Returns whether this node executes requests. If it does not, clients get the response that there is no leader.
+     */
     boolean isOpen();
 
     /**

@@ -41,8 +41,9 @@ final class HttpRoutes {
     static final int BODY_BYTES_MAX = 8 * 1024 * 1024;
 
     /**
-     * Marks the requests that nodes from before the inter-node RPC send to single shards. They take the status for "no
-     * leader", and so neither count a response for all shards as one shard's nor store a message twice.
+     * The header that older nodes, which predate the inter-node RPC, put on HTTP requests meant for a single shard.
+     * Such requests are rejected with a status that the older node interprets as "no leader". This keeps that node
+     * from mistaking a response for all shards for the response of one shard, and from storing a message twice.
      */
     static final String LEGACY_SHARD_HEADER = "Tern-Shard-Pass";
 

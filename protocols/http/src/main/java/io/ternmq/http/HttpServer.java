@@ -120,7 +120,10 @@ public final class HttpServer implements AutoCloseable {
     /** Null until the first request. */
     private volatile @Nullable FastPathContext fastPathContext;
 
-    /** The operations for the OpenAPI document; in a multi-shard cluster they have additional parameters. */
+    /**
+     * The operations that the OpenAPI document describes. In a multi-shard cluster, these operations have additional
+     * parameters.
+     */
     private volatile List<Operation> documentedOperations = List.of();
 
     private HttpServer(
@@ -370,7 +373,10 @@ public final class HttpServer implements AutoCloseable {
         return List.copyOf(ports);
     }
 
-    /** Closes the connections that this node serves itself, so that their clients reconnect. Does not block. */
+    /**
+     * Closes the connections that this node serves itself rather than diverts to another node, so that their clients
+     * reconnect. Does not block.
+     */
     public void disconnectClients() {
         for (Channel connection : connections) {
             if (connection.isRegistered()) {

@@ -10,7 +10,7 @@ final class LazyRequestHandler implements Handler<HttpServerRequest> {
     private final Supplier<? extends Handler<HttpServerRequest>> factory;
     private volatile @Nullable Handler<HttpServerRequest> delegate;
 
-    /** @param factory blocks the event loop of the first request while it runs */
+    /** @param factory creates the handler; it runs on the event loop of the first request and blocks that loop */
     LazyRequestHandler(Supplier<? extends Handler<HttpServerRequest>> factory) {
         this.factory = factory;
     }

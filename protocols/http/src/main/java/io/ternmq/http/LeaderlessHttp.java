@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Responds on a cluster node that is starting or has no leader: 200 for {@code /health/live}, so that supervisors do
- * not kill a node that is waiting for a quorum, and 503 with the reason for everything else.
+ * Responds to HTTP requests while a cluster node is starting or has no leader. {@code /health/live} gets 200, so that
+ * supervisors do not kill a node that is waiting for a quorum. Every other request gets 503 with the reason.
  */
 final class LeaderlessHttp {
     private static final String LIVE = "/health/live";

@@ -43,7 +43,7 @@ public final class MqttServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MqttServer.class);
     private static final int BACKLOG = 1_024;
 
-    /** Small reads bound what a paused connection has buffered. */
+    /** Reads are kept small, to limit how many bytes a paused connection has buffered. */
     private static final int READ_BYTES_MAX = 32 * 1024;
 
     private static final int READ_BYTES_INITIAL = 2 * 1024;

@@ -169,7 +169,7 @@ final class RequestTable {
         add(progress::reset, RequestCode.INVOKE_BROKER_TO_RESET_OFFSET);
     }
 
-    /** Registers the requests for what exists once in a cluster. Any shard accepts them. */
+    /** Registers the requests for cluster-wide data, such as users and schedules. Any shard accepts these requests. */
     private void wholeServer(RemotingContext context) {
         add(new AdminCallHandler(admin), RequestCode.TERN_ADMIN_CALL);
         add(new AccountHandler(admin), RequestCode.TERN_ACCOUNTS);

@@ -39,8 +39,8 @@ record IdentityFiles(List<X509Certificate> chain, PrivateKey key) {
     private static final byte[] PROBE = "probe".getBytes(StandardCharsets.US_ASCII);
 
     /**
-     * Reads both files and checks that the key matches the certificate, which would otherwise only show as failing
-     * handshakes.
+     * Reads both files and checks that the key matches the certificate. Without this check, a mismatch would only show
+     * up as failing handshakes.
      *
      * @throws IOException if a file cannot be read
      * @throws GeneralSecurityException if a file is invalid or the key does not match
@@ -79,12 +79,14 @@ record IdentityFiles(List<X509Certificate> chain, PrivateKey key) {
                 .results()
                 .map(MatchResult::group)
                 .collect(Collectors.joining("\n"));
-        return blocks.isEmpty() // it may be DER or PKCS#7
+        return blocks.isEmpty() // A file without PEM blocks may be in DER or PKCS#7 format.
                 ? Files.newInputStream(file)
                 : new ByteArrayInputStream(blocks.getBytes(StandardCharsets.ISO_8859_1));
     }
 
-    /** PEM blocks are ASCII, so dropping NUL bytes decodes them from UTF-16 too. */
+    /**
+     * Reads a PEM file as text. PEM blocks are ASCII, so dropping the NUL bytes also decodes a file that is in UTF-16.
+     */
     private static String ascii(Path file) throws IOException {
         return Files.readString(file, StandardCharsets.ISO_8859_1).replace("\0", "");
     }

@@ -23,9 +23,9 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves TLS and plain text on one port: a client whose first byte starts a TLS handshake gets TLS, and any other gets
- * plain text unless TLS is required. Neither HTTP nor a RocketMQ frame starts with that byte; such a frame would be
- * 369 MB long. Thread-safe.
+ * Serves TLS and plain text on one port. A client whose first byte starts a TLS handshake gets TLS. Any other client
+ * gets plain text, unless TLS is required. Neither an HTTP request nor a RocketMQ frame starts with that byte: as the
+ * start of a frame's length, it would mean a frame of 369 MB. Thread-safe.
  */
 public final class TlsDetector {
     /** What TLS adds to the heap of an idle connection. */

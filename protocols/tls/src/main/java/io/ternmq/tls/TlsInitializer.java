@@ -8,8 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Initializes TLS on first use, off the event loop. This takes about 100 ms, which a server without TLS clients never
- * spends. Thread-safe.
+ * Initializes TLS on first use, off the event loop. Initialization takes about 100 ms, so deferring it saves that time
+ * on a server without TLS clients. Thread-safe.
  */
 public final class TlsInitializer {
     private static final Logger LOG = LoggerFactory.getLogger(TlsInitializer.class);
@@ -33,10 +33,10 @@ public final class TlsInitializer {
     }
 
     /**
-     * Returns whether a handshake can start now. If not, reading is paused until it can, and the handler then receives
-     * an empty buffer.
+     * Returns whether a handshake can start now. If not, reading is paused until TLS is initialized, and the waiting
+     * handler is then called with an empty buffer so that it tries again. Call on the handler's event loop.
      *
-     * @param waiting the handler that has read and retains the first bytes; call on its event loop
+     * @param waiting the handler that has read the connection's first bytes and still holds them
      */
     public boolean ensureReady(ChannelHandlerContext waiting) {
         if (!ensureReady) {

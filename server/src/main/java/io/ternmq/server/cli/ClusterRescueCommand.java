@@ -55,7 +55,8 @@ final class ClusterRescueCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         List<Path> directories = ClusteredServer.shardDirectories(data);
         List<NodeRescue> found = new ArrayList<>();
-        for (Path directory : directories) { // inspect every shard before detaching any
+        // Every shard is inspected before any shard is detached from the old cluster.
+        for (Path directory : directories) {
             found.add(ClusteredServer.rescue(new SettingsReader().settings(), directory, false));
         }
         if (leaves) {

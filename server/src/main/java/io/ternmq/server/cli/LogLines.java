@@ -38,7 +38,8 @@ public final class LogLines extends ContextAwareBase implements Configurator {
         appender.setEncoder(encoder);
         appender.addFilter(new Filter<>() {
             /**
-             * Ratis logs every request that arrives while a node is starting or stopping, although it retries them.
+             * Suppresses the errors that Ratis logs for each request that arrives while a node is starting or
+             * stopping. They are harmless, because Ratis retries these requests.
              */
             @Override
             public FilterReply decide(ILoggingEvent event) {

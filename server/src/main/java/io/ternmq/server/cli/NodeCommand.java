@@ -23,7 +23,9 @@ final class NodeCommand {
                 });
                 signal.await();
             } catch (IOException e) {
-                if (!signal.isStopped()) { // otherwise it was stopped while still joining its cluster
+                // After a stop signal, the exception only means that the node was stopped while it was still joining
+                // its cluster.
+                if (!signal.isStopped()) {
                     throw e;
                 }
             }

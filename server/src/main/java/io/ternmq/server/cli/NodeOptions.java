@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Options for the node through which a command reaches the cluster. */
+/** Options that select the node through which a command reaches the cluster. */
 final class NodeOptions {
     private static final String DEFAULT_NODE = "127.0.0.1:10911";
 

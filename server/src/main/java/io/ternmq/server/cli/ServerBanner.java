@@ -85,7 +85,10 @@ final class ServerBanner {
         return addresses + fallbackNotice(serverConfig.get(ServerSetting.MQTT_PORTS), server.mqttPorts());
     }
 
-    /** Points out a fallback port, which users would not expect. */
+    /**
+     * Returns a notice if a configured port was in use and the server listens on a fallback port instead, which users
+     * would not expect. Otherwise returns an empty string.
+     */
     private static String fallbackNotice(PortList wanted, List<Integer> opened) {
         boolean isMoved = wanted.allowsFallback() && !wanted.ports().contains(0) && !opened.containsAll(wanted.ports());
         return isMoved ? ", since " + text(wanted.ports()) + " is in use" : "";

@@ -48,7 +48,10 @@ final class ServerCommand {
         }
     }
 
-    /** Some file system exceptions have only the path as their message, so the class name is added as the cause. */
+    /**
+     * Returns the reason to print for a failure. The message of some file system exceptions is only a path, so for
+     * those the exception's class name is appended to say what went wrong.
+     */
     private static String reason(Exception unusable) {
         boolean isBare = unusable instanceof FileSystemException file && file.getReason() == null;
         return unusable.getMessage() + (isBare ? ": " + unusable.getClass().getSimpleName() : "");

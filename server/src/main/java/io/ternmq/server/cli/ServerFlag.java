@@ -62,12 +62,18 @@ enum ServerFlag {
         };
     }
 
-    /** Returns whether the setting is only derived from this flag, so that an explicit value overrides it. */
+    /**
+     * Returns whether this flag only supplies a derived value for the setting. A value given explicitly with
+     * {@code --set} overrides a derived value.
+     */
     boolean isImplied(Setting<?> setting) {
         return this == PORT && !setting.equals(ServerSetting.BROKER_PORT);
     }
 
-    /** Returns a setting's value for this flag's value. The gRPC, HTTP and MQTT ports are 1, 3 and 4 below it. */
+    /**
+     * Returns the value that a setting gets from this flag's value. For {@code --port P}, the gRPC port is P - 1, the
+     * HTTP port is P - 3, and the MQTT port is P - 4.
+     */
     String value(Setting<?> setting, String value) {
         if (this == PORT && value.strip().matches("0*[1-" + MQTT_DISTANCE + "]")) {
             throw new UsageException(flag + ": '" + value + "' (expected: a number, " + (MQTT_DISTANCE + 1)

@@ -7,8 +7,8 @@ import java.time.Duration;
  * another thread. Until then the message stays leased to this process and occupies one of the
  * {@link TernListener#concurrency} slots.
  *
- * <p>Only the first call has an effect. If there is none within {@link TernListener#acknowledgeWithin} after the
- * method returns, the message is retried. Thread-safe.
+ * <p>Only the first call on this object has an effect. If no call is made within
+ * {@link TernListener#acknowledgeWithin} after the listener method returns, the message is retried. Thread-safe.
  */
 public interface Acknowledgement {
 

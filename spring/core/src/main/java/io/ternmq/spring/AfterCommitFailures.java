@@ -9,8 +9,9 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.support.TransactionSynchronization;
 
 /**
- * Collects after-commit failures and throws them to the transaction's caller. It is a separate synchronization because
- * an exception from the first one, {@link TransactionScope}, would skip the application's after-commit callbacks.
+ * Collects the failures of sends and cancellations that run after the commit, and throws them to the transaction's
+ * caller. {@link TransactionScope} cannot throw them: it is the transaction's first synchronization, so its exception
+ * would skip the application's after-commit callbacks.
  */
 final class AfterCommitFailures implements TransactionSynchronization {
 
@@ -19,7 +20,10 @@ final class AfterCommitFailures implements TransactionSynchronization {
     private final IdentityHashMap<Object, UnavailableException> outages = new IdentityHashMap<>(1);
     private @Nullable RuntimeException first;
 
-    /** Spares the remaining operations on an unreachable queue their timeouts. */
+    /**
+     * Fails at once if an earlier operation of this transaction found the queue unreachable, so that the remaining
+     * operations do not each wait for a timeout.
+     */
     void failIfUnavailable(Object queue) {
         UnavailableException outage = outages.get(queue);
         if (outage != null) {
@@ -55,7 +59,10 @@ final class AfterCommitFailures implements TransactionSynchronization {
         }
     }
 
-    /** Reached with a failure only if another callback threw first. Spring logs the exception as an error. */
+    /**
+     * Reports failures that are still unreported because another after-commit callback threw before this one ran.
+     * Spring logs the resulting exception as an error.
+     */
     @Override
     public void afterCompletion(int status) {
         afterCommit();

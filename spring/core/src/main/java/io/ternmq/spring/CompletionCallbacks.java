@@ -20,7 +20,10 @@ final class CompletionCallbacks {
     enum Position {
         OUTSIDE,
         INSIDE,
-        /** In a transactional method called by a callback: in a new transaction, or nominally in the finished one. */
+        /**
+         * In a transactional method that a completion callback has called. The method either runs in a new
+         * transaction, or only appears to take part in the transaction that has finished.
+         */
         INSIDE_TRANSACTIONAL_METHOD
     }
 

@@ -4,8 +4,8 @@ import io.ternmq.Message;
 import java.util.List;
 
 /**
- * The transaction has committed, but some of its sends or cancellations failed afterwards. Do not repeat the
- * transaction; repeat {@link #messages} and {@link #cancellations}.
+ * Thrown when the transaction has committed, but some of its sends or cancellations failed afterwards. Do not repeat
+ * the transaction. Instead, send {@link #messages} again and repeat {@link #cancellations}.
  */
 public final class NotSentAfterCommitException extends RuntimeException {
 

@@ -8,10 +8,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.slf4j.LoggerFactory;
 
-/** A send or cancellation that waits for the outcome of a transaction. Exactly one outcome method is called. */
+/**
+ * A send or cancellation that waits for the outcome of a transaction. Exactly one of {@code commit}, {@code rollback}
+ * and {@code abandon} is called.
+ */
 sealed interface PendingOperation {
 
-    /** Whether it is held in memory until the commit. */
+    /** Whether the operation is only held in memory until the commit, and executed afterwards. */
     default boolean isDeferred() {
         return false;
     }
@@ -23,7 +26,7 @@ sealed interface PendingOperation {
 
     void rollback();
 
-    /** The transaction's outcome is unknown, and its caller gets an exception. */
+    /** Called when the transaction's outcome is unknown. The transaction's caller gets an exception in this case. */
     default void abandon() {
         rollback();
     }
@@ -31,7 +34,8 @@ sealed interface PendingOperation {
     /**
      * A message that is sent after the commit.
      *
-     * @param queue identifies the destination, so that one outage is detected once
+     * @param queue identifies the destination queue, so that further operations on an unreachable queue can fail
+     *     without waiting
      */
     record DeferredSend(
             Object queue, Message message, Supplier<SendReceipt> send, CompletableFuture<SendReceipt> receipt)
@@ -47,7 +51,7 @@ sealed interface PendingOperation {
             try {
                 failures.failIfUnavailable(queue);
                 receipt.complete(send.get());
-            } catch (RuntimeException e) { // including those of an interceptor or a converter
+            } catch (RuntimeException e) { // also catches exceptions from interceptors and converters
                 failures.notSent(queue, message, e);
                 receipt.completeExceptionally(e);
             }
@@ -72,7 +76,7 @@ sealed interface PendingOperation {
             try {
                 failures.failIfUnavailable(queue);
                 cancel.run();
-            } catch (RuntimeException e) { // reported after the remaining operations
+            } catch (RuntimeException e) { // the failure is reported after the remaining operations have run
                 failures.notCancelled(queue, token, e);
             }
         }
@@ -112,7 +116,7 @@ sealed interface PendingOperation {
         public void rollback() {}
     }
 
-    /** A half message. The transaction checker resolves whatever cannot be resolved here. */
+    /** A half message. If it cannot be committed or rolled back here, the transaction checker resolves it later. */
     record PreparedSend(Transaction half, CompletableFuture<SendReceipt> receipt) implements PendingOperation {
 
         @Override

@@ -13,8 +13,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * The futures of one transaction's asynchronous sends. They complete at the commit, so the transaction's own thread
- * would deadlock if it waited for one; it gets the provisional receipt instead. Thread-safe.
+ * The futures of one transaction's asynchronous sends. They normally complete at the commit, so the transaction's own
+ * thread would deadlock if it waited for one. If that thread does wait, the future completes at once with a
+ * provisional receipt. Thread-safe.
  */
 final class PendingReceipts {
 
@@ -48,12 +49,17 @@ final class PendingReceipts {
         futures.clear();
     }
 
-    /** {@code allOf} and {@code anyOf} return plain futures, whose {@code join} cannot be intercepted. */
+    /**
+     * Periodically checks whether the transaction's thread is blocked on a future. If so, completes the receipts that
+     * were passed to {@code allOf} or {@code anyOf}. Those methods return plain futures, whose {@code join} this class
+     * cannot intercept.
+     */
     private void checkDeadlock() {
         if (LockSupport.getBlocker(owner) instanceof CompletableFuture.AsynchronousCompletionTask) {
             List<Receipt<?>> combined =
                     futures.stream().filter(Receipt::isCombined).toList();
-            if (!combined.isEmpty()) { // completion runs the application's callbacks: not on the JDK's timer thread
+            // completing a future runs the application's callbacks, which must not run on the JDK's timer thread
+            if (!combined.isEmpty()) {
                 var unused = CompletableFuture.runAsync(() -> combined.forEach(future -> future.release.run()));
             }
         }

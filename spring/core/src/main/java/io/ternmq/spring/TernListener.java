@@ -66,8 +66,8 @@ public @interface TernListener {
     String[] topics() default {};
 
     /**
-     * The consumer group. Listeners on different topics may share one; two listeners that each need all messages of a
-     * topic need two groups.
+     * The consumer group. Listeners on different topics may share a group. Two listeners that each need all messages
+     * of a topic need separate groups.
      *
      * @return the group; by default the property {@code ternmq.consumer.group}, or else the application's name
      */

@@ -83,8 +83,9 @@ public final class TernTemplate {
     }
 
     /**
-     * Converts the bodies of deferred messages in {@code send} instead of after the commit, so that a conversion
-     * failure rolls the transaction back and later changes to the object are not sent.
+     * Makes {@code send} convert a message's body at once, even if the message is only sent after the commit. A
+     * conversion failure then rolls the transaction back, and later changes to the body object do not affect the
+     * message.
      *
      * @param newConverters the converters that the queue was opened with
      * @return a copy
@@ -133,8 +134,8 @@ public final class TernTemplate {
      * Sends a message.
      *
      * @param message the message
-     * @throws TernMQException if it cannot be sent. A send that is deferred until the commit fails there, with a
-     *     {@link NotSentAfterCommitException}
+     * @throws TernMQException if it cannot be sent. If the send is deferred until the commit, a failure is instead
+     *     thrown by the commit, as a {@link NotSentAfterCommitException}
      */
     public void send(Message message) {
         sender.send(message);
@@ -157,10 +158,10 @@ public final class TernTemplate {
      * the same transaction.
      *
      * @param message with a delay or a delivery time
-     * @return the token for {@link #cancel(String)}, valid in every process that uses the same queue. With a generated
-     *     message id it has at most 500 characters
+     * @return the token for {@link #cancel(String)}, valid in every process that uses the same queue. If the message
+     *     id is generated, the token has at most 500 characters
      * @throws IllegalArgumentException if the message is not delayed
-     * @throws TernMQException          as for {@link #send(Message)}
+     * @throws TernMQException as for {@link #send(Message)}
      */
     public String sendCancellable(Message message) {
         if (!message.isDelayed()) {
@@ -170,13 +171,14 @@ public final class TernTemplate {
     }
 
     /**
-     * Cancels a delayed message. In a transaction, the cancellation takes effect only if that commits. A message that
-     * is already due or cancelled is left as it is, so its listener must still check whether it applies.
+     * Cancels a delayed message. In a transaction, the cancellation takes effect only if the transaction commits.
+     * Nothing happens if the message is already due or already cancelled. A listener must therefore still check
+     * whether the message it receives is relevant.
      *
      * @param token from {@link #sendCancellable(Message)}
      * @throws IllegalArgumentException if it is not such a token
-     * @throws TernMQException          if the queue fails. A cancellation that is deferred until the commit fails
-     *     there, with a {@link NotSentAfterCommitException}
+     * @throws TernMQException if the queue fails. If the cancellation is deferred until the commit, a failure is
+     *     instead thrown by the commit, as a {@link NotSentAfterCommitException}
      */
     public void cancel(String token) {
         CancellationToken parsed = CancellationToken.parse(Objects.requireNonNull(token, "token"));
@@ -200,8 +202,9 @@ public final class TernTemplate {
      * Sends a message without waiting.
      *
      * <p>In a transaction, the future completes after the commit and is cancelled by a rollback. If the transaction's
-     * own thread waits for it, it completes at once with a provisional receipt, of which only the id, the topic and the
-     * recall handle are reliable. If the send fails and the future is ignored, the commit throws.
+     * own thread waits for the future, the future completes at once with a provisional receipt. In that receipt only
+     * the id, the topic and the recall handle are reliable. If the send fails and the caller ignores the future, the
+     * commit throws.
      *
      * @param message the message
      * @return completes when the message is stored

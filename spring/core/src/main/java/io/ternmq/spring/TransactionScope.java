@@ -17,18 +17,24 @@ import org.springframework.core.Ordered;
 import org.springframework.transaction.support.TransactionSynchronization;
 
 /**
- * The queue operations that wait for the outcome of one Spring transaction, for all templates. Owned by the
+ * The queue operations of all templates that wait for the outcome of one Spring transaction. Owned by the
  * transaction's thread.
  *
- * <p>It is the first synchronization of its transaction, so it knows about the commit before any callback of the
- * application runs, and no exception of such a callback can skip it.
+ * <p>The scope is the first synchronization of its transaction. It therefore learns of the commit before any callback
+ * of the application runs, and an exception from such a callback cannot cause the scope to be skipped.
  */
 final class TransactionScope implements TransactionSynchronization, BooleanSupplier {
 
-    /** Bounds the memory of deferred messages, and the time for which they hold the connection after the commit. */
+    /**
+     * The maximum number of operations that one transaction defers until after its commit. This bounds their memory,
+     * and also how long the database connection stays in use while they run.
+     */
     static final int DEFERRED_COUNT_MAX = 10_000;
 
-    /** The database engine reads this resource, as a {@link BooleanSupplier}, without depending on this module. */
+    /**
+     * The key under which the scope is bound as a transaction resource. The database engine looks it up and reads it
+     * as a {@link BooleanSupplier}, so that the engine need not depend on this module.
+     */
     private static final Object KEY = "io.ternmq.spring.TransactionScope";
 
     /** The resources that the transaction manager has bound; null if they are not known. */
@@ -39,13 +45,19 @@ final class TransactionScope implements TransactionSynchronization, BooleanSuppl
 
     private final List<PendingOperation> operations = new ArrayList<>();
 
-    /** The number of operations at each savepoint; none for a savepoint that is not listed. */
+    /**
+     * For each savepoint, the number of operations that were pending when it was created. A savepoint without an entry
+     * had zero.
+     */
     private final IdentityHashMap<Object, Integer> savepoints = new IdentityHashMap<>(1);
 
     private @Nullable PendingReceipts receipts;
     private @Nullable AfterCommitFailures failures;
 
-    /** The completed transaction in whose callback this one began; bound again afterwards. */
+    /**
+     * If this transaction began in a completion callback of another transaction, the scope of that other transaction.
+     * It is bound to the thread again when this transaction ends.
+     */
     private @Nullable TransactionScope completing;
 
     private boolean unbindsLast;
@@ -85,7 +97,10 @@ final class TransactionScope implements TransactionSynchronization, BooleanSuppl
         return scope;
     }
 
-    /** Registers before it binds: a scope that is bound without being registered would never be unbound. */
+    /**
+     * Registers the scope as a synchronization, and only then binds it to the thread. If it were bound first and the
+     * registration failed, it would never be unbound.
+     */
     private void register() {
         registerSynchronization(this);
         completing = getResource(KEY) instanceof TransactionScope outer && outer.unbindsLast ? outer : null;
@@ -112,7 +127,10 @@ final class TransactionScope implements TransactionSynchronization, BooleanSuppl
         return mayBeFinished;
     }
 
-    /** A connection that was merely borrowed during the transaction is bound too, but is not committed with it. */
+    /**
+     * Returns whether the transaction commits the data source's connection. Being bound to the thread is not enough:
+     * Spring also binds a connection that was merely borrowed during the transaction, but does not commit it.
+     */
     boolean commits(Object dataSource) {
         Object holder = getResource(dataSource);
         return holder != null && (resources == null || resources.contains(holder));
@@ -184,7 +202,10 @@ final class TransactionScope implements TransactionSynchronization, BooleanSuppl
         operations.forEach(PendingOperation::beforeCommit);
     }
 
-    /** Stays bound, as completed, until the application's after-completion callbacks have run. */
+    /**
+     * Keeps the scope bound to the thread, marked as completed, until the application's after-completion callbacks
+     * have run.
+     */
     @Override
     public void beforeCompletion() {
         registerSynchronization(new TransactionSynchronization() {
@@ -212,7 +233,8 @@ final class TransactionScope implements TransactionSynchronization, BooleanSuppl
             unbind();
         }
         try {
-            // Spring reports STATUS_UNKNOWN to a method that has participated in a finished transaction.
+            // If a method joined a transaction that had already finished, Spring reports STATUS_UNKNOWN. Treat that as
+            // a commit.
             if (status == STATUS_COMMITTED || (status == STATUS_UNKNOWN && mayBeFinished)) {
                 afterCommit();
             } else {

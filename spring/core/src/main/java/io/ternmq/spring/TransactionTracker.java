@@ -9,11 +9,12 @@ import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.jta.JtaTransactionManager;
 
 /**
- * Notifies {@link TernTemplate} when a transaction begins. The starter and {@code @EnableTernMQ} attach it to every
- * transaction manager bean; for any other manager, call {@code manager.addListener(new TransactionTracker())}.
+ * Notifies {@link TernTemplate} when a transaction begins. The starter and {@code @EnableTernMQ} attach the tracker to
+ * every transaction manager bean; for any other manager, call {@code manager.addListener(new TransactionTracker())}.
  *
- * <p>Without it, a transaction that begins inside a completion callback of another one cannot be distinguished from
- * the finished one, so its messages are sent after its commit instead of joining it. Thread-safe.
+ * <p>The tracker matters when a new transaction begins inside a completion callback of a finished transaction. Without
+ * the tracker the two cannot be told apart, so messages do not join the new transaction but are sent after it commits.
+ * Thread-safe.
  */
 public final class TransactionTracker implements BeanPostProcessor, TransactionExecutionListener {
 

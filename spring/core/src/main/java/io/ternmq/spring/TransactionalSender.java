@@ -62,7 +62,7 @@ record TransactionalSender(
         }
         try {
             return sendWithReceipt(scope, message);
-        } catch (RuntimeException e) { // including those of an interceptor or a converter
+        } catch (RuntimeException e) { // also catches exceptions from interceptors and converters
             PendingReceipts.Receipt<SendReceipt> failed = scope.receipts().failed(e);
             scope.add(new PendingOperation.FailedSend(e, failed));
             return failed;

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A clock that moves only when a test advances it. It steps from one due task to the next, so that periodic tasks run
- * as often as in real time; the number of steps is capped to keep large advances fast. Consumers need not renew
- * leases. Thread-safe.
+ * as often as they would in real time. The number of steps is capped to keep large advances fast. Under this clock,
+ * the leases of running handlers never expire and need no renewal. Thread-safe.
  */
 final class ManualClock implements EmbeddedTime, TestClock {
 
@@ -24,10 +24,16 @@ final class ManualClock implements EmbeddedTime, TestClock {
     /** The maximum number of task-by-task steps per advance. */
     private static final int STEPS_MAX = 1_000;
 
-    /** The extra real time for available messages to arrive on a busy machine. */
+    /**
+     * Real time added to the timeout of a wait for messages, so that messages that are already available can arrive
+     * even on a busy machine.
+     */
     private static final long GRACE_MS = 500;
 
-    /** The maximum number of jumps for the time that remains after the steps. */
+    /**
+     * If an advance has used up its task-by-task steps, the remaining time is covered in at most this many larger
+     * jumps.
+     */
     private static final int LEAPS_MAX = 200;
 
     /** A lease duration longer than any advance, because leases cannot be renewed while the clock jumps. */
@@ -97,7 +103,7 @@ final class ManualClock implements EmbeddedTime, TestClock {
             throw new IllegalArgumentException("duration: " + duration + " (expected: positive)");
         }
         handlers.awaitAll();
-        waker().run(); // process the handlers' outcomes at the old time
+        waker().run(); // let the engine process the handlers' outcomes before the clock moves
         long endMs = targetMs.addAndGet(duration.toMillis());
         for (int step = 0; step < STEPS_MAX && nextDueMs() <= endMs; step++) {
             advanceTo(nextDueMs());

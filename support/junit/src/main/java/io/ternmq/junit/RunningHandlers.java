@@ -6,8 +6,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tracks running handlers so that the clock can wait for them. A handler that does not finish may be waiting for the
- * test, so its timeout is halved after each wait. Thread-safe.
+ * Tracks running handlers so that the clock can wait for them. A handler that does not finish in time may be waiting
+ * for the test. So each time a wait for a handler times out, the next wait for that handler is half as long.
+ * Thread-safe.
  */
 final class RunningHandlers {
 

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.extension.ParameterResolutionException;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
- * Creates the queues of {@link WithTernMQ} tests. It uses only the store API of JUnit 5.0 and closes the queues
- * explicitly, because stores auto-close them only since 5.13.
+ * Creates the queues of {@link WithTernMQ} tests. It uses only the store API of JUnit 5.0. It closes the queues
+ * explicitly, because JUnit's stores close AutoCloseable values only since 5.13.
  */
 final class TernMQExtension implements ParameterResolver, AfterEachCallback {
 

@@ -23,11 +23,12 @@ public interface TestClock {
     Instant now();
 
     /**
-     * Advances the clock. It first waits for running handlers, so that their retries are scheduled from the old time,
-     * but for at most half a second of real time, since a handler may be waiting for the test. On return the queue has
-     * observed the new time, and due messages are being delivered to handlers on other threads.
+     * Advances the clock. It first waits for running handlers, so that their retries are scheduled relative to the
+     * time before the advance. This wait lasts at most half a second of real time, since a handler may be waiting for
+     * the test. On return the queue has observed the new time, and due messages are being delivered to handlers on
+     * other threads.
      *
-     * <p>The leases of running handlers never expire, however far the clock advances. Those of a
+     * <p>The leases of running handlers never expire, however far the clock advances. The leases of a
      * {@link io.ternmq.Receiver} expire normally.
      *
      * @param duration a positive duration

@@ -27,7 +27,10 @@ public final class AccountRecords {
     /** The maximum number of users, and separately of tokens. */
     public static final int COUNT_MAX = 10_000;
 
-    /** Users can be disabled, and their secrets replaced, even when the memory budget is overdrawn. */
+    /**
+     * A setting may grow by this much without a memory check, so that users can be disabled, and their secrets
+     * replaced, even when the memory budget is exceeded.
+     */
     private static final int UNCHECKED_GROWTH_BYTES = 512;
 
     private final SecretKeys keys;
@@ -86,10 +89,12 @@ public final class AccountRecords {
     }
 
     /**
-     * Encrypts a secret that is not a user's, with the same key. Creates the key if there is none yet.
+     * Encrypts a secret that does not belong to a user, with the key that also encrypts the users' secrets. Creates
+     * the key if there is none yet.
      *
-     * @param context names what the secret belongs to, and contains a {@code /} so that it is no user name
-     * @throws RejectedException if this node lacks the key of the users' secrets or, while there are none, another node lacks it
+     * @param context names what the secret belongs to; must contain a {@code /}, so that it cannot equal a user name
+     * @throws RejectedException if this node lacks the key of the users' secrets, or if no user has a secret yet and
+     *     another node lacks the key
      */
     public String seal(String context, String secret) {
         return box().seal(context, secret);

@@ -30,7 +30,7 @@ public final class Authentication {
     /** Lets a node verify that its key is the one that encrypted the secrets. */
     static final SettingKey KEY_FINGERPRINT = new SettingKey(SettingKey.ACCOUNT_STATE, "key-fingerprint");
 
-    /** The secret with which the shards of a cluster authenticate each other. */
+    /** The user name under which the login throttle counts logins by token. */
     private static final String TOKEN_NAME = "(token)";
 
     private static final String SIGNATURE = "HmacSHA1"; // the algorithm that RocketMQ clients use
@@ -77,8 +77,8 @@ public final class Authentication {
     }
 
     /**
-     * Returns why this node cannot decrypt user secrets, and so cannot verify signatures; null if it can or there are
-     * none.
+     * Returns why this node cannot decrypt user secrets, and so cannot verify signatures. Returns null if the node can
+     * decrypt them or no secrets are stored.
      */
     public @Nullable String keyProblem() {
         String fingerprint = catalog.get().setting(KEY_FINGERPRINT);
@@ -95,7 +95,10 @@ public final class Authentication {
         return keys.problemOfOtherNodes();
     }
 
-    /** The key file may be copied to a node while it runs. */
+    /**
+     * Evicts a cached user whose secret could not be decrypted, if the right key is available now. The key file may be
+     * copied to a node while the node is running.
+     */
     private void retryUnreadableSecret(String name) {
         CachedUser user = cache.get(name);
         if (user != null && user.secret.length == 0 && user.account.sealedSecret() != null && keyProblem() == null) {

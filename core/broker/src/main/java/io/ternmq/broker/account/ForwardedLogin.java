@@ -4,7 +4,8 @@ import io.ternmq.shard.catalog.SettingKey;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who a caller is, as one node tells another. It carries no permissions: the receiver looks them up itself.
+ * The identity of a caller, which one node sends to another with a forwarded request. It carries no permissions: the
+ * receiving node looks them up.
  *
  * @param identity the user's {@link Principal#identity}; empty unless the kind is {@code USER}
  * @param token the catalog key of the token that the user presented, or null

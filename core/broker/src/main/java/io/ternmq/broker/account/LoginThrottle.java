@@ -11,9 +11,11 @@ import org.agrona.concurrent.EpochClock;
 
 /**
  * Throttles credential guessing by address and user name. After several consecutive failures, further attempts are
- * rejected unchecked, with an exponential backoff starting at one second. A recent successful login with the same name
- * and address lifts the throttle, as happens during a rolling secret change. No lookup is made while there are no
- * failures. Thread-safe.
+ * rejected without checking the credentials, with an exponential backoff starting at one second.
+ *
+ * <p>A recent successful login with the same name and address lifts the throttle. This matters during a rolling secret
+ * change, when some clients still use the old secret. While no failures are recorded, a login skips the table lookup.
+ * Thread-safe.
  */
 public final class LoginThrottle {
     static final int FREE_BY_NAME = 10;
@@ -109,7 +111,10 @@ public final class LoginThrottle {
         }
     }
 
-    /** Evicts old entries, or all entries if the table is still full. Forcing such a reset takes many addresses. */
+    /**
+     * Evicts old entries, or all entries if the table is still full. An attacker would need many addresses to fill the
+     * table and so clear it.
+     */
     private void evict(long nowMs) {
         records.values().removeIf(record -> nowMs - record.lastMs > EXPIRY_MS && record.unreported == 0);
         if (records.size() >= COUNT_MAX) {

@@ -21,7 +21,10 @@ public final class Principal {
     /** May do everything, and is never revoked: the application that embeds the broker, and the server's internal clients. */
     public static final Principal OWNER = new Principal("", 0, Role.ADMIN, List.of());
 
-    /** Any network client while no login is required. May do everything until one is; see {@link Authorizer#current}. */
+    /**
+     * Any network client while no login is required. May do everything until the server starts to require logins; see
+     * {@link Authorizer#current}.
+     */
     public static final Principal ANONYMOUS = new Principal("", 0, Role.ADMIN, List.of());
 
     /** An unauthenticated client while authentication is required. Has no permissions. */
@@ -67,7 +70,7 @@ public final class Principal {
         this.grants = user.grants;
     }
 
-    /** Returns this user, valid only as long as the token is. */
+    /** Returns a principal for the same user that is valid only as long as the given token is valid. */
     Principal with(TokenLogin login) {
         return new Principal(this, login);
     }
@@ -83,8 +86,8 @@ public final class Principal {
     }
 
     /**
-     * Returns the text to store with state that belongs to this user, such as a persistent session. It differs between a
-     * deleted user and a later one of the same name, and is empty if there is no user.
+     * Returns the text that identifies this user in stored state, such as a persistent session. A deleted user and a
+     * later user of the same name have different identities. Empty if this principal is not a user.
      */
     public String identity() {
         return identity;
@@ -211,7 +214,10 @@ public final class Principal {
         }
     }
 
-    /** Requires any grant, or the reader role. A list must then be reduced to what the caller may view. */
+    /**
+     * Requires any grant, or the reader role. The listing code must still filter its result down to the entries that
+     * this principal may view.
+     */
     public void requireList() {
         if (grants.isEmpty()) {
             requireRead();

@@ -25,8 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs functions of a shard's {@link AdminService}, which may block on the shard and the disk: on the caller's thread,
- * or on two threads of its own that also run jobs and periodic tasks. Thread-safe.
+ * Runs requests against a shard's {@link AdminService}. A request may block on the shard and the disk. It runs either
+ * on the caller's thread or on one of this executor's two threads, which also run jobs and periodic tasks.
+ * Thread-safe.
  */
 public final class AdminExecutor implements AutoCloseable {
     /** The queue capacity; further requests are rejected. */
@@ -106,8 +107,9 @@ public final class AdminExecutor implements AutoCloseable {
     }
 
     /**
-     * Runs a task periodically until this executor is closed, even after a failure. The first run comes early, so that
-     * its classes are in the CDS archive, which is recorded during a one-second server run.
+     * Runs a task periodically until this executor is closed, even after a failure. The first run comes early so that
+     * the task's classes get into the JVM's class data sharing (CDS) archive, which is recorded during a one-second
+     * server run.
      */
     public void schedulePeriodic(long periodMs, Consumer<AdminService> work) {
         var unused = threads.scheduleWithFixedDelay(
@@ -128,7 +130,10 @@ public final class AdminExecutor implements AutoCloseable {
                 TimeUnit.MILLISECONDS);
     }
 
-    /** A stopped shard logs the reason itself, and in a cluster another node takes over. */
+    /**
+     * Returns whether the failure only means that the shard has stopped. That needs no warning: the shard logs why it
+     * stopped, and in a cluster another node takes over.
+     */
     private static boolean isStopped(RuntimeException failure) {
         return failure instanceof RejectedException rejected && rejected.errorCode() == ErrorCode.STOPPED;
     }

@@ -73,7 +73,7 @@ public final class AdminService {
         return new Consumption(readAccess());
     }
 
-    /** Includes raw reads of any topic, so it requires the reader role. */
+    /** Returns the message operations, including raw reads of any topic. Requires the reader role. */
     public Messages messages() {
         return new Messages(readAccess());
     }

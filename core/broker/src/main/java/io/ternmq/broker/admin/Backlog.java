@@ -75,8 +75,8 @@ public final class Backlog {
     private record Queue(String group, String topic, int queueId) {}
 
     /**
-     * The lease state of a queue: nothing from {@code nextOffset} on was delivered, and {@code openCount} earlier
-     * messages are unacknowledged.
+     * The lease state of a queue. No message at or after {@code nextOffset} has been delivered. Of the messages before
+     * that offset, {@code openCount} are unacknowledged.
      */
     private record Leased(long nextOffset, int openCount) {}
 

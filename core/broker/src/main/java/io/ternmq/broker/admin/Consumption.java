@@ -60,8 +60,9 @@ public final class Consumption {
     }
 
     /**
-     * Returns the topics with committed offsets that the group still consumes: its subscribed topics and retry topics.
-     * If no subscription is known, returns all of them.
+     * Returns the topics in which the group has committed offsets and which it still consumes, namely its subscribed
+     * topics and retry topics. If no subscription is known, returns every topic in which the group has committed
+     * offsets.
      */
     public List<String> consumed(String group) {
         ConsumerGroupView members = shard.broker().membership().consumers(group);

@@ -31,11 +31,15 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists, redrives and purges dead letters. Redriven messages are marked in a setting of the log. Admin threads only.
+ * Lists, redrives (sends again) and purges dead letters. A setting in the log holds the redrive marks, which record
+ * the dead letters that have already been redriven. Admin threads only.
  */
 public final class DeadLetters implements DeadLetterAdmin {
     private static final String NAMESPACE = "TERN_DLQ_REDRIVEN";
-    /** Marks are saved after this many messages, which bounds the duplicates after an interrupted run. */
+    /**
+     * The redrive marks are saved each time this many messages have been redriven. This bounds the duplicates if a run
+     * is interrupted and repeated.
+     */
     private static final int SAVE_EVERY = 100;
 
     /** The maximum number of groups in one search. */
@@ -185,8 +189,9 @@ public final class DeadLetters implements DeadLetterAdmin {
                 }
             } catch (RejectedException rejection) {
                 if (outcomes
-                        .isEmpty()) { // otherwise the caller learns what was done, and meets the rejection in its next
-                    // batch
+                        // if some offsets were processed, return their outcomes instead; the caller gets the rejection
+                        // in its next batch
+                        .isEmpty()) {
                     throw rejection;
                 }
             }
@@ -198,7 +203,10 @@ public final class DeadLetters implements DeadLetterAdmin {
         return outcomes;
     }
 
-    /** Returns why the dead letter has nowhere to go; null if it was redriven. */
+    /**
+     * Redrives a dead letter to its original topic. Returns null on success, otherwise the reason why it cannot be
+     * redriven.
+     */
     private @Nullable String redriveIfPossible(Topic dead, long offset, RedriveMarks marks) {
         String origin =
                 read(dead.queueNo(0), offset, record -> Objects.requireNonNullElse(originTopic(record::property), ""));
@@ -214,7 +222,10 @@ public final class DeadLetters implements DeadLetterAdmin {
         return null;
     }
 
-    /** Moves the floor over dead letters that are gone or marked, which frees their marks. */
+    /**
+     * Advances the floor, the offset below which all dead letters count as redriven, past dead letters that no longer
+     * exist or are marked as redriven. Their individual marks are then freed.
+     */
     private void raiseFloor(Topic topic, RedriveMarks marks) {
         int queueNo = topic.queueNo(0);
         marks.advanceFloor(shard.shard().queues().minOffset(queueNo));
@@ -230,17 +241,22 @@ public final class DeadLetters implements DeadLetterAdmin {
         }
     }
 
-    /** Copies the offset's index entry, and returns whether it has a message. */
+    /**
+     * Copies the index entry of the offset into {@code entry}, and returns whether a message exists at that offset.
+     */
     private boolean exists(int queueNo, long offset, IndexEntries entry) {
         return shard.shard().queues().copy(queueNo, offset, 1, entry) == 1
                 && entry.firstOffset() == offset
                 && !entry.isHole(0);
     }
 
-    /** A message ready to be resent, and the log position that identifies it in the marks. */
+    /** A message ready to be resent, and the log position that identifies the dead letter in the redrive marks. */
     private record Found(ResendRequest resent, long position) {}
 
-    /** Returns false if no more marks fit. Throws if the message cannot be sent. */
+    /**
+     * Resends a dead letter and marks it as redriven. Returns false, without sending, if there is no room for another
+     * mark. Throws if the message cannot be sent.
+     */
     private boolean redrive(Topic dead, long offset, RedriveMarks marks, Edit edit) {
         if (offset > marks.floor() && !marks.hasCapacity()) {
             return false;
@@ -419,7 +435,10 @@ public final class DeadLetters implements DeadLetterAdmin {
                 marks.isRedriven(message.offset(), position));
     }
 
-    /** Loads the redrive marks, discarding a floor that belongs to an earlier queue of the same name. */
+    /**
+     * Loads the redrive marks. Resets their floor (the offset below which all dead letters count as redriven) if it
+     * was saved for a deleted queue of the same name.
+     */
     private RedriveMarks marks(Topic topic) {
         String stored = shard.shard().catalog().setting(key(topic));
         RedriveMarks marks = RedriveMarks.parse(stored == null ? "" : stored);

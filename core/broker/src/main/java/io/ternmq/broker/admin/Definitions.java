@@ -62,7 +62,7 @@ public final class Definitions {
         groupConfigs.forEach(allGroups::put);
     }
 
-    /** Any field of a parsed document may be missing. */
+    /** Throws if the name is null, which is possible because any field of a parsed document may be missing. */
     private static void requireName(String list, @Nullable String name) {
         if (name == null) {
             throw AdminErrors.illegal("name: missing (expected: a name for each of the " + list + ")");

@@ -107,7 +107,7 @@ public final class InternalProducer implements Client {
 
     @Override
     public void later(long delayMs, Completion step) {
-        step.finish(); // only long polls use a delay
+        step.finish(); // the delay is ignored: only long polls need one, and this client never polls
     }
 
     @Override

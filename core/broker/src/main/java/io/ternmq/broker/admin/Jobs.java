@@ -27,7 +27,7 @@ public final class Jobs implements JobAdmin {
     static final int ENDED_MAX = 100;
     /** The number of failures reported with a job. */
     static final int FAILURES_MAX = 20;
-    /** Outcomes are retained for this many initial steps of a job. */
+    /** The maximum number of step outcomes kept per job. The outcomes of later steps are not recorded. */
     static final int OUTCOMES_MAX = 1_000;
 
     private static final int TICKS_PER_SECOND = 10;
@@ -132,7 +132,9 @@ public final class Jobs implements JobAdmin {
         return run;
     }
 
-    /** A running job. Each tick performs the steps of 100 ms. */
+    /**
+     * A running job. It ticks every 100 ms, and each tick performs the steps that the rate limit allows in that time.
+     */
     private final class Run {
         private final long id;
         private final String name;

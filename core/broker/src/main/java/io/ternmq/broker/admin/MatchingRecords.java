@@ -7,7 +7,10 @@ import io.ternmq.protocol.message.PropertyNames;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Passes on only the records that really have the key or tag, filtering out hash collisions. */
+/**
+ * Passes on only the records that really have the queried key or tag. The indexes store only hashes, so a lookup may
+ * also return records whose hash merely collides.
+ */
 final class MatchingRecords implements RecordSink {
     private final MessageKeyQuery query;
     private final RecordSink next;

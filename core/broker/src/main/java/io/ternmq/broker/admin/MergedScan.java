@@ -72,7 +72,10 @@ public final class MergedScan {
         return cursor(scans.stream().collect(Collectors.toMap(PartitionScan::queueNo, PartitionScan::position)));
     }
 
-    /** Encodes the position of each queue number; {@link #positions} decodes it. */
+    /**
+     * Encodes the scan position in each queue, keyed by queue number, as a cursor. {@link #positions} decodes the
+     * cursor.
+     */
     public static String cursor(Map<Integer, Long> positions) {
         return new TreeMap<>(positions)
                 .entrySet().stream()

@@ -288,7 +288,7 @@ public final class Messages implements MessageAdmin {
     }
 
     /**
-     * Reads the messages from a group's committed offsets on, whether leased or not, without consuming them.
+     * Reads messages without consuming them, starting at a group's committed offsets. Leased messages are included.
      *
      * @param partition null for all
      * @param bytesMax the limit per partition
@@ -336,9 +336,10 @@ public final class Messages implements MessageAdmin {
     }
 
     /**
-     * Reads the message originally stored at this position, even if it was relocated or is a half message.
+     * Reads the message originally stored at this log position, even if it has since been copied to another position
+     * or is a transactional (half) message.
      *
-     * @return false if it no longer exists
+     * @return false if the message no longer exists
      */
     public boolean read(long position, RecordSink sink) {
         if (shard.broker().readMessage(position, sink, shard.scratch())) {

@@ -25,8 +25,8 @@ public final class MetadataReplicator {
     private static final Logger LOG = LoggerFactory.getLogger(MetadataReplicator.class);
     private static final String NAMESPACE = "TERN_SHARDS";
     /**
-     * The position in the metadata shard's log of the last replicated deletion. A node whose replica of that log is
-     * shorter must not replicate from it.
+     * The setting that records the last replicated topic deletion, as its position in the metadata shard's log. A node
+     * must not replicate while its own replica of that log ends at or before this position.
      */
     private static final SettingKey TOPICS_DELETED = new SettingKey(NAMESPACE, "topics-deleted");
 
@@ -63,7 +63,8 @@ public final class MetadataReplicator {
                 .forEach(topic -> put(adminService, topic));
         source.groups().forEach(group -> put(adminService, group));
         seenSourceVersion = sourceVersion;
-        seenTargetVersion = targetVersion; // changes made in this round are compared once more in the next
+        // the version from before this round's changes, so any change triggers one more comparison in the next round
+        seenTargetVersion = targetVersion;
     }
 
     /** Returns whether a shard has applied the topic deletions up to that position of the metadata shard's log. */
@@ -106,8 +107,9 @@ public final class MetadataReplicator {
     }
 
     /**
-     * Records each deletion's position atomically with the deletion, so that it is applied only once: the name may be
-     * reused soon.
+     * Applies the deletions that have not been replicated yet. Each deletion is stored atomically with its position in
+     * the metadata shard's log, so that it is applied only once. Applying it again could delete a new topic or group
+     * of the same name.
      */
     private static void delete(ShardAccess shard, SettingKey marker, Deletions source, Deletion deletion) {
         Map<String, Long> newer = source.after(replicatedPosition(shard.catalog(), marker));

@@ -4,12 +4,12 @@ import io.ternmq.shard.catalog.Catalog;
 
 /** This node's view of the cluster's metadata shard. Thread-safe. */
 public interface MetadataShardView {
-    /** Returns its committed topics, groups and settings. The instance may change between calls. */
+    /** Returns the metadata shard's committed topics, groups and settings. The instance may change between calls. */
     Catalog catalog();
 
     /**
-     * Returns its locally committed log position in bytes. A catalog obtained afterwards reflects at least this
-     * position.
+     * Returns the position, in bytes, up to which the metadata shard's log is committed on this node. A catalog
+     * obtained after this call reflects at least this position.
      */
     long position();
 }

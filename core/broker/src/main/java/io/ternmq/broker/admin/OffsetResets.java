@@ -55,9 +55,11 @@ public final class OffsetResets implements OffsetAdmin {
     }
 
     /**
-     * Resets a group's offsets durably, even while pull consumers are connected. The caller must notify them.
+     * Resets a group's offsets durably, even while pull consumers are connected. The caller must notify those
+     * consumers.
      *
-     * @param maySkip whether offsets may move forward; if not, such partitions stay unchanged
+     * @param maySkip whether offsets may move forward; if false, a partition whose offset would move forward stays
+     *     unchanged
      */
     public Reset resetReaders(String group, Target target, boolean maySkip) {
         Reset plan = preview(group, target);
@@ -141,7 +143,10 @@ public final class OffsetResets implements OffsetAdmin {
         }
     }
 
-    /** Stores the offsets durably. Throws while members that would overwrite them are connected. */
+    /**
+     * Stores the offsets durably. Throws if the group has connected members that read by offset, because they would
+     * overwrite the new offsets.
+     */
     private void seek(String group, List<CommittedOffset> offsets) {
         rejectIfOffsetReaders(group);
         store(group, offsets);

@@ -21,7 +21,8 @@ final class PartitionScan {
     private static final ReadLimits ONE = new ReadLimits(1, 1, 1);
 
     /**
-     * Every partition of a query buffers its next message, so only this much of each body is kept until it is taken.
+     * The maximum body size kept for a peeked message. A query buffers the next message of every partition, so the
+     * rest of a body is read only when the message is taken.
      */
     private static final int PEEKED_BYTES_MAX = 16 * 1024;
 
@@ -117,7 +118,8 @@ final class PartitionScan {
         MessageView[] whole = {peeked};
         if (peeked.body().length < bodyBytes(peeked)) {
             RecordSink sink = (buffer, index, length, offset) -> {
-                if (offset == peeked.offset()) { // otherwise it was deleted in the meantime, and stays truncated
+                // a different offset means that the message was deleted after the peek; its body then stays truncated
+                if (offset == peeked.offset()) {
                     whole[0] = MessageViews.of(record.wrap(buffer, index, length), query.bodyBytesMax(), label);
                 }
                 return true;

@@ -87,8 +87,9 @@ final class RedriveMarks {
     }
 
     /**
-     * Returns the offset of the fence message, which proves that {@link #floor} refers to this queue; negative if
-     * there is none.
+     * Returns the offset of the fence, which is the last redriven message below the {@link #floor}; negative if there
+     * is none. If the queue still has that message, the floor belongs to this queue and not to a deleted one of the
+     * same name.
      */
     long fenceOffset() {
         return fenceOffset;
@@ -132,7 +133,7 @@ final class RedriveMarks {
         }
     }
 
-    /** Merges the marks that others have set in the same queue in the meantime. */
+    /** Merges in the marks that other redrives have saved for the same queue since these marks were loaded. */
     void merge(RedriveMarks others) {
         if (others.floor > floor) {
             floor = others.floor;

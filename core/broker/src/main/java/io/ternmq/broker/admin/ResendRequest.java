@@ -30,7 +30,10 @@ record ResendRequest(String topic, Map<String, String> properties, byte[] body, 
 
     private static final int KEPT_FLAGS = SysFlag.COMPRESSED | SysFlag.MULTI_TAGS | SysFlag.COMPRESSION_MASK;
 
-    /** Properties left by failed deliveries, and those that would delay delivery. */
+    /**
+     * The properties that are removed before resending: those added by failed deliveries, and those that would delay
+     * the new delivery.
+     */
     private static final Set<String> STRIPPED_PROPERTIES = Set.of(
             PropertyNames.RETRY_TOPIC,
             PropertyNames.ORIGIN_MESSAGE_ID,

@@ -10,9 +10,9 @@ import io.ternmq.shard.catalog.TopicConfig;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a topic's route depend only on its configuration. Clients hash ordering keys over the queues of a route, so a
- * route must include shards that have not replicated a new topic yet, or that this node has not opened yet.
- * Thread-safe.
+ * Makes a topic's route depend only on the topic's configuration. Clients hash ordering keys over the queues of a
+ * route, so the set of queues must be complete from the start. A route therefore includes shards that have not
+ * replicated a new topic yet, and shards that this node has not opened yet. Thread-safe.
  */
 public final class ShardedTopics {
     /** Below the 3 s route timeout of RocketMQ clients. */

@@ -5,8 +5,8 @@ import io.ternmq.log.ReadScratch;
 import org.agrona.collections.Long2LongHashMap;
 
 /**
- * Caches the store times of messages from one round to the next, because most lagging groups do not move. Not
- * thread-safe.
+ * Caches the store times of messages from one lag computation (a round) to the next, because the offsets of most
+ * lagging groups do not change between rounds. Not thread-safe.
  */
 final class StoreTimeCache {
     private static final long UNKNOWN = Long.MIN_VALUE;
@@ -22,7 +22,9 @@ final class StoreTimeCache {
         this.reader = reader;
     }
 
-    /** Starts a round. Entries that it does not use are evicted. */
+    /**
+     * Starts a round. Cached entries that are not looked up during this round are evicted when the next round starts.
+     */
     void beginRound() {
         previous = current;
         current = new Long2LongHashMap(UNKNOWN);

@@ -98,7 +98,9 @@ public final class TimedMessages implements TimerAdmin {
             throw unknown(handle);
         }
         if (deliverAt != null && deliverAt.toEpochMilli() == key.dueMs()) {
-            return; // the copy would have the same key, and be cancelled with the original
+            // nothing to change; a copy would have the original's timer key, so cancelling the original would cancel
+            // both
+            return;
         }
         SentMessage unused = shard.producer()
                 .send(
@@ -109,7 +111,7 @@ public final class TimedMessages implements TimerAdmin {
                                         Map.of(
                                                 PropertyNames.TIMER_DELIVER_MS,
                                                 Long.toString(deliverAt.toEpochMilli()))));
-        if (recall(key) == 0) { // delivered in the meantime
+        if (recall(key) == 0) { // the original was delivered before it could be cancelled
             if (deliverAt != null) {
                 int unusedCount = recall(new TimerKey(key.topic(), key.uniqueKey(), deliverAt.toEpochMilli()));
             }
@@ -126,7 +128,8 @@ public final class TimedMessages implements TimerAdmin {
                     copy[0] = ResendRequest.of(new MessageRecord().wrap(buffer, index, length), key.topic())
                             .with(
                                     null,
-                                    Map.of(ResendRequest.REDRIVEN_FROM, timer.offsetId())); // an intentional duplicate
+                                    // marks the copy as an intentional duplicate
+                                    Map.of(ResendRequest.REDRIVEN_FROM, timer.offsetId()));
                     return true;
                 });
             }

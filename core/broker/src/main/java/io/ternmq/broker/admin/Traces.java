@@ -100,7 +100,7 @@ final class Traces {
         return retries.stream().anyMatch(copy -> isAhead(group, copy)) ? Standing.RETRYING : Standing.DONE;
     }
 
-    /** Returns whether the group has not reached the copy yet. */
+    /** Returns whether the group's committed offset has not yet passed this retry copy of the message. */
     private boolean isAhead(String group, MessageView copy) {
         long next = shard.execute(
                 outcome -> StateCommands.readProgress(all -> all.get(group, copy.topic(), copy.partition()), outcome));

@@ -144,8 +144,8 @@ public final class Assignments {
     }
 
     /**
-     * Returns whether the group's members read its retry topic themselves. They do if the group pulls any topic by
-     * offset; otherwise retries are delivered together with the other messages.
+     * Returns whether the group's members read its retry topic directly. They do if the group pulls any topic by
+     * offset. Otherwise the broker delivers retries together with the messages of the subscribed topics.
      */
     public boolean readsRetries(String group) {
         ConsumerGroupView members = broker.membership().consumers(group);

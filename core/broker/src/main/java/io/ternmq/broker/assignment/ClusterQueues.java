@@ -21,7 +21,8 @@ final class ClusterQueues {
             add(LOCAL, broker.readableQueues(topic));
             return;
         }
-        int number = 0; // this shard's number is the gap in the peer numbers
+        // the peers are sorted by shard number, and the one number missing among them belongs to this shard
+        int number = 0;
         for (PeerShard peer : peers) {
             if (peer.number() > number && !brokers.contains(LOCAL)) {
                 add(LOCAL, topic.queueCount());

@@ -71,7 +71,7 @@ public final class Broker implements AutoCloseable {
         this(shard, membership, replies, clock, readers, new Authentication(shard.catalog(), clock));
     }
 
-    /** Creates the broker of one of several shards, which share their users. */
+    /** Creates the broker for one shard of a multi-shard cluster. All shards share the same users. */
     public Broker(
             Shard shard,
             Membership membership,
@@ -272,8 +272,8 @@ public final class Broker implements AutoCloseable {
     }
 
     /**
-     * Reads the message at the log position encoded in its id, even if it has since been relocated. Call on a reader
-     * thread.
+     * Reads a message by the log position that is encoded in its message id, even if the message has since been copied
+     * to another position. Call on a reader thread.
      *
      * @return false if the message no longer exists
      */
@@ -295,13 +295,16 @@ public final class Broker implements AutoCloseable {
     }
 
     /**
-     * Stops lease delivery and waits, at most a second per round, until pending responses have been dispatched. Call
-     * before closing connections: messages in a lost response would stay invisible for the whole lease.
+     * Stops delivery by lease and waits until pending responses have been dispatched. Sends the shard two commands in
+     * turn, and waits at most a second for each. Call before closing connections: messages in a lost response would
+     * stay invisible for the whole lease.
      */
     public void stopDelivery() {
         for (int round = 0;
                 round < 2;
-                round++) { // responses are dispatched at the end of a round, so all are out by the second round
+                // the shard dispatches responses at the end of a batch, so all have been sent once the second command
+                // completes
+                round++) {
             var stopped = new CountDownLatch(1);
             boolean submitted = shard.submit(shard.leases().stopDelivery(new Outcome<>() {
                 @Override

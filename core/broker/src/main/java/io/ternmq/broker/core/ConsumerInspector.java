@@ -65,7 +65,8 @@ public final class ConsumerInspector {
     }
 
     /**
-     * Throws {@link RejectedException} unless the member's user may receive the message that an operator sends to it.
+     * Checks a message that an operator wants to send to a member. Throws {@link RejectedException} unless the
+     * member's user may receive that message.
      */
     public void requireDeliver(Member member, String group, byte[] record) {
         String topic = new MessageRecord()

@@ -87,7 +87,8 @@ public final class ConsumerRules {
     }
 
     /**
-     * Returns true for an invalid name, so that the request is rejected for its name rather than for lack of memory.
+     * Returns whether the memory budget has room for a new group. Returns true for an invalid name, so that the
+     * request is rejected for its name rather than for lack of memory.
      */
     private boolean hasMemoryFor(String group) {
         try {

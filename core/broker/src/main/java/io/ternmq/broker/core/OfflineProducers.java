@@ -45,11 +45,14 @@ final class OfflineProducers {
         String key = key(clientId, address);
         @Nullable OfflinePeriod known = offline.get(key);
         boolean wasOffline = known != null
-                && nowMs - known.untilMs <= 2 * intervalMs; // otherwise it may have been online in between
+                // if the last check is older than two intervals, the producer may have been online since then
+                && nowMs - known.untilMs <= 2 * intervalMs;
         long sinceMs = known != null && wasOffline ? known.sinceMs : nowMs;
         offline.put(key, new OfflinePeriod(sinceMs, nowMs));
         return wasOffline
-                && nowMs - sinceMs >= intervalMs / 2; // checks of its other messages may be due slightly later
+                // require half an interval, because a check of another of the producer's messages may come right after
+                // the first check
+                && nowMs - sinceMs >= intervalMs / 2;
     }
 
     private static String key(String clientId, String address) {

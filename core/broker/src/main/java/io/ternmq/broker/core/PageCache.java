@@ -7,13 +7,16 @@ import java.util.function.LongSupplier;
 
 /**
  * Estimates which part of the log is in the OS page cache, so that event loops never block on the disk. A record
- * counts as cached if it was written since startup and is within an eighth of the machine's memory of the log end.
- * Thread-safe.
+ * counts as cached if it was written since startup and its distance from the end of the log is at most one eighth of
+ * the machine's memory size. Thread-safe.
  */
 public final class PageCache {
     private static final int SHARE_OF_MEMORY = 8;
 
-    /** Three eighths approximates the 40% of memory that RocketMQ treats as recent data. */
+    /**
+     * How many eighths of the machine's memory count as recent data. Three eighths approximates the 40% that RocketMQ
+     * uses.
+     */
     private static final int RECENT_SHARES = 3;
 
     /** The estimate used until the machine's memory size is known. */
@@ -26,7 +29,7 @@ public final class PageCache {
     private final AtomicBoolean sizeRequested = new AtomicBoolean();
     private volatile long bytes = INITIAL_BYTES;
 
-    /** @param endPosition the end of the log, which has just been opened */
+    /** @param endPosition supplies the current end of the log; the log must have just been opened */
     PageCache(LongSupplier endPosition, Readers readers) {
         this(endPosition, readers, PageCache::totalMemoryBytes);
     }

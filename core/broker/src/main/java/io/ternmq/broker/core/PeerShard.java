@@ -7,11 +7,11 @@ import io.ternmq.shard.catalog.Catalog;
  *
  * @param number the shard number; 0 is the metadata shard
  * @param brokerName the name that clients see
- * @param address HOST:PORT of its leader for RocketMQ clients
- * @param proxyAddress the address of a node that proxies requests to the leader; the leader's address if there is no other
- *     node; empty without a cluster
- * @param portOffset the offset of its ports from this shard's ports; may be negative
- * @param catalog this node's view of its committed topics, groups and settings
+ * @param address HOST:PORT of the peer's leader for RocketMQ clients
+ * @param proxyAddress the address of a node that proxies requests to the leader; the leader's address if there is no
+ *     other node; empty without a cluster
+ * @param portOffset the peer's port numbers minus those of the local shard; may be negative
+ * @param catalog this node's view of the peer's committed topics, groups and settings
  */
 public record PeerShard(
         int number, String brokerName, String address, String proxyAddress, int portOffset, Catalog catalog) {}

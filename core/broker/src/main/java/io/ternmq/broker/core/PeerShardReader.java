@@ -26,11 +26,11 @@ public interface PeerShardReader {
     /**
      * Reads the next committed messages. May block.
      *
-     * @param tail selects the messages; belongs to one reader
+     * @param tail selects the messages; must not be shared between readers
      * @param from the position to resume at
      * @param consumer receives each message, in order within a queue; the record is valid only during the call
-     * @return the next position; {@code from} if there is nothing new; less if the log was truncated;
-     *     {@link #NOT_OPEN} if the read failed
+     * @return the next position; {@code from} if there is nothing new; a position before {@code from} if the log was
+     *     truncated; {@link #NOT_OPEN} if the read failed
      */
     long read(LogTail tail, long from, Consumer<MessageRecord> consumer, ReadScratch scratch);
 

@@ -23,9 +23,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Locks queues for ordered consumers and persists each lock as a setting in the log. A change of owner is written
- * before the new owner is notified. Owners keep trusting their locks while the server restarts, so after a start the
- * previous owners keep their queues for one lock timeout. The commands can be created on any thread.
+ * Locks queues for ordered consumers and persists each lock as a setting in the log. A change of owner is written to
+ * the log before the new owner is notified.
+ *
+ * <p>A consumer assumes that it still holds its locks while the server restarts. After a restart, the previous owners
+ * therefore keep their queues for one lock timeout. The commands can be created on any thread.
  */
 public final class QueueLocking {
     private static final String NAMESPACE = "TERN_QUEUE_LOCKS";

@@ -13,8 +13,8 @@ import io.ternmq.shard.record.CommittedOffset;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which member may pull a queue by offset while other members of the group may consume it by lease.
- * Non-members and members of broadcasting groups are not restricted. Thread-safe.
+ * Decides which member may pull a queue by offset, given that other members of the same group may be consuming by
+ * lease. Non-members and members of broadcasting groups are not restricted. Thread-safe.
  */
 public final class QueueOwnership {
     /** The interval at which a member retries to claim a queue that is being consumed by lease. */
@@ -28,7 +28,10 @@ public final class QueueOwnership {
         this.membership = membership;
     }
 
-    /** Returns the claim that the connection's member needs, whether or not it holds it yet; null if it needs none. */
+    /**
+     * Returns the claim on the queue that the connection's member needs in order to pull, even if the member does not
+     * hold that claim yet. Returns null if the member needs no claim.
+     */
     public @Nullable QueueClaim claim(String group, String topic, int queueId, Connection connection) {
         QueueClaim known = shard.claims().find(group, topic, queueId);
         if (known != null && known.wasOwnedBy(connection)) {
@@ -57,8 +60,8 @@ public final class QueueOwnership {
     }
 
     /**
-     * Returns the queue's claim after {@link #acquire} has completed. A member that disconnected in the meantime loses the
-     * claim.
+     * Returns the queue's claim after {@link #acquire} has completed. If the member disconnected during the
+     * acquisition, its claim is released.
      */
     public @Nullable QueueClaim claimAfterAcquire(QueueRef queue, Connection connection) {
         QueueClaim claim = shard.claims().find(queue.group(), queue.topic(), queue.queueId());
@@ -85,12 +88,13 @@ public final class QueueOwnership {
         }
         return isWithinQueue(offset)
                 ? StateCommands.reportOffset(offset, outcome)
-                : StateCommands.readProgress(progress -> offset, outcome); // acknowledged, but not stored
+                // the client gets a success response, but the stale offset is not stored
+                : StateCommands.readProgress(progress -> offset, outcome);
     }
 
     /**
-     * Detects stale offsets: a member that outlived the deletion of its topic, or of all data, still reports its old
-     * offset.
+     * Returns whether the queue exists and the offset is not past its end. This detects stale offsets: a member that
+     * keeps running after its topic, or all data, was deleted still reports its old offset.
      */
     private boolean isWithinQueue(CommittedOffset offset) {
         Topic topic = shard.catalog().topic(offset.topic());

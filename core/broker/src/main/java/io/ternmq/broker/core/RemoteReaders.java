@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs reads from other nodes on a dedicated thread, so that they do not delay local reads. The thread exits when
- * idle.
+ * Runs reads that fetch data from other nodes on a dedicated thread, so that they do not delay local reads. The thread
+ * exits when idle.
  */
 public final class RemoteReaders implements Readers {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteReaders.class);
@@ -50,8 +50,9 @@ public final class RemoteReaders implements Readers {
     }
 
     /**
-     * Lets the running task finish and drops queued ones. Does not interrupt: a shard replicated to this node in the
-     * meantime is read from a local file channel, which an interrupt would close.
+     * Lets the running task finish and drops queued ones. Does not interrupt the thread. If this node has gained a
+     * replica of the shard since the task was submitted, the task reads a local file channel, and an interrupt would
+     * close that channel.
      */
     @Override
     public void close() {

@@ -17,9 +17,10 @@ public record Replicas(String leader, long term, List<Follower> followers) {
     public static final Replicas NONE = new Replicas("", 0, List.of());
 
     /**
-     * Chooses the node through which clients reach the leader when its own address fails. The choice is stable while followers respond.
+     * Chooses the node through which clients reach the leader when they cannot connect to the leader's own address.
+     * The choice stays the same as long as the followers respond.
      *
-     * @return HOST:PORT of a follower, or of the leader when there is none; empty without a cluster
+     * @return HOST:PORT of a follower, or of the leader if there is no follower; empty without a cluster
      */
     public String proxy() {
         return followers.stream()

@@ -3,7 +3,7 @@ package io.ternmq.broker.core;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
-/** One shard's use of reader threads that several shards share. Thread-safe. */
+/** One shard's view of a reader thread pool that is shared by several shards. Thread-safe. */
 public final class ShardReaders implements Readers {
     private static final long POLL_NS = 1_000_000;
 

@@ -17,9 +17,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sends transaction checks to producers of any protocol. Only the producer that sent the half message knows whether
- * its local transaction is still running, so it alone is checked. Other producers of its group are checked, in
- * rotation, only after it has been offline for two consecutive checks. A check that cannot be sent, because no
- * producer is connected or too much is in flight, is skipped until the next interval. Thread-safe.
+ * its local transaction is still running, so the check normally goes to that producer alone. Once that producer has
+ * been offline for two consecutive checks, the other producers of its group are asked in rotation.
+ *
+ * <p>A check that cannot be sent, because no producer is connected or too many checks are waiting to be written, is
+ * skipped until the next interval. Thread-safe.
  */
 public final class TransactionCheckRouter implements TransactionCheckHook {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionCheckRouter.class);

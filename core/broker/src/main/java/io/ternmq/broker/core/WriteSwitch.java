@@ -1,8 +1,8 @@
 package io.ternmq.broker.core;
 
 /**
- * Controls whether routes advertise topics as writable. An operator closes it to drain the server; a restart reopens
- * it. Thread-safe.
+ * Controls whether routes advertise topics as writable. An operator closes the switch to drain the server. The switch
+ * is open again after a restart. Thread-safe.
  */
 public final class WriteSwitch {
     private volatile boolean closed;

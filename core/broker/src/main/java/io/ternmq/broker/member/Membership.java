@@ -189,7 +189,7 @@ public final class Membership {
         synchronized (lock) {
             Member before = replace(producers.computeIfAbsent(group, name -> new MemberTable()), member, group);
             if (before != null && !before.clientId().equals(member.clientId())) {
-                unindexProducer(before); // it had not reported its client id yet
+                unindexProducer(before); // the producer's previous entry was made before it reported its client id
             }
             producersById.merge(member.clientId(), member, Membership::replyTarget);
             ConnectionGroups own = joined(member.connection());
@@ -276,7 +276,7 @@ public final class Membership {
         }
     }
 
-    /** Returns whether the connection is a member of the group that pulls by offset in clustering mode. */
+    /** Returns whether the connection is a member of the group and pulls by offset in clustering mode. */
     public boolean sharesByOffset(String group, Connection connection) {
         synchronized (lock) {
             ConsumerGroup found = consumers.get(group);
@@ -350,7 +350,10 @@ public final class Membership {
         return before;
     }
 
-    /** Replies are addressed by client id, so another user cannot claim an id while its producer is connected. */
+    /**
+     * Chooses which of two producers with the same client id receives replies. Replies are addressed by client id, so
+     * a different user must not take over the id of a connected producer.
+     */
     private static Member replyTarget(Member present, Member joining) {
         String owner = present.principal().name();
         boolean isTakeover = present.connection() != joining.connection()

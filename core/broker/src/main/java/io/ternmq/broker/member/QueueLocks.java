@@ -9,9 +9,9 @@ import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The queue locks of ordered consumers. A lock ends when it is released or expires, measured in monotonic time. It
- * survives the loss of its owner's connection, because the owner may still be processing messages and trusts its lock
- * for 30 s. Thread-safe.
+ * The queue locks of ordered consumers. A lock ends when it is released or expires; expiry is measured in monotonic
+ * time. A lock survives the loss of its owner's connection, because the owner may still be processing messages and
+ * assumes for 30 s that it holds the lock. Thread-safe.
  */
 public final class QueueLocks {
     /** The default lock timeout. RocketMQ consumers renew every 20 s. */

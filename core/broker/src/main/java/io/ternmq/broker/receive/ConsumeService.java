@@ -173,8 +173,8 @@ public final class ConsumeService {
     }
 
     /**
-     * Removes the client from the group. If the shard is too busy to be notified, the client's lanes expire shortly
-     * afterwards.
+     * Removes the client from the group. If the shard is too busy to be notified, the client's canary lane memberships
+     * expire shortly afterwards.
      */
     public void leave(Client client, String group) {
         Connection member = client.member();
@@ -185,7 +185,7 @@ public final class ConsumeService {
         }
     }
 
-    /** Removes the client from one lane of a topic. It stays a member of the group. */
+    /** Removes the client from one canary lane of a topic. The client stays a member of the group. */
     public void leave(Client client, String group, String topic, LaneMember lane) {
         boolean unused = client.submit(broker.shard().leases().leaveLane(group, topic, lane, new IgnoredOutcome<>()));
     }
@@ -249,7 +249,10 @@ public final class ConsumeService {
         }
     }
 
-    /** Reads on a reader thread. Returns false if the queue is full, in which case the request has been rejected. */
+    /**
+     * Reads on a reader thread. Returns false if the readers' task queue is full, in which case the request has been
+     * rejected.
+     */
     boolean readOnReaderThread(
             Client client, Function<ReadScratch, Completion> reading, Completion failed, Callback<?> callback) {
         boolean accepted = broker.readers().submit(client.replies(), reading, failed);

@@ -12,9 +12,9 @@ import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A read that skips records which do not match the group's filter or were already acknowledged by lease, until the
- * response is full. The number of records to scan is unknown, so it reads in steps: the first assumes that all records
- * match, and each further step doubles.
+ * A read that continues until the response is full, skipping records that do not match the group's filter or were
+ * already acknowledged by lease. The number of records to scan is not known in advance, so the read proceeds in steps.
+ * The first step assumes that all records match, and each further step scans twice as many records.
  */
 final class FilteredRead implements RecordSink {
     /** The maximum number of records scanned per read, which keeps it short enough for an event loop. */

@@ -17,11 +17,12 @@ import org.jspecify.annotations.Nullable;
  * @param isExact whether to compare tags and not only their hashes, for clients that do not filter again
  * @param isOrdered whether messages with the same ordering key are delivered one after another
  * @param withRetries whether to receive from the group's retry topic too
- * @param fromLatest whether a new group starts at the end of a queue whose first message is deleted or not recent
+ * @param fromLatest whether a new group starts at the end of a queue; applies only if the queue's first message is
+ *     deleted or not recent
  * @param bytesMax the size limit, which a single message may exceed
  * @param invisibleMs the lease duration
  * @param waitMs the long-poll timeout; 0 to return immediately
- * @param lane the caller's lane
+ * @param lane the caller's canary lane
  * @param renewal extends the leases automatically; may be null
  * @param attemptId makes a retry after a lost response idempotent; may be null
  */
@@ -43,7 +44,7 @@ public record LeaseRequest(
         @Nullable String attemptId) {
     public static final int ANY_QUEUE = LeasePoll.ANY_QUEUE;
 
-    /** @param deadlineMs the long-poll deadline in shard time; 0 to return immediately */
+    /** @param deadlineMs the long-poll deadline on the shard's monotonic clock; 0 to return immediately */
     LeasePoll.Request toWaitRequest(long deadlineMs) {
         return new LeasePoll.Request(
                 group,

@@ -81,9 +81,9 @@ public final class Offsets {
     }
 
     /**
-     * Returns whether a new group starts at the queue's first message regardless of its start setting. As in RocketMQ,
-     * it does only while that message exists and is recent, so that a late group on a busy topic does not receive the
-     * whole backlog.
+     * Returns whether a new group starts at the queue's first message regardless of the group's start setting. As in
+     * RocketMQ, that happens only while the first message still exists and is recent. A group that joins a busy topic
+     * late therefore does not receive the whole backlog.
      */
     public boolean isFirstMessageRecent(String topicName, int queueId) {
         Topic topic = shard.catalog().topic(topicName);

@@ -315,9 +315,9 @@ final class ReadJob {
     }
 
     /**
-     * Handles an offset past the end, which comes from an earlier queue of the same name or a truncated log. A member
-     * continues at the end only if its group has a committed offset in this queue; otherwise it would miss the
-     * existing messages.
+     * Handles an offset past the end of the queue. Such an offset comes from a deleted queue of the same name, or from
+     * a truncated log. A member continues at the end only if its group has a committed offset in this queue. Without
+     * one it starts at offset 0, so that it does not miss the existing messages.
      */
     private void onOffsetPastEnd() {
         long maxOffset = queues().maxOffset(queueNo);

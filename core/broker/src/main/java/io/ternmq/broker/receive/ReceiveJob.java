@@ -144,7 +144,7 @@ final class ReceiveJob {
         } else if (!isAwaited()) {
             returned(poll).releaseAll(0);
         } else if (!client.isReady() || !client.memory().hasCapacity()) {
-            returned(poll).releaseAll(0); // release them to clients that keep up
+            returned(poll).releaseAll(0); // this client is too slow, so let other clients lease the messages
             start();
         } else if (isReadable(poll)) {
             read(poll);
@@ -233,8 +233,8 @@ final class ReceiveJob {
         try {
             broker().authorizer().requireDeliver(principal, request.topic(), request.group());
         } catch (RejectedException rejection) {
-            // Release all of them, so that this request's filter acknowledges nothing for the group. No attempt is
-            // counted.
+            // Release all leases, so that messages which this request's filter skipped are not acknowledged for the
+            // group. This does not count as a delivery attempt.
             returned(poll).releaseAll(0);
             response.discard();
             response.onRejected(rejection);

@@ -5,7 +5,8 @@ import io.ternmq.shard.lease.LeasePoll;
 /**
  * The result of a receive by lease.
  *
- * @param popTimeMs epoch milliseconds; identifies each lease together with its queue and offset
+ * @param popTimeMs when the leases were taken, in epoch milliseconds; a lease is identified by this time, its queue
+ *     and its offset
  * @param restCount a lower bound on the undelivered messages left in the queues
  */
 public record ReceiveOutcome(Kind kind, long popTimeMs, long restCount) {

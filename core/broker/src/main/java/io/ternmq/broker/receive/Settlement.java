@@ -40,7 +40,7 @@ public sealed interface Settlement {
      * Reports a failure, so that the message is redelivered.
      *
      * @param delayMs at least 1
-     * @param retryMax overrides the group's retry limit if it is higher
+     * @param retryMax a retry limit that applies only if it is higher than the group's limit
      */
     record Retried(long delayMs, int retryMax) implements Settlement {}
 

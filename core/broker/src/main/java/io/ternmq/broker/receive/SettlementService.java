@@ -67,7 +67,10 @@ public final class SettlementService {
                 : leases.acknowledge(lease, ended);
     }
 
-    /** A result without a new pop time means that the message was already acknowledged. */
+    /**
+     * Adapts the callback of a lease extension or retry. A successful result without a new pop time means that the
+     * message was already acknowledged, and is reported as an unknown lease.
+     */
     private static Outcome<ChangedLease> changed(Client client, Callback<ChangedLease> callback) {
         return new LoopCallback<>(
                 client,
@@ -86,7 +89,8 @@ public final class SettlementService {
         BatchResults(int count, Callback<List<Settlement.Result>> callback) {
             this.settled = new Settlement.Result[count];
             this.callback = callback;
-            this.remaining = count + 1; // one extra until all commands are submitted
+            // the extra count is removed after all commands are submitted, so the callback cannot run before that
+            this.remaining = count + 1;
         }
 
         Callback<ChangedLease> at(int index) {

@@ -22,9 +22,10 @@ public interface Callback<T> {
     void onUnknown(String detail);
 
     /**
-     * Returns the callback for a preceding step, which forwards a rejection or an unknown outcome to this callback.
+     * Returns a callback for an intermediate step of this request. If that step is rejected or its outcome is unknown,
+     * the returned callback forwards that to this callback.
      *
-     * @param next continues with the step's result
+     * @param next continues the request with the step's result
      */
     default <S> Callback<S> after(Consumer<S> next) {
         Callback<T> last = this;

@@ -66,15 +66,18 @@ public interface Client {
     }
 
     /**
-     * Submits a command, which the shard processes after this event loop's current read round. Returns false if the
-     * shard is overloaded.
+     * Submits a command. The shard processes it after this event loop has read from all connections that are readable
+     * now. Returns false if the shard is overloaded.
      */
     boolean submit(Command command);
 
     /** Returns the queue of completions for the client's event loop. Callable from any thread. */
     LoopReplies replies();
 
-    /** Accounts for accepted messages. A client over its rate limit is throttled by the means of its protocol. */
+    /**
+     * Counts accepted messages against the client's rate limit. A client over the limit is throttled in whatever way
+     * its protocol supports.
+     */
     default void onSent(int messages, long bytes, long nowMs) {}
 
     default ClientThrottles throttles() {

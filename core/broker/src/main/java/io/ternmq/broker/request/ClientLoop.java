@@ -5,8 +5,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 
 /**
- * Connects the clients of one event loop to the shard. Their commands are processed as one batch after the loop's read
- * round. Use it only on that event loop, except for {@link #replies}.
+ * Connects the clients of one event loop to the shard. The shard processes their commands as one batch, after the loop
+ * has read from all readable connections. Use this class only on that event loop, except for {@link #replies}.
  */
 public final class ClientLoop {
     private final Executor loop;

@@ -7,17 +7,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the memory held for clients, in total and per client, so that a client that stops reading is rejected before
- * it affects others. The per-client limit shrinks with the remaining total, so responsive clients always get some
- * memory. Only counts bytes; allocates nothing. Thread-safe.
+ * it affects others. The per-client limit shrinks as less of the total remains free, so responsive clients always get
+ * some memory. This class only counts bytes and allocates nothing. Thread-safe.
  */
 public final class MemoryLimit {
     /**
-     * One client may hold at most this fraction of the remainder, so 500 stalled clients still leave memory for
-     * another.
+     * One client may hold at most the free memory divided by this number. Even 500 stalled clients then leave some
+     * memory for another client.
      */
     private static final int SHARE_OF_REST = 32;
 
-    /** Memory is scarce when less than this fraction remains. */
+    /** Memory counts as scarce when the free memory is less than the total divided by this number. */
     private static final int TIGHT_REST = 4;
 
     /** How long a client may stall while memory is scarce. */
@@ -98,7 +98,8 @@ public final class MemoryLimit {
         }
 
         /**
-         * Reserves bytes if both limits allow it. An empty share may exceed the per-client limit once.
+         * Reserves bytes if both the total limit and the per-client limit allow it. If the client holds no memory yet,
+         * one reservation may exceed the per-client limit.
          *
          * @return false if nothing was reserved; the request should then be rejected as busy
          */

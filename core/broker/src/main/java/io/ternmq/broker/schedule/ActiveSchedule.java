@@ -13,7 +13,10 @@ final class ActiveSchedule {
     static final int CATCH_UP_MAX = 1_000;
 
     private static final int NEXT_SHOWN = 5;
-    /** If the clock went back further than this, it was wrong before, and ticks restart from now. */
+    /**
+     * If the stored progress is further in the future than this, the clock is assumed to have been wrong when the
+     * progress was stored, and ticks restart from the current time.
+     */
     private static final long CLOCK_BACK_MS_MAX = 3_600_000;
 
     private final ScheduleDefinition scheduleDefinition;

@@ -17,18 +17,21 @@ final class CronDays {
     private final boolean eitherFieldMatches;
 
     private final BitSet days = new BitSet();
-    /** {@code L-n}, by n. */
+    /** The offsets n of all {@code L-n} items: n days before the last day of the month. */
     private final BitSet daysBeforeLast = new BitSet();
-    /** {@code nW}, by n. */
+    /** The days n of all {@code nW} items: the day from Monday to Friday that is nearest to day n. */
     private final BitSet nearDays = new BitSet();
-    /** {@code L-nW}, by n. */
+    /**
+     * The offsets n of all {@code L-nW} items: the day from Monday to Friday that is nearest to n days before the last
+     * day of the month.
+     */
     private final BitSet nearDaysBeforeLast = new BitSet();
 
-    // Weekdays are indexed by the form's own number modulo 7.
+    // Weekdays are indexed by their number in the expression's cron dialect, modulo 7.
     private final BitSet weekdays = new BitSet();
-    /** {@code dL}, by d. */
+    /** The weekdays d of all {@code dL} items: the last weekday d of the month. */
     private final BitSet lastWeekdays = new BitSet();
-    /** {@code d#n}, by 7 * (n - 1) + d. */
+    /** The {@code d#n} items, meaning the n-th weekday d of the month. The bit index is 7 * (n - 1) + d. */
     private final BitSet nthWeekdays = new BitSet();
 
     /** Parses both fields, given in upper case. Throws {@link IllegalArgumentException} if one is invalid. */
@@ -75,7 +78,7 @@ final class CronDays {
             int week = weekdayField.number(item.substring(hash + 1), 1, WEEKS_MAX, "a week of");
             nthWeekdays.set(WEEK * (week - 1) + weekdayField.value(item.substring(0, hash)) % WEEK);
         } else if (item.equals("L")) {
-            weekdays.set(0); // the last day of the week, number 7
+            weekdays.set(0); // a bare L means the last day of the week, number 7, whose index modulo 7 is 0
         } else {
             lastWeekdays.set(weekdayField.value(item.substring(0, item.length() - 1)) % WEEK);
         }

@@ -37,7 +37,10 @@ record CronField(String name, int min, int max, int first, int period, List<Stri
     private static final Pattern NUMBER = Pattern.compile("\\+?0*[0-9]{1,9}");
     private static final int WEEK = 7;
 
-    /** Returns the weekday field. The forms differ in their numbers, and in the day at which {@code *} starts. */
+    /**
+     * Returns the weekday field of a cron dialect. The dialects number the weekdays differently, and differ in the day
+     * at which {@code *} starts.
+     */
     static CronField weekday(CronForm form) {
         return switch (form) {
             case UNIX -> new CronField("weekday", 0, WEEK, 0, WEEK, FROM_MONDAY);
@@ -100,7 +103,10 @@ record CronField(String name, int min, int max, int first, int period, List<Stri
                 : number(text, min, max, names.isEmpty() ? "a number of" : "a name such as " + names.get(0) + " or");
     }
 
-    /** Parses a number within the given bounds; {@code what} introduces them in the error. */
+    /**
+     * Parses a number within the given bounds. In the error message, {@code what} is the text that precedes the
+     * bounds.
+     */
     int number(String text, int lowest, int highest, String what) {
         int number = NUMBER.matcher(text).matches() ? Integer.parseInt(text) : -1;
         if (number < lowest || number > highest) {

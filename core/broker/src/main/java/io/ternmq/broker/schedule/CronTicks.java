@@ -57,7 +57,10 @@ final class CronTicks implements Ticks {
         return next == null ? NEVER : next.toEpochMilli();
     }
 
-    /** The zone offset is constant between transitions, so the expression is evaluated again from each transition. */
+    /**
+     * Returns the next fire time of an expression that follows elapsed time. The zone offset is constant only between
+     * daylight saving transitions, so the search restarts at each transition.
+     */
     private @Nullable Instant byRealTime(Instant instant) {
         Instant from = instant;
         while (true) {
@@ -81,7 +84,8 @@ final class CronTicks implements Ticks {
         LocalDateTime from = LocalDateTime.ofInstant(instant, rules.getOffset(instant));
         ZoneOffsetTransition last = rules.previousTransition(instant.plusMillis(1));
         if (last != null && last.isOverlap() && from.isBefore(last.getDateTimeBefore())) {
-            from = last.getDateTimeBefore().minusSeconds(1); // the repeated hour already fired the first time
+            // skip the second occurrence of the repeated hour; its times fired during the first occurrence
+            from = last.getDateTimeBefore().minusSeconds(1);
         }
         while (true) {
             LocalDateTime local = after(from);

@@ -5,9 +5,10 @@ final class PastTicks {
     private PastTicks() {}
 
     /**
-     * Returns the first of the latest {@code countMax} ticks up to now; {@link Ticks#NEVER} if there is none.
+     * Considers the most recent {@code countMax} ticks up to now, and returns the oldest of them; {@link Ticks#NEVER}
+     * if there is none.
      *
-     * @param doneMs only later ticks count
+     * @param doneMs only ticks after this time count
      * @param countMax at least 1
      */
     static long firstOfLatest(Ticks ticks, long doneMs, long nowMs, int countMax) {

@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
  * @param topic the target topic, which is created if it does not exist
  * @param properties the message properties, including keys and tags
  */
-@SuppressWarnings("ArrayRecordComponent") // compared as text
+@SuppressWarnings("ArrayRecordComponent") // schedules are compared in their text form, not with equals()
 public record ScheduleDefinition(
         String name,
         Timing timing,

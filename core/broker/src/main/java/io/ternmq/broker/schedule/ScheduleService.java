@@ -40,7 +40,10 @@ public final class ScheduleService implements AutoCloseable {
     /** The maximum sleep before the clock is checked again, since it may have been adjusted. */
     private static final long SLEEP_MS_MAX = 10_000;
 
-    /** More rounds than a catch-up needs. */
+    /**
+     * The maximum number of send rounds that awaitIdle waits for. This is more than are needed to catch up on missed
+     * ticks.
+     */
     private static final int SETTLE_ROUNDS_MAX = 2 * ActiveSchedule.CATCH_UP_MAX;
 
     private static final long KEEP_THREAD_S = 15;
@@ -114,19 +117,21 @@ public final class ScheduleService implements AutoCloseable {
     }
 
     /**
-     * Creates or replaces a schedule. A paused schedule stays paused, because applications put their schedules at
-     * every start. If the timing changes, ticks that were already due are skipped.
+     * Creates or replaces a schedule. A paused schedule stays paused, because applications register their schedules
+     * again at every start. If the timing changes, ticks that were already due are skipped.
      *
-     * @param scheduleDefinition an interval with start time 0 starts now, or keeps its previous start time
+     * @param scheduleDefinition if it has an interval with start time 0, the interval starts now, unless the replaced
+     *     schedule had the same interval, whose start time is then kept
      */
     public CompletableFuture<ScheduleView> put(ScheduleDefinition scheduleDefinition) {
         return put(scheduleDefinition, false);
     }
 
     /**
-     * Like {@link #put(Schedule)}.
+     * Like {@link #put(Schedule)}, but can also resume a paused schedule.
      *
-     * @param mayResume whether the caller has set {@link ScheduleDefinition#paused} explicitly, so that false resumes
+     * @param mayResume true if the caller has set {@link ScheduleDefinition#paused} explicitly; a definition that is
+     *     not paused then resumes the schedule
      */
     public CompletableFuture<ScheduleView> put(ScheduleDefinition scheduleDefinition, boolean mayResume) {
         return submit(() -> {
@@ -190,7 +195,7 @@ public final class ScheduleService implements AutoCloseable {
         return now.view(nowMs);
     }
 
-    /** Pauses the schedule. Only {@link #run} sends until it is resumed. */
+    /** Pauses the schedule. Until the schedule is resumed, its message is sent only by {@link #run}. */
     public CompletableFuture<ScheduleView> pause(String name) {
         return submit(() -> setPaused(name, true));
     }
@@ -284,8 +289,8 @@ public final class ScheduleService implements AutoCloseable {
     }
 
     /**
-     * Earlier versions stored some malformed expressions. Such a schedule is listed with its error so that it can be
-     * replaced.
+     * Restores a stored schedule. Older TernMQ versions accepted some malformed cron expressions. Such a schedule
+     * never fires, but is listed with its error so that it can be replaced.
      */
     private static ActiveSchedule restore(ScheduleDefinition scheduleDefinition, String progress, long nowMs) {
         try {

@@ -7,8 +7,9 @@ import io.ternmq.shard.timer.TimerKey;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Completes the legacy RocketMQ way of cancelling a timed message: a second message with the same delivery time that
- * names the first. Neither is delivered, so the second is not stored, but its sender gets a normal send response.
+ * Completes a cancellation of a timed message in RocketMQ's legacy style. In that style the client sends a second
+ * message that names the timed message and has the same delivery time. Neither message is to be delivered, so the
+ * cancelling message is not stored, but its sender gets a normal send response.
  */
 final class CancelTimerCallback implements Callback<Integer>, StoredMessages {
     private final ProduceCallback answer;

@@ -70,15 +70,17 @@ final class Placement {
         if (request.topic().isCompacted()) {
             message.findKeyIn(request.queueNo());
         }
-        AppendRule alongside = writer.alongside(); // schedules deduplicate their own messages
+        // only schedules supply such a rule, and it already prevents duplicates
+        AppendRule alongside = writer.alongside();
         AppendRule rule =
                 alongside == AppendRule.NONE ? deduplicated(request, writer, message, AppendRule.NONE, 0) : alongside;
         return command(request, writer, rule, request.queueNo(), null, message);
     }
 
     /**
-     * Adds deduplication: by message id if the topic has a deduplication window, even for delayed messages; otherwise,
-     * in a cluster, for retries after a lost response.
+     * Adds deduplication to the rule. If the topic has a deduplication window, messages are deduplicated by message
+     * id, including delayed messages. Otherwise only a cluster deduplicates, and only sends that are retried after a
+     * lost response.
      *
      * @param message the last message that the writer encoded
      */
@@ -129,7 +131,9 @@ final class Placement {
         return new SendCommand(request, listener, rule, queueNo, null, messages);
     }
 
-    /** Returns the delivery time in shard time; at most {@code nowMs} if the message is already due. */
+    /**
+     * Returns the delivery time on the shard's monotonic clock; at most {@code nowMs} if the message is already due.
+     */
     long dueMs(RecordWriter writer, long nowMs) {
         return TimerRule.dueMs(writer.propertiesMap(), nowMs, shard::timeAtMs);
     }

@@ -3,12 +3,15 @@ package io.ternmq.broker.send;
 import io.ternmq.broker.request.Callback;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Receives the outcome of one send and provides the buffer that holds its records until then. */
+/**
+ * Receives the outcome of one send. Also provides the buffer that holds the encoded records until the send completes.
+ */
 public interface ProduceCallback extends Callback<StoredMessages> {
     /**
-     * Provides a buffer, on the sending thread. It must stay untouched until the send completes.
+     * Provides or enlarges the record buffer. Called on the sending thread. The buffer must stay untouched until the
+     * send completes.
      *
-     * @param view rewrapped to the new size, keeping its content
+     * @param view must be made to wrap a buffer of the new size that starts with the view's current content
      * @param bytes the new size, larger than the current one
      */
     default void allocate(UnsafeBuffer view, int bytes) {

@@ -302,8 +302,9 @@ public final class ProduceService {
     }
 
     /**
-     * Chooses the queue. A retired queue is still drained and accepts messages addressed to it explicitly. In a
-     * priority topic the message's priority decides, unless it has an ordering key.
+     * Chooses the queue. A retired queue (one left over after the topic's queue count was reduced) is still being
+     * drained, and accepts messages that name it explicitly. In a priority topic the message's priority selects the
+     * queue, unless the message has an ordering key.
      */
     private int queueId(ProduceRequest produceRequest, Topic topic, RecordWriter writer) {
         int queueId = produceRequest.queueId();

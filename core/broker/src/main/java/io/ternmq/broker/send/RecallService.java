@@ -26,9 +26,10 @@ public final class RecallService {
     }
 
     /**
-     * Recalls a message; the result is its unique key. Rejected if the message was already delivered or is unknown.
+     * Recalls a timed message. The result is the message's unique key. Rejected if the message was already delivered
+     * or is unknown.
      *
-     * @param topic its target topic
+     * @param topic the message's target topic
      * @param handle the recall handle from the send response
      */
     public void recall(Client client, String topic, String handle, Callback<String> callback) {

@@ -6,8 +6,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * One round-robin counter per name. With a single shared counter, a client that alternates between two topics would
- * reach only every second partition of each. Thread-safe; takes no lock for a known name.
+ * Keeps one round-robin counter per name. If all names shared one counter, a client that alternates between two topics
+ * would reach only half of the partitions of each topic. Thread-safe; takes no lock for a known name.
  */
 public final class RoundRobin {
     /** Beyond this many names all counters are dropped. */

@@ -28,7 +28,7 @@ final class SendCommand extends AppendCommand implements Completion, StoredMessa
     /**
      * One send.
      *
-     * @param sentMs the start of the request in shard time
+     * @param sentMs when the request started, on the shard's monotonic clock
      */
     record Request(Client client, ProduceCallback callback, Topic topic, int queueId, MessageType kind, long sentMs) {
         /** Returns the shard-wide queue number. */

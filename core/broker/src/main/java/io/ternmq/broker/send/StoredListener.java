@@ -8,9 +8,9 @@ public interface StoredListener {
     /**
      * Called once per stored request.
      *
-     * @param kind the type of its first message
+     * @param kind the type of the request's first message
      * @param bytes the total record size
-     * @param sentMs the start of the request in shard time
+     * @param sentMs when the request started, on the shard's monotonic clock
      */
     void stored(String topic, MessageType kind, int messages, long bytes, long sentMs);
 }

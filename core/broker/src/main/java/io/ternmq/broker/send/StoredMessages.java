@@ -29,8 +29,9 @@ public interface StoredMessages {
     }
 
     /**
-     * Returns the target queue of the i-th message; delayed and half messages are stored elsewhere until delivery. It
-     * is the same for all messages except duplicates, which report their original queue.
+     * Returns the target queue of the i-th message. Delayed and half messages are stored in another queue until
+     * delivery. All messages of a send have the same target queue, except that a duplicate reports the queue of the
+     * original message.
      */
     int queueId(int i);
 
@@ -48,7 +49,7 @@ public interface StoredMessages {
     /** Returns the buffer index of a single message's unique key. */
     int uniqueKeyIndex();
 
-    /** Returns the length of that key; 0 for a batch. */
+    /** Returns the length of a single message's unique key; 0 for a batch. */
     int uniqueKeyLength();
 
     /** Returns the key by which a timed message can be recalled; null for other messages. */

@@ -10,8 +10,8 @@ public final class ClientThrottles {
     static final int GROUPS_MAX = 64;
 
     /**
-     * For clients without a connection. Their sends are unlimited, and together they count as one member of each
-     * group.
+     * The limiters shared by all clients that have no connection. Their sends are unlimited. For a group's per-member
+     * rate limit, all these clients together count as one member.
      */
     public static final ClientThrottles UNLIMITED = new ClientThrottles(Rate.UNLIMITED, 0);
 

@@ -58,7 +58,10 @@ public final class GroupThrottles {
         return created;
     }
 
-    /** Settings are validated on write, but attributes stored before rate limits existed may be malformed. */
+    /**
+     * Parses the group's rate limits; unlimited if they are malformed. Attributes are validated when they are written,
+     * but those stored by a version without rate limits may be malformed.
+     */
     private static GroupRates ratesOf(GroupConfig group) {
         try {
             return GroupRates.of(group);

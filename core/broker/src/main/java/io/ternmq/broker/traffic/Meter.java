@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.LongAdder;
  * Measures one traffic stream over the last minute, hour and day. Thread-safe.
  *
  * <p>Counts accumulate lock-free for up to {@link #PERIOD_MS} and are then flushed to the windows, so counting is very
- * cheap; only the thread that starts a new period takes the lock. A concurrent count falls into either period, and is
- * never lost.
+ * cheap. Only the thread that starts a new period takes the lock. A count added while the period changes goes to
+ * either the old or the new period, and is never lost.
  */
 public final class Meter {
     private static final long SECOND_MS = 1_000;
@@ -70,7 +70,10 @@ public final class Meter {
         }
     }
 
-    /** Flushes the deltas. The adders are never reset, so concurrent additions are not lost. */
+    /**
+     * Adds the counts since the last flush to the windows. The adders are never reset, so concurrent additions are not
+     * lost.
+     */
     private void flush() {
         long messagesNow = messages.sum();
         long bytesNow = bytes.sum();

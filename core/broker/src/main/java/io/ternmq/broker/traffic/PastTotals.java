@@ -73,7 +73,7 @@ public final class PastTotals {
         return today;
     }
 
-    /** Returns the totals at the midnight before that. */
+    /** Returns the totals at the local midnight that began yesterday. */
     public synchronized Sample atPreviousMidnight() {
         return yesterday;
     }

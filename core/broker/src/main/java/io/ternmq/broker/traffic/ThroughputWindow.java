@@ -35,7 +35,10 @@ final class ThroughputWindow {
                 count, Arrays.stream(bytes).sum(), Arrays.stream(calls).sum(), count / seconds);
     }
 
-    /** Clears expired slots and returns the current one. If the clock went back, that is the newest slot. */
+    /**
+     * Clears expired slots and returns the index of the current slot. If the clock went back, returns the newest slot
+     * used so far.
+     */
     private int slotAt(long nowMs) {
         long slot = Math.max(nowMs / slotMs, newestSlot);
         if (slot > newestSlot) {

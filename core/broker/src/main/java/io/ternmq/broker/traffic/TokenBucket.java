@@ -1,8 +1,8 @@
 package io.ternmq.broker.traffic;
 
 /**
- * A token bucket that holds one second's worth of tokens. It may be overdrawn, and the debt must then be refilled
- * first. Not thread-safe.
+ * A token bucket that holds one second's worth of tokens. A caller may take more tokens than the bucket holds; no
+ * tokens are then available until refills have covered the deficit. Not thread-safe.
  */
 final class TokenBucket {
     private static final double SECOND_MS = 1_000.0;
@@ -38,7 +38,10 @@ final class TokenBucket {
         level -= amount;
     }
 
-    /** After the clock went back, nothing is refilled until it has caught up. */
+    /**
+     * Adds tokens for the elapsed time. If the clock went back, adds none until the clock passes the time of the last
+     * refill.
+     */
     private void refill(long nowMs) {
         if (nowMs > filledMs) {
             double gathered = (double) (nowMs - filledMs) * perSecond / SECOND_MS;

@@ -87,7 +87,7 @@ public final class Traffic {
     /** Receives a topic's totals for one message type. */
     @FunctionalInterface
     public interface KindSink {
-        /** @param kind any type except normal, whose count is the remainder */
+        /** @param kind any type except normal; the normal count is the topic's total minus the other types */
         void accept(String topic, MessageType kind, long messages, long bytes);
     }
 
@@ -106,7 +106,8 @@ public final class Traffic {
 
     public void recordDelivered(String topic, String group, int messages, long bytes) {
         if (topic.startsWith(SettingKey.MQTT)) {
-            return; // references queued for MQTT clients; the messages are counted in their own topics
+            // these topics hold only references to messages for MQTT clients; each message is counted in its own topic
+            return;
         }
         long nowMs = clock.time();
         deliveredCount.add(messages);

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * This node's Raft id and cluster, stored in the file {@code node}. A node that has lost its directory rejoins under a
- * new id, because it may have lost its vote.
+ * new id, because it may have forgotten whom it voted for.
  *
  * @param id this node's Raft id
  * @param group the Raft group as known when the file was written

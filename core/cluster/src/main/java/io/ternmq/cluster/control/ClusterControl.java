@@ -31,7 +31,7 @@ public final class ClusterControl implements AutoCloseable {
     /** Each attempt interrupts clients for an election. */
     private static final int TRANSFER_ATTEMPTS_MAX = 3;
 
-    /** Covers an election at the default timeout. */
+    /** Enough rounds to wait out an election at the default election timeout. */
     private static final int ELECTION_ROUNDS_MAX = 8;
 
     private static final long ELECTION_ROUND_MS = 400;
@@ -179,7 +179,10 @@ public final class ClusterControl implements AutoCloseable {
         throw new IOException(to + " did not become leader; 'tern cluster status' shows the current leader");
     }
 
-    /** Returns the term of the leader that has begun the transfer; negative if no other node serves now. */
+    /**
+     * Asks the current leader to transfer leadership to the target, and returns that leader's term. Returns a negative
+     * number if no transfer began, for example because no node other than the target is serving as leader.
+     */
     private long requestTransfer(RaftPeer target) {
         try {
             Reconfiguration.Leader leader = new Reconfiguration(identity).leader(group);

@@ -56,7 +56,8 @@ public final class MembershipMonitor implements AutoCloseable {
         for (RaftPeer other : Peers.others(current.group(), current.own())) {
             try {
                 NodeStatus status = peers.status(other.getId());
-                // a stale leader that does not yet know it was replaced has no newer entry
+                // This rules out a stale leader that does not yet know it was replaced, because such a leader has no
+                // entry newer than this node's last entry.
                 boolean isLeader = status.serves() && status.applied().index() > lastIndex.getAsLong();
                 RaftGroup now = isLeader ? peers.group(other.getId()) : null;
                 if (now != null && now.getPeer(current.own()) == null) {

@@ -80,7 +80,8 @@ public final class ReplicaBalancer implements AutoCloseable {
             }
             failedRounds = 0;
         } catch (IOException | IllegalStateException e) {
-            if (++failedRounds == FAILED_ROUNDS_MAX) { // a node is briefly unreachable after it has copied a shard
+            // Warn only after several failures, because a node is briefly unreachable after it has copied a shard.
+            if (++failedRounds == FAILED_ROUNDS_MAX) {
                 LOG.warn(
                         "Failed to move a replica of shard {}, retrying: {}",
                         move.shard(),

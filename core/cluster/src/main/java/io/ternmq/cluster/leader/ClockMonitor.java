@@ -15,8 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Periodically checks this node's clock for skew against its peers. All replicas log the leader's time, so a node with
- * a skewed clock should not be leader: scheduled messages and timeouts would fire early or late. Thread-safe.
+ * Periodically checks this node's clock for skew against its peers. Every replica's log carries the leader's
+ * timestamps, so a node with a skewed clock should not be leader: scheduled messages and timeouts would fire early or
+ * late. Thread-safe.
  */
 public final class ClockMonitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClockMonitor.class);
@@ -80,8 +81,8 @@ public final class ClockMonitor implements AutoCloseable {
     /**
      * Computes this node's clock skew.
      *
-     * @param aheadMs how far the local clock is ahead of each node's, including itself
-     * @return the offset from the median clock; 0 if it is within tolerance or there are too few clocks
+     * @param aheadMs how far the local clock is ahead of each node's clock, including a 0 for the local node
+     * @return the offset from the median clock; 0 if the offset is within tolerance or there are too few clocks
      */
     static long skewMs(long... aheadMs) {
         if (aheadMs.length < CLOCKS_MIN) {

@@ -7,8 +7,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks each second whether the disk is full. A leader with a full disk rejects sends, so it transfers leadership to a node with free
- * space. One thread, except for {@link #isRejecting}, {@link #hasFreeSpace} and {@link #freeBytes}.
+ * Checks each second whether the disk is full. A leader with a full disk rejects sends, so it transfers leadership to
+ * a node with free space. Single-threaded, except for {@link #isRejecting}, {@link #hasFreeSpace} and
+ * {@link #freeBytes}.
  */
 public final class DiskMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(DiskMonitor.class);

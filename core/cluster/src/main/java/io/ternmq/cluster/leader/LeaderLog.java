@@ -7,11 +7,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs each leader change with its reason. A change counts as a transfer only when the previous leader announced one. Thread-safe. */
+/**
+ * Logs each leader change with its reason. A change counts as a leadership transfer only if the previous leader
+ * announced a transfer. Thread-safe.
+ */
 public final class LeaderLog {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderLog.class);
 
-    /** Longer than a transfer takes: an older announcement belongs to one that failed. */
+    /**
+     * How long a transfer announcement stays valid. This is longer than a transfer takes, so an older announcement
+     * belongs to a transfer that failed.
+     */
     static final long ANNOUNCEMENT_MS = 15_000;
 
     private final EpochClock clock;

@@ -17,14 +17,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Polls the leader for its client ports and whether it is serving. It polls continuously, because two nodes that each
- * consider the other the leader would proxy connections in a loop.
+ * Polls the leader for its client ports and for whether it is serving. Polling continues even after a leader is found.
+ * Otherwise two nodes that each consider the other the leader would proxy connections to each other in a loop.
  */
 public final class LeaderMonitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderMonitor.class);
     private static final long ROUND_MS = 50;
     private static final long POLL_INTERVAL_MS = 500;
-    /** Short, because a leader that is shutting down does not respond and clients wait until the next one is found. */
+    /**
+     * Kept short: a leader that is shutting down does not respond, and clients have to wait until the next leader is
+     * found.
+     */
     private static final long RESPONSE_TIMEOUT_MS = 300;
 
     public record Leader(RaftPeer node, RaftGroup group) {}
@@ -82,7 +85,8 @@ public final class LeaderMonitor implements AutoCloseable {
             notifyListener(status.serves() ? new ServingNode(host, status.ports()) : null);
             nextMs = clock.time() + (status.serves() ? POLL_INTERVAL_MS : 0);
         } catch (IOException e) {
-            // It may just be busy: proxied connections stay open as long as it remains the leader.
+            // The polled node may just be busy, so proxied connections stay open as long as that node remains the
+            // leader.
             LOG.debug("The leader does not respond", e);
             rounds.disconnect();
             nextMs = 0;

@@ -56,7 +56,8 @@ public final class LeadershipTransfer {
      * @param target null for the most up-to-date follower
      */
     public void to(@Nullable RaftPeerId target) throws IOException {
-        Set<NodeAddress> down = replica.isLeading() ? announce() : Set.of(); // while clients are still served
+        // Announce first, while clients are still being served.
+        Set<NodeAddress> down = replica.isLeading() ? announce() : Set.of();
         replica.transferLeadership(() -> succeeded = ratis.transfer(target, down));
     }
 

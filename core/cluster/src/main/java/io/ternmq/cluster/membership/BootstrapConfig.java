@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record BootstrapConfig(ClusterLayout layout, List<String> nodes) {
     /**
-     * Prefix of the last line, which is present only if a replication factor is set. Earlier versions parse it as a
-     * node and report a mismatch.
+     * Prefix of the last line of the text form. That line is present only if a replication factor is set. Older
+     * versions parse the line as a node address and report a mismatch.
      */
     private static final String REPLICAS = "cluster.replicas=";
 

@@ -33,10 +33,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides whether a node without a cluster bootstraps one or joins one. A cluster is bootstrapped only if none of its
- * nodes knows of an existing one: a node whose disk was replaced must neither bootstrap a second cluster nor vote as
- * if it still had its Raft state. A node with existing data bootstraps alone and the others join it, because Raft does
- * not know about that data and could elect an empty node.
+ * Decides whether a node that belongs to no cluster bootstraps a new cluster or joins a running cluster.
+ *
+ * <p>A cluster is bootstrapped only if none of its nodes knows of an existing cluster. This matters for a node whose
+ * disk was replaced: it must neither bootstrap a second cluster nor vote as if it still had its Raft state.
+ *
+ * <p>A node with existing data bootstraps alone, and the other nodes join it. Raft does not know about that data and
+ * could otherwise elect an empty node.
  */
 public final class ClusterBootstrap {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterBootstrap.class);
@@ -97,7 +100,8 @@ public final class ClusterBootstrap {
         List<NodeAddress> others = new ArrayList<>(settings.bootstrapNodes());
         others.addAll(settings.join());
         others.remove(settings.own());
-        Set<NodeAddress> ready = new HashSet<>(); // have responded, and are not queried again until all nodes have
+        // The nodes that have responded. They are not queried again until all nodes have responded.
+        Set<NodeAddress> ready = new HashSet<>();
         NavigableMap<NodeAddress, String> data = new TreeMap<>(NodeAddress.ORDER);
         data.compute(settings.own(), (node, none) -> ownData.isEmpty() ? null : ownData);
         String difference = null;
@@ -108,7 +112,8 @@ public final class ClusterBootstrap {
             for (NodeAddress node :
                     others.stream().filter(node -> !ready.contains(node)).toList()) {
                 try {
-                    // Data first: a node stops reporting it once it has a group, and then the next request finds that.
+                    // Ask for the data before the Raft group. A node stops reporting its data once it has a group, and
+                    // the request that follows then finds that group.
                     String there = PeerRpc.DATA.call(node, settings.identity());
                     RaftGroup running = joinable(node);
                     if (running != null) {
@@ -151,7 +156,10 @@ public final class ClusterBootstrap {
                         + " (expected: data on one node; start the others with empty data directories)";
     }
 
-    /** Returns the node's Raft group, or null if it has none or is in a bootstrap that includes this node. */
+    /**
+     * Returns the given node's Raft group. Returns null if that node has no group, or if its group is still being
+     * bootstrapped and includes the local node.
+     */
     private @Nullable RaftGroup joinable(NodeAddress node) throws IOException {
         GroupInfoReply info = ShardNodes.groupInfo(node, settings.identity(), RESPONSE_TIMEOUT_MS);
         if (info == null) {

@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Persists this node's Raft identity so that the node can restart after a crash at any step. The file {@code joining}
- * is written before the node requests to be added, because the group may depend on its vote from then on; {@code node}
- * replaces it once the change is committed. Thread-safe.
+ * is written before the node asks to be added, because from then on the group may depend on the node's vote. Once the
+ * membership change is committed, the file {@code node} replaces the file {@code joining}. Thread-safe.
  */
 public final class LocalMembership {
     private static final Logger LOG = LoggerFactory.getLogger(LocalMembership.class);
@@ -89,7 +89,10 @@ public final class LocalMembership {
         new RaftStorageFiles(directory).setAside();
     }
 
-    /** Adopts a group that already includes the joining node. Returns true if Ratis must be restarted with it. */
+    /**
+     * Adopts a group configuration in which the joining node is already a member. Returns true if Ratis must be
+     * restarted with that configuration.
+     */
     public synchronized boolean adopt(RaftGroup group) {
         NodeMembership before = get();
         boolean isNew = isJoining && before.group().getPeer(before.id()) == null;
@@ -112,7 +115,7 @@ public final class LocalMembership {
     }
 
     /**
-     * Keeps a node from voting with less Raft state than it has acknowledged. Call before Ratis starts.
+     * Keeps a node from voting after it has lost Raft state that it had acknowledged. Call before Ratis starts.
      *
      * @param appliedIndex the last Raft index that the shard's log has on disk
      * @throws IOException when the state is lost and no other member is known
@@ -133,7 +136,8 @@ public final class LocalMembership {
                             + " empty directory and --join; otherwise run 'tern cluster rescue'");
         }
         if (others == 1) {
-            // Every quorum of two includes the other node, and it could not admit a new id alone.
+            // In a group of two, keeping the old id is safe because every quorum includes the other node. Rejoining is
+            // also impossible, because the other node alone could not admit a new id.
             LOG.error("{}: the Raft log is fetched from the other node", problem);
             files.setAside();
         } else {

@@ -94,7 +94,8 @@ public final class Reconfiguration {
     }
 
     /**
-     * Returns the configuration, committed or not, of a member that already includes the node; null if there is none.
+     * Asks each member for its configuration, committed or not, and returns the first configuration that already
+     * includes the given node; null if none does.
      */
     @Nullable
     RaftGroup groupWith(RaftGroup known, RaftPeerId node) {

@@ -17,18 +17,21 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects that one part of a cluster was rescued while another still has its old directories. The two must not run
- * side by side, and neither can repair the other, so the operator has to choose.
+ * Detects that some nodes of a cluster went through forced recovery ({@code tern cluster rescue}) while other nodes
+ * still have their old directories. The two sets of nodes must not run side by side, and neither can repair the other,
+ * so the operator has to choose between them.
  */
 public final class RescuedNodes {
-    /** The suffix of a cluster directory that a rescue has moved aside; later ones have a number after it. */
+    /**
+     * The suffix of a cluster directory that a rescue has moved aside. Further rescues append a number to the suffix.
+     */
     public static final String LOST_SUFFIX = ".lost";
 
     private RescuedNodes() {}
 
     /**
-     * Checks that no other member continues this node's log in a new cluster. An unrelated cluster at a member's
-     * address has another log id, and is ignored like an unreachable node.
+     * Checks that no other member was rescued and now continues the same log in a new cluster. An unrelated cluster at
+     * a member's address has a different log id, and is ignored like an unreachable node.
      */
     public static void requireNoneAmong(ClusterSettings settings, RaftGroup group, long logId)
             throws DifferentSettingsException {
@@ -59,8 +62,8 @@ public final class RescuedNodes {
     }
 
     /**
-     * Checks that a running group is not the one that this node has left with a rescue. Joining it would replace the
-     * rescued log, or wait for a quorum that is lost.
+     * Checks that a running group is not the group that this node left when it was rescued. If the node joined that
+     * group, it would either have its rescued log replaced or wait for a quorum that no longer exists.
      */
     public static void requireNotLeft(ClusterSettings settings, RaftGroup running) throws IOException {
         Path directory = settings.directory().toAbsolutePath();

@@ -51,7 +51,8 @@ public final class RemoteMessages implements AutoCloseable {
         try {
             ByteBuffer response = send(MessagePages.request(from, wanted.names()));
             long responseEnd = response.getLong();
-            // later messages may belong to a topic that was subscribed after the request was sent
+            // If the selection changed after the request was sent, stop at the position known before the request.
+            // Later messages may belong to a newly subscribed topic that the response lacks.
             long end = version == wanted.version() ? responseEnd : Math.min(responseEnd, before);
             MessagePages.read(response, record -> {
                 if (record.position() < end && wanted.include(record.topic())) {

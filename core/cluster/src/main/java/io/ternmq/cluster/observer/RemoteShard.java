@@ -108,7 +108,7 @@ public final class RemoteShard implements AutoCloseable {
         return catalog;
     }
 
-    /** Returns the committed log position of that copy, in bytes. */
+    /** Returns the committed log position, in bytes, that the copy of the catalog reflects. */
     public long position() {
         return position;
     }
@@ -223,7 +223,10 @@ public final class RemoteShard implements AutoCloseable {
         return null;
     }
 
-    /** This node is becoming a member: from now on the file {@code node} is no longer written here. Any thread. */
+    /**
+     * Stops this object from writing the membership file {@code node}, because this node is becoming a member of the
+     * shard's Raft group. Callable from any thread.
+     */
     public synchronized void stopStoringMembers() {
         storesMembers = false;
     }

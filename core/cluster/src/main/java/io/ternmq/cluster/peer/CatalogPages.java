@@ -10,7 +10,10 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Serves a shard's catalog to nodes without a replica whenever it has changed. Single-threaded. */
+/**
+ * Serves a shard's catalog to nodes without a replica. A node receives the catalog only if it has changed since that
+ * node last fetched it. Single-threaded.
+ */
 public final class CatalogPages {
     private final Supplier<Catalog> catalog;
     private final Observers observers;

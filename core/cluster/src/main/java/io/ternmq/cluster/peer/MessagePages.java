@@ -31,7 +31,10 @@ import org.agrona.concurrent.UnsafeBuffer;
  * </pre>
  */
 public final class MessagePages {
-    /** Readers are cached between requests, because each tracks its position in its queues. */
+    /**
+     * The maximum number of log readers cached between requests. They are cached because each reader remembers how far
+     * it has read in each queue.
+     */
     private static final int TAILS_MAX = 64;
 
     private final ShardReads reads;

@@ -24,11 +24,11 @@ import java.util.List;
  * @param end the committed end of its log
  * @param flushed the last flushed Raft index
  * @param applied the last Raft index in its log
- * @param shards the number of shards; 1 from older versions
- * @param freeBytes free disk space; 0 from older versions
- * @param timeMs its clock in epoch milliseconds; 0 from older versions
+ * @param shards the number of shards; 1 if the node runs an older version
+ * @param freeBytes free disk space; 0 if the node runs an older version
+ * @param timeMs its clock in epoch milliseconds; 0 if the node runs an older version
  * @param replicas the replication factor, as in {@link ClusterLayout}
- * @param observers observers that have polled it recently
+ * @param observers the nodes without a replica that have polled it recently
  */
 public record NodeStatus(
         String address,

@@ -45,12 +45,12 @@ public final class PeerPoller implements AutoCloseable {
         later.execute(() -> run(round, later));
     }
 
-    /** Returns the connections to the given nodes. Within a round only. */
+    /** Returns the connections to the given nodes. Call only from within a polling round. */
     public Peers peers(RaftGroup nodes) {
         return cache.of(nodes);
     }
 
-    /** Closes the connections; the next use reopens them. Within a round only. */
+    /** Closes the connections; the next use reopens them. Call only from within a polling round. */
     public void disconnect() {
         cache.disconnect();
     }

@@ -18,8 +18,8 @@ public enum PeerRequest {
      */
     CHECKPOINT(3),
     /**
-     * Requests a leadership transfer to the node whose id follows the position. The response is immediate and says
-     * whether the transfer has started.
+     * Requests a leadership transfer. The target's node id follows the position field of the request. The response is
+     * immediate and says whether the transfer has started.
      */
     HAND_OVER(4),
     /** Reads the shard's catalog for a node without a replica: {@link CatalogPage}. */

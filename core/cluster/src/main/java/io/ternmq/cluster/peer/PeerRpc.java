@@ -29,7 +29,9 @@ import org.jspecify.annotations.Nullable;
 public enum PeerRpc {
     /** Returns the node's bootstrap configuration: {@code BootstrapConfig}. */
     TERMS("io.ternmq.Founding", "Terms"),
-    /** Returns the replicas of a shard that the node does not have: {@code NodeMembership}. */
+    /**
+     * For a shard of which the node has no replica, returns the nodes that do have a replica: {@code NodeMembership}.
+     */
     MEMBERS("io.ternmq.Shard", "Members"),
     /** Requests the node to add a replica: it starts copying the shard and reports its state. */
     TAKE("io.ternmq.Replica", "Take"),
@@ -40,7 +42,7 @@ public enum PeerRpc {
     /** Compares or shares the encryption key for user secrets: {@code ShardHost.respondToKeyRequest}. */
     KEY("io.ternmq.Key", "Exchange"),
 
-    /** A notification that the leader, whose id is the request, is about to transfer leadership. */
+    /** Announces that the leader is about to transfer leadership. The request text is the leader's id. */
     TRANSFER("io.ternmq.Transfer", "Announce");
 
     private static final long RESPONSE_TIMEOUT_MS = 5_000;

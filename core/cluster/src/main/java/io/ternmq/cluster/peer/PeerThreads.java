@@ -8,9 +8,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.thirdparty.com.google.common.util.concurrent.MoreExecutors;
 
 /**
- * The threads on which all shards of a process poll and respond to other nodes. The work blocks, so a slow peer or disk
- * must get a thread of its own; but it is rare and short, so a few threads suffice most of the time. Idle ones end, so
- * there is nothing to close. They are never interrupted, which would close the log's file channels.
+ * The thread pool on which all shards of a process poll and respond to other nodes. The work blocks, so each task that
+ * waits for a slow peer or disk needs a thread of its own. The work is also rare and short, so a few threads suffice
+ * most of the time.
+ *
+ * <p>Idle threads end, so there is nothing to close. The threads are never interrupted, because an interrupt would
+ * close the log's file channels.
  */
 final class PeerThreads {
     private static final long IDLE_S_MAX = 2;

@@ -146,7 +146,10 @@ public final class Peers implements AutoCloseable {
                 .orElse(null);
     }
 
-    /** Returns all members except those at the given address, which a node shares with the member that it replaces. */
+    /**
+     * Returns all members except those at the given address. There can be several at one address, because a
+     * replacement node has the same address as the member that it replaces.
+     */
     public static List<RaftPeer> without(RaftGroup group, NodeAddress nodeAddress) {
         return group.getPeers().stream()
                 .filter(peer -> !NodeMembership.address(peer).equals(nodeAddress))

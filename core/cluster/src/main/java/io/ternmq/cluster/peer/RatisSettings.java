@@ -33,14 +33,14 @@ public final class RatisSettings {
     private static final long SNAPSHOT_EVERY_BATCHES = 32;
 
     /**
-     * Pairs of delay and count for reconnecting to a follower. The default backs off to 5 s, which leaves a restarted
-     * node without a leader for that long, and gives up after 1,030 attempts.
+     * Pairs of delay and count for reconnecting to a follower. Ratis' default policy backs off to 5 s, which leaves a
+     * restarted node without a leader for that long. The default policy also gives up after 1,030 attempts.
      */
     private static final String RETRY_POLICY = "1ms,10, 200ms," + Integer.MAX_VALUE;
 
     /**
-     * A strong reference keeps the log level. gRPC would otherwise print startup messages to standard error, bypassing
-     * our log.
+     * Held in a field so that the logger is not garbage collected, which would reset its level. Without that level,
+     * gRPC would print startup messages to standard error, bypassing our log.
      */
     private static final Logger GRPC = Logger.getLogger("org.apache.ratis.thirdparty");
 
@@ -82,7 +82,10 @@ public final class RatisSettings {
         RaftServerConfigKeys.setCloseThreshold(properties, TimeDuration.valueOf(365, TimeUnit.DAYS));
     }
 
-    /** Ratis keeps the open segment and about one closed one of each shard on the heap, outside the memory budget. */
+    /**
+     * Returns the Raft log's segment size. For each shard, Ratis keeps the open segment and about one closed segment
+     * on the heap, outside the memory budget.
+     */
     private static long segmentBytes(long heapBytes, int shards) {
         return Math.max(SEGMENT_BYTES_MIN, Math.min(SEGMENT_BYTES_MAX, heapBytes / HEAP_PER_SEGMENT) / shards);
     }
@@ -98,8 +101,10 @@ public final class RatisSettings {
         RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf(ENTRY_MAX.getSize() + Long.BYTES));
         RaftServerConfigKeys.Log.setLogMetadataEnabled(
                 properties,
-                false); // otherwise a metadata entry follows each batch. Below: a batch that is resent while it is
-        // being written is acknowledged when that write completes, not from memory.
+                // With log metadata enabled, a metadata entry would follow each batch. The next setting concerns a
+                // batch that is resent while it is still being written: the batch is then acknowledged only when that
+                // write completes, not while it is only in memory.
+                false);
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, true);
         RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);
         RaftServerConfigKeys.Log.setPurgeGap(properties, 1);
@@ -118,7 +123,8 @@ public final class RatisSettings {
 
     private static void threads(RaftProperties properties) {
         GrpcConfigKeys.Server.setAsyncRequestThreadPoolSize(properties, 4);
-        // only hands proposals and peer requests on; unbounded, it keeps a thread for each coincidence of the two
+        // This pool only passes proposals and peer requests on to other threads, so one thread is enough. If
+        // unbounded, it would keep an extra thread each time a proposal and a peer request arrive together.
         RaftServerConfigKeys.ThreadPool.setClientSize(properties, 1);
     }
 }

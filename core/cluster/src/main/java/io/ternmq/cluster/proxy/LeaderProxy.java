@@ -87,8 +87,8 @@ public final class LeaderProxy implements AutoCloseable {
     }
 
     /**
-     * Binds the ports without listening, to hold them until this proxy or the local server listens. Connections are
-     * rejected meanwhile.
+     * Binds the ports without listening, to hold them until this proxy or the local server listens. Until then,
+     * connections are rejected.
      *
      * @throws IOException if a port is in use
      */
@@ -204,7 +204,10 @@ public final class LeaderProxy implements AutoCloseable {
         connect(client, portIndex, 0);
     }
 
-    /** Connects to the leader, waiting for one about as long as clients do. */
+    /**
+     * Connects to the leader. If there is no leader, waits for an election to produce one, for about as long as
+     * clients wait for a response.
+     */
     private void connect(Channel client, int portIndex, long waitedMs) {
         ServingNode node = leader.get();
         int port =
@@ -251,7 +254,9 @@ public final class LeaderProxy implements AutoCloseable {
         var pair = new ProxyConnection(client, server);
         proxied.add(pair);
         server.closeFuture().addListener(closed -> proxied.remove(pair));
-        if (node.equals(leader.get())) { // checked after the addition, which a concurrent leader change then sees
+        // Checked only after the connection was registered. A leader change after this check then finds the connection
+        // and closes it.
+        if (node.equals(leader.get())) {
             pair.begin(client.pipeline().get(WaitingClient.class));
         } else {
             var unused = server.close();

@@ -9,9 +9,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Buffers a client's bytes while there is no leader, and discards them if the client disconnects: it retries on
- * another node, and the request must not be processed twice. A disconnect is only detected by reading. Confined to the
- * channel's event loop.
+ * Buffers a client's bytes while there is no leader. The bytes are discarded if the client disconnects, because the
+ * client then retries on another node and its request must not be processed twice. The handler has to keep reading,
+ * because a disconnect is detected only by a read. Confined to the channel's event loop.
  */
 final class WaitingClient extends ChannelInboundHandlerAdapter {
     private static final int BYTES_MAX = 64 * 1024;

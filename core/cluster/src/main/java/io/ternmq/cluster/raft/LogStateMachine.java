@@ -29,9 +29,9 @@ import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Ratis state machine of a replica. Ratis interrupts its threads, which would close our file channels, so they
- * only enqueue each batch; Ratis then counts it as applied. The shard's log on disk serves as the snapshot, so taking
- * a snapshot only reports the flushed index.
+ * The Ratis state machine of a replica. Ratis interrupts its own threads, and an interrupt would close our file
+ * channels. Those threads therefore only enqueue each batch, and Ratis counts the batch as applied once it is
+ * enqueued. The shard's log on disk serves as the snapshot, so taking a snapshot only reports the flushed index.
  */
 public final class LogStateMachine extends BaseStateMachine {
     /** Receives Ratis notifications other than committed entries. */

@@ -274,9 +274,10 @@ public final class RatisNode {
     }
 
     /**
-     * Chooses the voting follower with the highest match index, preferring those that respond.
+     * Chooses the voting follower with the highest match index, preferring followers that respond.
      *
-     * @param followers in the order of the leader's appenders, like {@code matched} and unlike {@code voters}
+     * @param followers in the order of the leader's log appenders. {@code matched} is in the same order, but
+     *     {@code voters} is not
      */
     public static @Nullable RaftPeerId successor(
             List<ServerRpcProto> followers, long[] matched, Collection<RaftPeer> voters, long heartbeatTimeoutMs) {

@@ -7,7 +7,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Restarts Ratis whenever it has stopped, which it does after a failed write, a state machine failure or a vote
+ * Restarts Ratis whenever it has stopped. Ratis stops after a failed write, a state machine failure, or a vote
  * response that requests a shutdown. If a restart cannot help, the node fails so that its process exits. Replica
  * thread only.
  */
@@ -18,7 +18,7 @@ public final class RatisSupervisor {
     static final long RESTART_PAUSE_MS = 5_000;
     static final int RESTARTS_MAX = 5;
 
-    /** After running for this long, earlier restarts no longer count. */
+    /** Once Ratis has run for this long, the restart count is reset. */
     static final long STABLE_MS = 60_000;
 
     private final NanoClock clock;

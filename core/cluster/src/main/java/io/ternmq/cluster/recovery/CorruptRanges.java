@@ -7,8 +7,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Corrupt log ranges awaiting repair from other replicas. Those may be offline, so a range is retried until it is
- * repaired. The log bounds the number of ranges it reports. Single-threaded, except for {@link #add}.
+ * Corrupt log ranges awaiting repair from other replicas. The other replicas may be offline, so a range is retried
+ * until it is repaired. The queue stays small because the log limits how many ranges it reports. Single-threaded,
+ * except for {@link #add}.
  */
 public final class CorruptRanges {
     private static final Logger LOG = LoggerFactory.getLogger(CorruptRanges.class);

@@ -30,9 +30,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetches missing log data from another node, one MiB at a time: the entries after the local end or, if the source's
- * log starts later, its latest checkpoint and all segments (snapshot install). The source keeps serving meanwhile.
- * Runs on the replica thread, or before that thread starts.
+ * Fetches missing log data from another node, one MiB at a time. Normally it fetches the entries after the end of the
+ * local log. If the source's log starts after that point, it fetches the source's latest checkpoint and all its
+ * segments instead (a snapshot install). The source keeps serving during the transfer. Runs on the replica thread, or
+ * before that thread starts.
  */
 public final class LogFetcher {
     private static final Logger LOG = LoggerFactory.getLogger(LogFetcher.class);
@@ -147,7 +148,8 @@ public final class LogFetcher {
             if (isIntact && log.end().position() >= source.startPosition()) {
                 return true;
             }
-            // an intact log is obsolete here: the cluster has already deleted all of its entries
+            // If the local log is intact at this point, it is obsolete: the cluster has already deleted all of its
+            // entries.
             isEmpty = log.end().position() == 0 || isIntact;
         } catch (LogOpenException e) {
             LOG.error("This node's log cannot be opened: {}", e.getMessage());

@@ -14,7 +14,10 @@ import org.slf4j.LoggerFactory;
 public final class LogRepair {
     private static final Logger LOG = LoggerFactory.getLogger(LogRepair.class);
 
-    /** Beyond this size the segment counts as lost; it is copied in full when the node restarts without it. */
+    /**
+     * The largest range that is repaired online. With a larger corrupt range, the segment counts as lost. The segment
+     * is then copied in full from another replica when this node is restarted without that segment.
+     */
     private static final long BYTES_MAX = 64L * 1024 * 1024;
 
     private LogRepair() {}
@@ -26,7 +29,7 @@ public final class LogRepair {
      */
     public static boolean run(CommitLog log, long position, long bytes, List<RaftPeer> nodes, Peers peers) {
         if (position < log.startPosition()) {
-            return true; // deleted meanwhile
+            return true; // The range was deleted after it was reported.
         }
         if (bytes > BYTES_MAX) {
             LOG.error(

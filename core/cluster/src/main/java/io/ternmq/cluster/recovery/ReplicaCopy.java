@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Adds a replica on this node: copies the shard and joins its Raft group. Clients are proxied meanwhile, and also if
- * the copy fails. Copies on a dedicated thread; thread-safe.
+ * Adds a replica on this node: copies the shard and joins its Raft group. Clients are proxied to the leader during the
+ * copy, and also after a failed copy. Copies on a dedicated thread; thread-safe.
  */
 public final class ReplicaCopy implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaCopy.class);

@@ -20,8 +20,8 @@ public final class StallDetector {
     }
 
     /**
-     * Returns whether pending work has stalled. Call it several times per timeout; after a longer gap between calls
-     * the timer restarts.
+     * Returns whether pending work has stalled. Call this several times per timeout period. If the calls are more than
+     * half a timeout apart, the stall timer restarts.
      *
      * @param isIdle whether no work is pending
      * @param progress a value that changes with any progress

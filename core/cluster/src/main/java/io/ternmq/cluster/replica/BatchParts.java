@@ -8,8 +8,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Splits a large batch into consecutive Raft entries and reassembles them, so that inter-node buffers can be smaller
- * than the largest command. Each part starts with 8 bytes: the term of the leader that created the batch, with the two
- * highest bits flagging following and preceding parts. {@link #join} is confined to the Ratis apply thread.
+ * than the largest command. Each part starts with 8 bytes that hold the term of the leader that created the batch. The
+ * highest bit of that value means that more parts follow, and the next bit means that this part continues a previous
+ * part. {@link #join} is confined to the Ratis apply thread.
  */
 public final class BatchParts {
     private static final long MORE_FOLLOW = 1L << 63;

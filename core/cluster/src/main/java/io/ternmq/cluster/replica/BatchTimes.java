@@ -2,7 +2,7 @@ package io.ternmq.cluster.replica;
 
 /**
  * Samples the commit time of one batch every {@value #INTERVAL_MS} ms over the last few minutes, to compute follower
- * lag. For older batches the result is a lower bound. Thread-safe.
+ * lag. If a follower is behind even the oldest sample, the computed lag is a lower bound. Thread-safe.
  */
 final class BatchTimes {
     private static final int INTERVAL_MS = 250;
@@ -11,7 +11,10 @@ final class BatchTimes {
     private final long[] indexes = new long[COUNT_MAX];
     private final long[] timesMs = new long[COUNT_MAX];
     private long count;
-    /** Confined to the writer, so an unsampled batch takes no lock. */
+    /**
+     * When the next sample is due. Only the committing thread uses this field, so a batch that is not sampled takes no
+     * lock.
+     */
     private long nextMs;
 
     /** Called only by the committing thread. */

@@ -4,12 +4,13 @@ import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * The period in which a leader can assume that no other leader exists. A follower grants no vote for the minimum
- * election timeout after a heartbeat, so a quorum's acknowledgement is valid for slightly less than that, counted from
- * when the request was sent. Confined to the shard thread, except while the node becomes leader.
+ * The period in which a leader can assume that no other leader exists. After a heartbeat, a follower grants no vote
+ * for the minimum election timeout. A quorum's acknowledgement is therefore valid for slightly less than that timeout,
+ * counted from when the request was sent. Confined to the shard thread, except while the node becomes leader.
  *
- * <p>Ratis applies that rule to pre-votes only, so a heartbeat between a pre-vote and its vote can let two leases
- * overlap. The lease therefore covers only responses that write no record; see docs/decisions.md.
+ * <p>Ratis applies the no-vote rule only to pre-votes. A heartbeat that arrives between a pre-vote and the real vote
+ * can therefore let the leases of two leaders overlap. For that reason the lease is relied on only for responses that
+ * write no record; see docs/decisions.md.
  */
 public final class LeaderLease {
     private final NanoClock clock;

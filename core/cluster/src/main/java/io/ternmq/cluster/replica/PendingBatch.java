@@ -23,7 +23,7 @@ final class PendingBatch {
     /**
      * Reports a committed Raft entry.
      *
-     * @return true if it is this batch; otherwise the caller must apply it as a follower
+     * @return true if the entry is this batch; otherwise the caller must apply the entry as a follower would
      */
     boolean commit(long ofTerm, long newIndex) {
         if (ofTerm != term) {

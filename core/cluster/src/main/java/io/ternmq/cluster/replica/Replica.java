@@ -20,11 +20,12 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A node's replica of a shard: applies committed batches as a follower, or runs the shard through a {@link ShardHost}
- * as the leader. Confined to the replica thread, except for the Raft callbacks ({@link #applied}, {@link #ready},
- * {@link #lost}), which never block on the disk, and {@link #commit}, which runs on the shard thread.
+ * as the leader. Confined to the replica thread, with two exceptions. The Raft callbacks ({@link #applied},
+ * {@link #ready}, {@link #lost}) run on any thread and never block on the disk. {@link #commit} runs on the shard
+ * thread.
  *
- * <p>A batch starts with the term of the leader that created it. If it is committed in a later term, it was decided
- * before leadership was lost and regained, and all nodes skip it.
+ * <p>A batch starts with the term of the leader that created it. If Raft commits the batch in a later term, then the
+ * leader lost and regained leadership after it had created the batch. All nodes skip such a batch.
  */
 public final class Replica implements EntryCommitter {
     private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
@@ -32,7 +33,10 @@ public final class Replica implements EntryCommitter {
     static final int FRAME_HEADER_BYTES = Long.BYTES;
     private static final long NOT_LEADING = -1;
     private static final long SPACE_CHECK_MS = 100;
-    /** Pause between checkpoint steps; each slice waits until the previous ones are written. */
+    /**
+     * The pause between checkpoint steps. A checkpoint is produced in parts, and each part has to wait until the
+     * previous parts are written.
+     */
     private static final long CHECKPOINT_PAUSE_MS = 2;
 
     private final ShardHost host;
@@ -51,7 +55,10 @@ public final class Replica implements EntryCommitter {
     /** The last batch that the local shard committed; it may be missing from the log after a disk failure. */
     private volatile @Nullable Applied lastOwn;
 
-    /** Also set while the host owns the log as the leader, to serve reads from peers. */
+    /**
+     * The open log. The field stays set while this node is the leader and the host owns the log, so that reads from
+     * peers can be served.
+     */
     private volatile @Nullable ShardLog shardLog;
 
     private volatile Catalog catalog = new Catalog();
@@ -134,8 +141,9 @@ public final class Replica implements EntryCommitter {
     public void lost() {
         leadingTerm = NOT_LEADING;
         events.add(
-                new Lost()); // queued before the batch is abandoned, because it may be reported as committed from then
-        // on
+                // Queue this event before abandoning the pending batch. From then on the batch may be reported as
+                // committed, and that report must come after this event.
+                new Lost());
         PendingBatch own = pending;
         if (own != null) {
             own.lose();
@@ -307,8 +315,8 @@ public final class Replica implements EntryCommitter {
     }
 
     /**
-     * The first divergence may be a memory fault, so the state is rebuilt from the log. A second one indicates disk
-     * corruption or a bug.
+     * Compares the local state with the leader's digest. The first divergence may be a memory fault, so the state is
+     * rebuilt from the log. A second divergence indicates disk corruption or a bug.
      */
     private void compare(ByteBuffer rest) throws IOException {
         if (rest.remaining() != StateCheck.BYTES) {
@@ -458,7 +466,9 @@ public final class Replica implements EntryCommitter {
             CommitLog log = current.log();
             if (!isHosted) {
                 if (!log.movesSettled()) {
-                    log.fsync(); // checkpoint slices wait until copied-forward messages are flushed
+                    // The checkpoint cannot proceed until the messages that were copied to the end of the log are
+                    // flushed.
+                    log.fsync();
                 }
                 int unused = log.workOnCheckpoint(clock.time());
             }
@@ -469,8 +479,8 @@ public final class Replica implements EntryCommitter {
     }
 
     /**
-     * On a full disk the applied index is not persisted: the Raft log grows meanwhile, and the next start replays
-     * more.
+     * On a full disk the applied index is not persisted. Until space is free again, the Raft log keeps growing, and
+     * the next start replays more entries.
      */
     private void persistAppliedIndex(CommitLog log) {
         try {

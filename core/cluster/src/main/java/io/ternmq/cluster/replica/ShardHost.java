@@ -43,8 +43,8 @@ public interface ShardHost {
     ReplicaPlacement placement();
 
     /**
-     * The local replica has moved to other nodes. The host must restart this shard's node, which deletes the log. Must
-     * not block.
+     * The local replica has moved to other nodes. The host must restart this shard's {@code ClusterNode}, and that
+     * restart deletes the local log. Must not block.
      */
     void replaced();
 

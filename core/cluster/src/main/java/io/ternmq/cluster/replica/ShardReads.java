@@ -40,8 +40,8 @@ public final class ShardReads {
     }
 
     /**
-     * Only a follower can lag. On the leader, a position beyond the end means that the tail was lost in a forced
-     * recovery.
+     * Returns whether this replica lags behind the position. Only a follower can lag. On the leader, a position beyond
+     * the end of the log means that the log's tail was lost in a forced recovery.
      */
     private boolean isLacking(CommitLog open, long position) {
         boolean wasLeader = isLeading.getAsBoolean();

@@ -6,9 +6,9 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects state divergence between replicas. The leader periodically appends to a batch a digest of one part of its
- * state after that batch: part 2 · digest 8 (bytes). This trailer is shorter than any entry, so versions that do not
- * know it ignore it.
+ * Detects state divergence between replicas. The leader periodically appends a trailer to a batch. The trailer holds a
+ * digest of one part of the leader's state as it is after that batch: 2 bytes for the part number, then 8 bytes for
+ * the digest. The trailer is shorter than any log entry, so older versions ignore it.
  */
 final class StateCheck {
     static final int BYTES = Short.BYTES + Long.BYTES;

@@ -8,8 +8,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The current {@link NodeRole} and the data that changes with it. A transition that the role does not allow throws
- * {@link IllegalStateException}, except while stopping: a shutdown may overtake any other thread, whose transition is
- * then ignored. Thread-safe; reads take no lock.
+ * {@link IllegalStateException}. The exception is a stopping node, which ignores all transitions, because a shutdown
+ * may begin while another thread is about to change the role. Thread-safe; reads take no lock.
  */
 public final class NodeState {
     private static final Logger LOG = LoggerFactory.getLogger(NodeState.class);
@@ -36,7 +36,10 @@ public final class NodeState {
         return role() == NodeRole.STOPPING;
     }
 
-    /** Returns the shard's remote view: present on an observer, and until an observer's join has completed. */
+    /**
+     * Returns the shard's remote view, or null. The view exists while this node is an observer, and remains while an
+     * observer is joining the Raft group, until the join has completed.
+     */
     public @Nullable RemoteShard remote() {
         return current.remote();
     }

@@ -76,7 +76,7 @@ public final class PeerStreams {
                     chunks.onNext(chunk);
                 }
             } catch (StatusRuntimeException cancelled) {
-                isClosed = true; // the listener learns of it from gRPC
+                isClosed = true; // gRPC reports the cancellation to the listener.
             }
         }
 

@@ -56,7 +56,10 @@ public final class LeaderTracker implements AutoCloseable {
         };
     }
 
-    /** Only without a leader: a mistaken rescue of one node must not stop a cluster that works. */
+    /**
+     * Called only while no leader is known, because a mistaken rescue (forced recovery) of one node must not stop a
+     * cluster that still works.
+     */
     private void failIfRescuedElsewhere() {
         try {
             local.requireNotRescuedElsewhere();

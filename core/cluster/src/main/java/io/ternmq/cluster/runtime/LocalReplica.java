@@ -20,7 +20,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parts of one shard on this node that its startup, its replica thread and its responses to peers share.
+ * The components of one shard on this node. They are shared by the startup code, the replica thread and the code that
+ * responds to peers.
  */
 public record LocalReplica(
         ClusterSettings settings,
@@ -51,7 +52,10 @@ public record LocalReplica(
         }
     }
 
-    /** Asks the other members, and blocks while they do not respond. */
+    /**
+     * Throws if another member has left the cluster through a rescue (forced recovery). Asks the other members, and
+     * blocks while they do not respond.
+     */
     void requireNotRescuedElsewhere() throws DifferentSettingsException {
         CommitLog log = replica.log();
         if (log != null) {

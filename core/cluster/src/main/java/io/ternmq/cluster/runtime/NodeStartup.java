@@ -119,7 +119,8 @@ public final class NodeStartup implements AutoCloseable {
             state.toVoter(known.layout());
         }
         openOrRestore(known);
-        if (settings.shard().number() == 0) { // each unreachable member delays the start; the shards start in turn
+        // Checked only for shard 0: each unreachable member delays the start, and the shards start one after another.
+        if (settings.shard().number() == 0) {
             local.requireNotRescuedElsewhere();
         }
         raft.serve();
@@ -141,7 +142,10 @@ public final class NodeStartup implements AutoCloseable {
         onMember.run();
     }
 
-    /** An interrupted join can leave the others waiting for the vote of a node that never received the new configuration. */
+    /**
+     * Makes this node able to vote in a group that already counts it as a member. After an interrupted join, the other
+     * members may be waiting for this node's vote although this node never received the new configuration.
+     */
     private void voteIn(RaftGroup group) {
         if (membership.adopt(group)) {
             ratis.leave(); // the supervisor restarts it with that group
@@ -196,7 +200,10 @@ public final class NodeStartup implements AutoCloseable {
         }
     }
 
-    /** The data of a standalone server would be orphaned. */
+    /**
+     * Rejects a directory that holds messages. They would be a standalone server's data, which would be orphaned
+     * because this node gets no replica of the shard.
+     */
     private void requireNoMessages(RaftGroup nodes) throws DifferentSettingsException {
         if (Files.exists(settings.shardDirectory().resolve("log"))) {
             throw new DifferentSettingsException(settings.shardDirectory() + ": has messages, and the shard is on "
@@ -206,8 +213,8 @@ public final class NodeStartup implements AutoCloseable {
     }
 
     /**
-     * Starts as an observer without a replica. It listens on the same ports, so that callers can discover the
-     * replicas.
+     * Starts as an observer without a replica. An observer listens on the same ports as a replica would, so that
+     * callers can ask it which nodes have replicas.
      */
     private void observe(NodeMembership remoteState) throws IOException {
         if (!ratis.isStarted()) {

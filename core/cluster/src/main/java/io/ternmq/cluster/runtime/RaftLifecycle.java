@@ -112,7 +112,7 @@ public final class RaftLifecycle implements Consensus, LogStateMachine.Events {
 
     @Override
     public boolean declinesLeadership() {
-        local.fsyncVote(); // persists the vote for itself before writing anything in this term
+        local.fsyncVote(); // Persists this node's vote for itself before anything is written in this term.
         boolean isSkewed = isClockSkewed.getAsBoolean();
         if (isSkewed) {
             transfer.beforeServing();
@@ -161,7 +161,10 @@ public final class RaftLifecycle implements Consensus, LogStateMachine.Events {
             return !state.role().isSuspended() && ratis.isRunning();
         }
 
-        /** Where replicas can move, removal is routine and is handled by {@code MembershipMonitor}. */
+        /**
+         * In a cluster whose replicas can move between nodes, removal from the Raft group is routine and is handled by
+         * {@code MembershipMonitor}.
+         */
         @Override
         public boolean isWaiting() {
             return !local.disk().hasFreeSpace() || (state.layout().isSpread() && lacksThisNode());

@@ -8,9 +8,9 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * The file {@code applied}: the last Raft index that is flushed to the shard's log. Later entries are replayed at the
- * next start, and skipped if the log already has them. Replaced atomically. Layout in bytes: format 4 · term 8 · index
- * 8 · position 8 · CRC-32C 4, big-endian.
+ * The file {@code applied}: the last Raft index that is flushed to the shard's log. Later Raft entries are replayed at
+ * the next start, and skipped if the shard's log already has them. The file is replaced atomically. Layout,
+ * big-endian: format (4 bytes), term (8 bytes), index (8 bytes), position (8 bytes), CRC-32C (4 bytes).
  */
 public final class AppliedIndexFile {
     private static final String NAME = "applied";

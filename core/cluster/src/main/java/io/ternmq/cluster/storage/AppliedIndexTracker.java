@@ -4,9 +4,9 @@ import io.ternmq.log.CommitLog;
 import java.io.IOException;
 
 /**
- * Tracks the last applied Raft index and periodically persists the last flushed one, up to which the Raft log may be
- * purged. Confined to the replica thread, except for the getters and for {@link #committed} and {@link #onLeadership}, which
- * the log's writer calls.
+ * Tracks the last applied Raft index, and periodically persists the last flushed index. The Raft log may be purged up
+ * to the persisted index. Confined to the replica thread, except for the getters and for {@link #committed} and
+ * {@link #onLeadership}, which the log's writer calls.
  */
 public final class AppliedIndexTracker {
     private static final long INTERVAL_MS = 1_000;
@@ -40,7 +40,10 @@ public final class AppliedIndexTracker {
         leadPosition = position;
     }
 
-    /** The shard writes the batch as soon as this returns. */
+    /**
+     * Records that a batch of the local leader was committed. The shard writes the batch to its log as soon as this
+     * returns.
+     */
     public void committed(long term, long index, int bytes) {
         leadPosition += bytes;
         written = new AppliedIndex(term, index, leadPosition);

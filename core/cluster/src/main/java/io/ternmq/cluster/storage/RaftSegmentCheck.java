@@ -11,17 +11,23 @@ import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogFormat;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 
 /**
- * Distinguishes corruption in a Raft log segment from a torn tail. Ratis truncates at the first invalid entry in both
- * cases, which is correct only for a torn tail, whose entry was never acknowledged. An entry is a varint length, a
- * protobuf message and the CRC-32C of both.
+ * Distinguishes corruption in a Raft log segment from a torn tail. In both cases Ratis truncates the segment at the
+ * first invalid entry. That is correct only for a torn tail, because a torn entry was never acknowledged. An entry
+ * consists of a varint length, a protobuf message and the CRC-32C of both.
  */
 final class RaftSegmentCheck {
-    /** Field 1 as a varint: every entry begins with its term, which is never 0. */
+    /**
+     * The protobuf tag of field 1, the term, as a varint. Every entry begins with this tag, because protobuf omits
+     * only fields that are 0 and a term is never 0.
+     */
     private static final int TERM_TAG = 8;
 
     private static final int INDEX_TAG = 16;
 
-    /** The first index, and the last one unless the segment is still open. */
+    /**
+     * A segment's file name. It contains the segment's first index and, unless the segment is still open, its last
+     * index.
+     */
     private static final Pattern NAME = Pattern.compile("log_(?:inprogress_)?(\\d+)(?:-(\\d+))?");
 
     private RaftSegmentCheck() {}

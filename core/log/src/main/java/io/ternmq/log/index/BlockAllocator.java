@@ -11,11 +11,13 @@ import org.agrona.collections.IntArrayList;
 /**
  * Allocates and frees index blocks. Shard thread only, except for {@link #isLow}.
  *
- * <p>A freed block is not reused until both retained checkpoints record it as free; otherwise a restart from one of
- * them would find another queue's entries in a block that its rows still reference. Rows are checkpointed
- * incrementally, so only a checkpoint begun after the block was freed is sure to record that. A freed block is
- * therefore tagged with the number of the last checkpoint begun, and becomes reusable once the older retained
- * checkpoint has a higher number.
+ * <p>A freed block is not reused until both retained checkpoints record it as free. Otherwise, after a restart from
+ * one of those checkpoints, a queue's row (its in-memory index state) could reference a block that now holds another
+ * queue's entries.
+ *
+ * <p>Rows are checkpointed incrementally, so only a checkpoint that began after a block was freed is sure to record
+ * the block as free. A freed block is therefore tagged with the number of the last checkpoint begun. The block becomes
+ * reusable once the older of the two retained checkpoints has a higher number than the tag.
  */
 final class BlockAllocator {
     /** A practical upper bound on the blocks of one size that a command allocates. */
@@ -63,7 +65,7 @@ final class BlockAllocator {
             free.pushInt(number);
         }
         for (int number : known) {
-            free.pushInt(number); // allocated first
+            free.pushInt(number); // pushed last, so the blocks that were already free are allocated first
         }
     }
 
@@ -101,7 +103,10 @@ final class BlockAllocator {
         last.handles.addInt(handle);
     }
 
-    /** Called before a checkpoint's first slice is written. Numbers never decrease, but may repeat on a retry. */
+    /**
+     * Called before a checkpoint's first slice is written. Checkpoint numbers never decrease, but a number may repeat
+     * when a checkpoint is retried.
+     */
     void checkpointBegun(long number) {
         if (number < begunCheckpoint) {
             throw new IllegalArgumentException(
@@ -110,14 +115,18 @@ final class BlockAllocator {
         begunCheckpoint = number;
     }
 
-    /** Called when a checkpoint completes. It and its predecessor are retained; older ones are deleted. */
+    /**
+     * Called when a checkpoint completes. This checkpoint and the previous one are retained; older checkpoints are
+     * deleted.
+     */
     void checkpointCompleted(long number) {
         if (number < newerRetainedCheckpoint || number > begunCheckpoint) {
             throw new IllegalArgumentException(
                     "checkpoint: " + number + " (expected: " + newerRetainedCheckpoint + ".." + begunCheckpoint + ")");
         }
         if (number == newerRetainedCheckpoint) {
-            return; // replaces the checkpoint with the same number; the older one is unchanged
+            // This replaces the checkpoint with the same number, so the older retained checkpoint stays the same.
+            return;
         }
         olderRetainedCheckpoint = newerRetainedCheckpoint;
         newerRetainedCheckpoint = number;
@@ -141,8 +150,9 @@ final class BlockAllocator {
     }
 
     /**
-     * Writes the blocks waiting for reuse. This must be the index's last slice, so that it includes every block freed
-     * before a row was written without it.
+     * Writes the list of blocks waiting for reuse. This must be the index's last checkpoint slice. Only then does the
+     * list include every block that was freed during the checkpoint and is therefore missing from its queue's saved
+     * row.
      */
     void write(SliceOutput out) {
         out.writeLong(begunCheckpoint);
@@ -182,8 +192,9 @@ final class BlockAllocator {
     }
 
     /**
-     * Rebuilds the free lists after a restore: a block is free if it is neither referenced by a row nor waiting. A
-     * block that is both was freed after its row was written, and replay frees it again.
+     * Rebuilds the free lists after a restore. A block is free if no queue's row references it and it is not waiting
+     * for reuse. A block that is both referenced and waiting was freed after its row was written to the checkpoint;
+     * replay frees that block again.
      *
      * @param used for each size, the numbers of the blocks referenced by rows
      */

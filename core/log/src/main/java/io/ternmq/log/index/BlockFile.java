@@ -98,7 +98,7 @@ final class BlockFile implements AutoCloseable {
         return buffer;
     }
 
-    /** Must be called after each change, so that a concurrent fsync cannot miss it. */
+    /** Must be called after each change rather than before, so that a concurrent fsync cannot miss the change. */
     void markDirty() {
         dirty.lazySet(true);
     }

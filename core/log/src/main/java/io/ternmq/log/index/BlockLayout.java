@@ -49,7 +49,7 @@ final class BlockLayout {
         return (FILE_HEADER_BYTES + blocksBytes + PAGE_BYTES - 1) / PAGE_BYTES * PAGE_BYTES;
     }
 
-    /** Returns an entry's check value. It is non-zero for an all-zero entry, so lost writes are detected. */
+    /** Returns an entry's check value. The value is non-zero for an all-zero entry, so lost writes are detected. */
     static int check(long position, int size, int crc, int tagHash) {
         long mixed = (position ^ MIX) * MIX;
         mixed = (mixed ^ (mixed >>> 32) ^ size) * MIX;
@@ -58,7 +58,10 @@ final class BlockLayout {
         return (int) (mixed >>> 32);
     }
 
-    /** Returns the owner tag stored in a block's first eight bytes. Never 0, which marks an unused block. */
+    /**
+     * Returns the owner tag that is stored in a block's first eight bytes. The tag is never 0, because 0 marks an
+     * unused block.
+     */
     static long owner(int queueNo, long ordinal) {
         return (queueNo + 1L) << 32 | (ordinal & 0xffff_ffffL);
     }

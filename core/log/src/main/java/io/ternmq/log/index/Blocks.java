@@ -8,8 +8,9 @@ import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * All blocks of the queue index, addressed by handle: the block's number within its size class, with the size code in
- * the two lowest bits. Only the writer thread writes; any thread may read a block whose handle it found in a row.
+ * All blocks of the queue index, addressed by handle. A handle holds the code of the block's size in its two lowest
+ * bits, and the block's number among the blocks of that size in the other bits. Only the writer thread writes. Any
+ * thread may read a block whose handle it found in a queue's row (the queue's in-memory index state).
  */
 final class Blocks implements AutoCloseable {
     static final int NONE = -1;
@@ -47,8 +48,8 @@ final class Blocks implements AutoCloseable {
     }
 
     /**
-     * Starts a new, empty generation. The old files must be closed; they are reused rather than deleted, because a
-     * full disk may not release their space immediately.
+     * Starts a new, empty generation of block files. The old files must already be closed. They are reused rather than
+     * deleted, because a full disk may not release their space immediately.
      */
     static Blocks createEmpty(LogDirectory directory) throws IOException {
         long generation = newestGeneration(directory) + 1;
@@ -194,8 +195,8 @@ final class Blocks implements AutoCloseable {
     }
 
     /**
-     * Copies entries of one block, stopping at the first one at or after the range's end. Entries before its start are
-     * copied as holes.
+     * Copies index entries of one block. Stops at the first entry whose log position is at or after the end of the
+     * range. Entries whose position is before the start of the range are copied as holes.
      *
      * @return the number copied
      */

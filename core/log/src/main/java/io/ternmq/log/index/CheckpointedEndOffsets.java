@@ -11,7 +11,10 @@ import java.util.Map;
 final class CheckpointedEndOffsets {
     private final Map<Integer, Group> groups = new HashMap<>();
 
-    /** The end offsets of one group's rows as of a log position; 0 for an unused row. */
+    /**
+     * The end offsets of one group of queues, as of the log position {@code stamp}. The end offset of an unused queue
+     * number is 0.
+     */
     private static final class Group {
         private final long[] ends = new long[RowGroup.ROW_COUNT];
         private final long stamp;

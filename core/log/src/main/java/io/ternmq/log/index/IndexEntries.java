@@ -87,11 +87,11 @@ public final class IndexEntries {
     }
 
     /**
-     * Appends entries from a block, stopping at the first one at or after the range's end. Entries before its start
-     * become holes.
+     * Appends index entries from a block. Stops at the first entry whose log position is at or after the end of the
+     * range. Entries whose position is before the start of the range become holes.
      *
      * @param index buffer index of the first entry
-     * @param wantedCount maximum number to copy; must fit
+     * @param wantedCount maximum number to copy; must fit into the remaining capacity
      * @return the number copied
      */
     int copyFrom(UnsafeBuffer block, int index, int wantedCount, Range range) {

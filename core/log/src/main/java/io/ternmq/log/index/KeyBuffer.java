@@ -6,12 +6,16 @@ import org.agrona.BufferUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * An unsorted off-heap buffer of the newest keys. The shard thread appends until the buffer is sealed; it is then
- * written to a run and reused. Readers on any thread scan it optimistically and afterwards validate its generation,
- * which is incremented before the first entry is overwritten.
+ * An unsorted off-heap buffer of the newest keys. The shard thread appends until the buffer is sealed. The buffer is
+ * then written to a sorted file (a run) and reused.
+ *
+ * <p>Readers on any thread scan the buffer optimistically, and afterwards check that its generation is unchanged. On
+ * reuse, the generation is incremented before the first entry is overwritten.
  */
 final class KeyBuffer implements AutoCloseable {
-    /** An entry's number must fit into the hash bits that are ignored for sorting. */
+    /**
+     * Sorting ignores 16 bits of each hash and stores the entry's number there, so that number must fit into 16 bits.
+     */
     static final int ENTRY_COUNT_MAX = 1 << 16;
 
     private final UnsafeBuffer entries;

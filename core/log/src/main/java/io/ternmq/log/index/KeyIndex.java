@@ -13,18 +13,21 @@ import org.agrona.collections.LongArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maps key hashes to message positions. Hashes may collide, so callers must compare the key itself.
+ * Maps key hashes to message positions. Hashes may collide, so callers must compare the actual keys.
  *
- * <p>The shard thread appends to a buffer. The maintenance thread sorts full buffers, writes them as immutable runs
- * ({@link #writeRuns}), merges runs and deletes old ones. {@link #find} may block on disk I/O, so it must not be
- * called on the shard thread.
+ * <p>The shard thread appends to a buffer. The maintenance thread sorts full buffers, writes them as immutable files
+ * called runs ({@link #writeRuns}), merges runs and deletes old runs. {@link #find} may block on disk I/O, so it must
+ * not be called on the shard thread.
  *
- * <p><b>Recovery.</b> Call {@link #open}, {@link #restoreSlice} with the checkpoint's slice, then {@link #append} for
- * the log from the lowest stamp. Without a checkpoint, or after an {@link CorruptIndexException}, call {@link #clear}
- * and append the whole retained log.
+ * <p><b>Recovery.</b> Call {@link #open}, then {@link #restoreSlice} with this index's slice of the checkpoint. Then
+ * call {@link #append} for each record from the checkpoint's replay position on. Without a checkpoint, or after a
+ * {@link CorruptIndexException}, call {@link #clear} and append the whole retained log.
  */
 public final class KeyIndex implements AutoCloseable {
-    /** Maximum number of buffers. When all are full, the shard thread sorts one itself. */
+    /**
+     * Maximum number of buffers. When all are full, the shard thread sorts and writes the oldest buffer instead of
+     * waiting for the maintenance thread.
+     */
     public static final int BUFFER_COUNT_MAX = 4;
 
     public static final int RECORD_KEY_COUNT_MAX = 255;
@@ -89,10 +92,11 @@ public final class KeyIndex implements AutoCloseable {
     }
 
     /**
-     * Restores the checkpoint's slice and deletes later runs: replay recreates them, and the log's tail may have
-     * differed before the crash.
+     * Restores the checkpoint's slice and deletes the runs that start at or after the replay position. Replay
+     * recreates those runs, and they may describe a log tail that did not survive the crash.
      *
-     * @param replayPosition where replay starts; not after the position of the checkpoint's {@link #seal}
+     * @param replayPosition where replay starts; not after the position at which {@link #seal} was called for the
+     *     checkpoint
      * @throws CorruptIndexException if runs are missing; {@link #clear} and a full replay are then required
      */
     public void restoreSlice(SliceInput in, long replayPosition) throws CorruptIndexException {
@@ -209,12 +213,12 @@ public final class KeyIndex implements AutoCloseable {
     }
 
     /**
-     * Merges adjacent runs into one if there are enough. Maintenance thread only.
+     * Merges adjacent runs into one if there are enough of them. Maintenance thread only.
      *
-     * @param endPosition only runs before it are merged; the position at which the last completed checkpoint was
-     *     sealed, so that no merged run crosses it
+     * @param endPosition the position at which the buffer was sealed for the last completed checkpoint; only runs
+     *     before this position are merged, so that no merged run crosses it
      * @return whether runs were merged
-     * @throws CorruptIndexException if a run is corrupt; lookups still use it, but it is never merged again
+     * @throws CorruptIndexException if a run is corrupt; lookups still use that run, but it is never merged again
      */
     public boolean mergeRuns(long endPosition) throws IOException {
         synchronized (merging) {
@@ -243,8 +247,8 @@ public final class KeyIndex implements AutoCloseable {
     }
 
     /**
-     * Writes the checkpoint slice: the position that the runs must reach. Call on the shard thread, right after
-     * {@link #seal}.
+     * Writes this index's slice of a checkpoint. The slice holds the log position that the runs must cover when the
+     * checkpoint is restored. Call on the shard thread, right after {@link #seal}.
      */
     public void writeSlice(SliceOutput out) {
         out.writeLong(lastPosition);

@@ -5,7 +5,10 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Merges adjacent runs, to limit the number of files that a lookup searches. Not thread-safe. */
+/**
+ * Merges adjacent runs (sorted files of the key index), to limit the number of files that a lookup searches. Not
+ * thread-safe.
+ */
 final class KeyMerger {
     /** Number of runs of one level that are merged at a time. */
     static final int FAN_IN = 8;
@@ -65,13 +68,19 @@ final class KeyMerger {
         }
     }
 
-    /** A small merged run keeps its level, so that levels reflect sizes. */
+    /**
+     * Returns the level of a merged run. A small result stays at the level of its inputs, so that levels reflect
+     * sizes.
+     */
     private int levelOf(int mergedLevel, long count) {
         long halfOfNextLevel = ((long) bufferEntryCount << (3 * mergedLevel)) * FAN_IN / 2;
         return count >= halfOfNextLevel ? mergedLevel + 1 : mergedLevel;
     }
 
-    /** Returns the source with the smallest next prefix, preferring the oldest, or null if all are exhausted. */
+    /**
+     * Returns the source whose next entry has the smallest hash prefix, or null if all sources are exhausted. On a
+     * tie, the oldest source wins.
+     */
     private static @Nullable Source smallest(Source[] sources) {
         Source smallest = sources[0];
         for (Source source : sources) {

@@ -64,7 +64,10 @@ final class KeyRun {
         return new KeyRunCursor(file, span.count(), pageEntryCount);
     }
 
-    /** Acquires a reference. Returns false if the run is closed, in which case a newer view exists. */
+    /**
+     * Acquires a reference. Returns false if the run is closed; the index then has a newer snapshot of its runs, and
+     * the caller should use that snapshot.
+     */
     boolean tryAcquire() {
         int count = refCount.get();
         while (count > 0) {

@@ -30,7 +30,9 @@ final class KeyRunFiles {
         }
     }
 
-    /** A crash can leave both a merged run and its inputs. */
+    /**
+     * Deletes the runs that are contained in a merged run. A crash can leave both a merged run and its inputs on disk.
+     */
     private static List<KeyRun> withoutParts(List<KeyRun> found) {
         Comparator<KeyRun> byPosition =
                 Comparator.comparingLong(run -> run.span().firstPosition());

@@ -35,7 +35,10 @@ record KeyView(List<KeyRun> runs, List<BufferGeneration> buffers) {
         return new KeyView(runs.stream().filter(run -> !removed.contains(run)).toList(), buffers);
     }
 
-    /** Acquires all runs, or none if one is closed; a newer view exists in that case. */
+    /**
+     * Acquires a reference to every run. If any run is closed, acquires none and returns false; a newer view exists in
+     * that case.
+     */
     boolean tryAcquireRuns() {
         for (int i = 0; i < runs.size(); i++) {
             if (!runs.get(i).tryAcquire()) {

@@ -5,6 +5,6 @@ public interface LogBounds {
     /** Returns the end of the committed data; entries at or after it are invisible to readers. Never decreases. */
     long committedPosition();
 
-    /** Returns the first retained position; earlier entries are deleted. Never decreases. */
+    /** Returns the first retained position. Entries before it are deleted. Never decreases. */
     long startPosition();
 }

@@ -6,14 +6,15 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 
 /**
- * Updates index entries in place when their messages are moved. Shard thread only.
+ * Updates index entries in place when compaction moves their messages, that is, copies them to the end of the log.
+ * Shard thread only.
  *
- * <p>An overwrite cannot be undone, and the index files may reach the disk before the log does, so an immediate update
- * could leave an entry pointing past the log end after a power failure. A move therefore waits until its record is
- * fsynced and committed, and no row is checkpointed while a move is pending.
+ * <p>An overwrite cannot be undone, and the index files may reach the disk before the log does. After a power failure,
+ * an entry that was updated immediately could therefore point past the log end. So the update waits until the copy is
+ * fsynced and committed, and no queue's index state is checkpointed while an update is pending.
  *
- * <p>An index rebuild may meet moved messages whose neighbours were deleted long ago. The queue's block list is then
- * extended, downwards too, and blocks without any message are left out.
+ * <p>An index rebuild may meet a moved message whose neighbours in the queue were deleted long ago. The queue's block
+ * list is then extended, towards lower offsets too. Blocks that would hold no message are left out.
  */
 final class MovedEntries {
     private final Blocks blocks;
@@ -112,8 +113,8 @@ final class MovedEntries {
     }
 
     /**
-     * Fills the queue with holes up to an offset, omitting blocks that would hold only holes. Recovery only; the queue
-     * must have a block.
+     * Fills the queue with holes up to an offset, omitting blocks that would hold only holes. Recovery only. The queue
+     * must already have at least one block.
      */
     void fill(RowChunk chunk, int queueNo, long newEnd) {
         int row = queueNo & RowChunk.ROW_MASK;

@@ -8,23 +8,28 @@ import java.io.UncheckedIOException;
 import java.util.Arrays;
 
 /**
- * Maps a queue offset to the log position of its record. Queues are cheap: a 40-byte row, plus 392 bytes of a shared
- * file once there is a message.
+ * Maps a queue offset to the log position of its record. Queues are cheap: each has a 40-byte record in memory, called
+ * its row, plus 392 bytes of a shared file once the queue has a message.
  *
  * <p>The shard thread writes and sees its own entries immediately ({@link #nextOffset}). Any thread may call
  * {@link #minOffset}, {@link #maxOffset} and {@link #copy}, which see the entries between the log start and the
  * committed position. {@link #fsyncFiles} and {@link #preallocate} run on the maintenance thread.
  *
- * <p><b>Recovery.</b> Call {@link #open}, {@link #restoreSlice} for each slice, {@link #appendReplayed} and
- * {@link #drop} for the log from the lowest stamp, then {@link #recovered}. Without a checkpoint, or after an
- * {@link CorruptIndexException}, call {@link #createEmpty} and {@link #restoreEnds} for each slice, replay the whole
- * retained log, then call {@link #recovered}.
+ * <p><b>Recovery.</b> Call {@link #open}, then {@link #restoreSlice} for each slice (section) of the checkpoint.
+ * Replay the log through {@link #appendReplayed} and {@link #drop}, from the lowest position at which a slice was
+ * written. Finally call {@link #recovered}.
+ *
+ * <p>Without a checkpoint, or after a {@link CorruptIndexException}, call {@link #createEmpty}, then
+ * {@link #restoreEnds} for each slice. Replay the whole retained log, then call {@link #recovered}.
  */
 public final class QueueIndex implements AutoCloseable {
     /** Maximum number of consecutive holes; a larger gap means that the log and the index are inconsistent. */
     public static final int HOLES_MAX = 1 << 16;
 
-    /** Rows are allocated and released in aligned runs of this many queue numbers. */
+    /**
+     * Rows are allocated and released in chunks of this many consecutive queue numbers. Each chunk starts at a
+     * multiple of this value.
+     */
     public static final int ROWS_PER_CHUNK = RowChunk.ROW_COUNT;
 
     private static final int ROWS_SLICE = 1;
@@ -39,7 +44,7 @@ public final class QueueIndex implements AutoCloseable {
     private final MovedEntries moved;
     private final CheckpointedEndOffsets checkpointedEndOffsets = new CheckpointedEndOffsets();
 
-    /** The first queue number of each row slice of the current checkpoint. */
+    /** For each slice of the current checkpoint that holds rows, the number of its first queue. */
     private int[] sliceStarts = new int[0];
 
     private long newestPosition;
@@ -132,8 +137,8 @@ public final class QueueIndex implements AutoCloseable {
     }
 
     /**
-     * Appends a replayed entry, unless the restored slice or an earlier replay already has it. Skipped offsets become
-     * holes, except in an empty queue, which simply starts at this offset.
+     * Appends a replayed entry, unless the index already has the entry from the restored slice or from a previous
+     * replay. Skipped offsets become holes, except in an empty queue, which simply starts at this offset.
      *
      * @param offset the message's offset according to the log
      * @throws IndexMismatchException if the entry contradicts the index
@@ -157,7 +162,8 @@ public final class QueueIndex implements AutoCloseable {
         if (offset >= chunk.end(row)) {
             return false;
         }
-        long comparable = Math.max(chunk.minHint(row), chunk.ascendingFrom(row)); // earlier entries may have been moved
+        // compaction may have changed the positions of entries below this offset
+        long comparable = Math.max(chunk.minHint(row), chunk.ascendingFrom(row));
         if (offset >= comparable && views.positionAt(chunk, row, offset) != position) {
             throw new IndexMismatchException("queue " + queueNo + ": offset " + offset + " at " + position
                     + " (expected: at " + views.positionAt(chunk, row, offset) + ")");
@@ -209,10 +215,11 @@ public final class QueueIndex implements AutoCloseable {
     }
 
     /**
-     * Points the entries of moved messages to their new positions, once those records are durable. Shard thread only.
+     * Points the entries of messages relocated by compaction to their new positions, once the copies are durable.
+     * Shard thread only.
      *
-     * @param safePosition records before it are fsynced and committed
-     * @return the number of moves still pending; checkpoint slices may be written only when it is 0
+     * @param safePosition records before this position are fsynced and committed
+     * @return the number of moves still pending; checkpoint slices may be written only when that number is 0
      */
     public int applyMoves(long safePosition) {
         moved.applyPending(rows, safePosition);
@@ -224,7 +231,10 @@ public final class QueueIndex implements AutoCloseable {
         return moved.pendingCount();
     }
 
-    /** Applies a replayed move, unless the restored slice already includes it. */
+    /**
+     * Applies a replayed move (the relocation of a message by compaction), unless the restored slice already includes
+     * the move.
+     */
     public void moveReplayed(int queueNo, long offset, long position, int size, int crc, int tagHash) {
         if (!rows.isRestored(queueNo, position)) {
             requireInOrder(queueNo, position, size);
@@ -233,7 +243,10 @@ public final class QueueIndex implements AutoCloseable {
         }
     }
 
-    /** Returns the offset after the queue's last message that may be stored before the position. Thread-safe. */
+    /**
+     * Returns an offset from which all of the queue's messages are stored at or after the log position. Messages at
+     * lower offsets may be stored before the position. Thread-safe.
+     */
     public long endBefore(int queueNo, long position) {
         return views.endBefore(queueNo, position);
     }
@@ -254,8 +267,11 @@ public final class QueueIndex implements AutoCloseable {
     }
 
     /**
-     * Returns the first retained offset, {@link #maxOffset} if there is none, or 0 for an unknown queue. In a queue
-     * with moved messages it may be too low shortly after {@link LogBounds#startPosition} advances. Thread-safe.
+     * Returns the first retained offset. Returns {@link #maxOffset} if no message is retained, and 0 for an unknown
+     * queue. Thread-safe.
+     *
+     * <p>If compaction has relocated messages of the queue, the result may be lower than the true first offset for a
+     * short time after {@link LogBounds#startPosition} advances.
      */
     public long minOffset(int queueNo) {
         return views.minOffset(queueNo);
@@ -271,8 +287,8 @@ public final class QueueIndex implements AutoCloseable {
      * Thread-safe.
      *
      * @param countMax maximum number to copy; also limited by the capacity of {@code dst}
-     * @param dst overwritten; {@link IndexEntries#firstOffset} gives its start. Includes holes, except long leading
-     *     runs
+     * @param dst overwritten with the entries; {@link IndexEntries#firstOffset} gives the offset of the first entry.
+     *     Holes are included, but a long sequence of holes at the start is skipped
      * @return the number copied; 0 if there is no entry at or after {@link IndexEntries#firstOffset} yet
      */
     public int copy(int queueNo, long fromOffset, int countMax, IndexEntries dst) {
@@ -296,7 +312,9 @@ public final class QueueIndex implements AutoCloseable {
      */
     public void checkpointBegun(long number) {
         allocator.checkpointBegun(number);
-        sliceStarts = rows.groupStarts(); // a group without a slice is rebuilt by the replay, which starts here
+        // A group of rows created after this point gets no slice. Replay starts at this point and rebuilds such a
+        // group.
+        sliceStarts = rows.groupStarts();
     }
 
     /** Returns the slice count of the most recently begun checkpoint. */
@@ -325,8 +343,8 @@ public final class QueueIndex implements AutoCloseable {
     }
 
     /**
-     * Called on the shard thread when the checkpoint is durable and verified; it is retained along with its
-     * predecessor. Not called for a failed checkpoint.
+     * Called on the shard thread when the checkpoint is durable and verified. This checkpoint and the previous one are
+     * retained. Not called for a failed checkpoint.
      */
     public void checkpointCompleted(long number) {
         allocator.checkpointCompleted(number);
@@ -380,7 +398,8 @@ public final class QueueIndex implements AutoCloseable {
         checkpointedEndOffsets.forEach(this::raiseEnd);
         checkpointedEndOffsets.clear();
         for (int start : rows.groupStarts()) {
-            rows.releaseIfUnused(start); // empty slices were kept for their stamps
+            // groups without rows were kept until now because replay needed their stamps
+            rows.releaseIfUnused(start);
         }
         blocks.deleteUnfinished();
     }
@@ -393,7 +412,10 @@ public final class QueueIndex implements AutoCloseable {
                 * ROWS_PER_CHUNK;
     }
 
-    /** Offsets missing up to the previous end were either deleted by retention or corrupt. */
+    /**
+     * Raises the queue's end to the end offset from the checkpoint. The messages missing up to that offset were either
+     * deleted by retention or corrupt.
+     */
     private void raiseEnd(int queueNo, long end) {
         RowChunk chunk = rows.chunkToWrite(queueNo);
         if (chunk.end(queueNo & RowChunk.ROW_MASK) < end) {

@@ -5,13 +5,14 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of all queues, in a two-level table. Queue numbers are never reused, so chunks and groups are released once
- * their queues are dropped. The shard thread writes; any thread may look up chunks.
+ * The rows of all queues. A row holds the index state of one queue. Rows are kept in a two-level table of groups and
+ * chunks. Queue numbers are never reused, so chunks and groups are released once their queues are dropped. The shard
+ * thread writes; any thread may look up chunks.
  */
 final class QueueRows implements AutoCloseable {
     private volatile AtomicReferenceArray<@Nullable RowGroup> groups = new AtomicReferenceArray<>(0);
 
-    /** Returns a queue number above all that have a row. */
+    /** Returns a number that is higher than the number of every queue that has a row. */
     long endQueueNo() {
         return Math.min(1L << (Integer.SIZE - 1), (long) groups.length() << RowGroup.ROW_COUNT_SHIFT);
     }
@@ -32,7 +33,10 @@ final class QueueRows implements AutoCloseable {
         return groupNo < all.length() ? all.getAcquire(groupNo) : null;
     }
 
-    /** Returns the chunk with the queue's row, or null if all queues in its range are dropped or were never written. */
+    /**
+     * Returns the chunk with the queue's row. Returns null if every queue of that chunk is dropped or was never
+     * written.
+     */
     @Nullable
     RowChunk chunkOf(int queueNo) {
         RowGroup group = groupOf(queueNo);
@@ -70,8 +74,9 @@ final class QueueRows implements AutoCloseable {
     }
 
     /**
-     * Releases the queue's chunk and group if they hold no row. The group's stamp goes with it, so replay must have
-     * passed the stamp. Writer thread only.
+     * Releases the queue's chunk and group if they hold no row. Releasing a group discards its stamp (the log position
+     * that its restored checkpoint slice covers), so replay must already have passed that position. Writer thread
+     * only.
      */
     void releaseIfUnused(int queueNo) {
         RowGroup group = groupOf(queueNo);

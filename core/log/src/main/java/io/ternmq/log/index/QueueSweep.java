@@ -5,7 +5,7 @@ package io.ternmq.log.index;
  * records each row's first retained offset. Shard thread only.
  */
 final class QueueSweep {
-    /** The cost of scanning one block, in rows. */
+    /** Scanning one block counts as much towards the limit of a sweep as examining this many queues. */
     private static final int ROWS_PER_BLOCK = 64;
 
     private final QueueRows rows;
@@ -15,7 +15,7 @@ final class QueueSweep {
     private long sweptPosition;
     private long passPosition;
     private long nextQueueNo;
-    /** Progress within a queue that has moved messages; 0 at its start. */
+    /** The next block to examine in a queue whose messages compaction has relocated; 0 at the start of a queue. */
     private long nextOrdinal;
 
     private final IndexEntries scratch = new IndexEntries(1);
@@ -43,7 +43,7 @@ final class QueueSweep {
             if (chunk == null) {
                 int missing = rows.groupOf((int) nextQueueNo) == null ? RowGroup.ROW_MASK : RowChunk.ROW_MASK;
                 nextQueueNo = (nextQueueNo | missing) + 1;
-                nextOrdinal = 0; // the chunk may have been released in the middle of a queue
+                nextOrdinal = 0; // the chunk may have been released while one of its queues was partly swept
             } else if (chunk.ascendingFrom(row) > 0 && sweepBlock(chunk, row)) {
                 sweptCount += ROWS_PER_BLOCK;
             } else {
@@ -61,8 +61,8 @@ final class QueueSweep {
     }
 
     /**
-     * Frees the next whole block in the range with moved messages if it has no retained entry, even if earlier blocks
-     * do.
+     * Examines the next block that lies entirely in the offset range with relocated messages. Frees the block if it
+     * has no retained entry, even if blocks with lower offsets still have retained entries.
      *
      * @return false if there are no more such blocks
      */

@@ -4,16 +4,19 @@ package io.ternmq.log.index;
  * The readers' view of the queues: entries from the log start to the committed position. Thread-safe; {@link RowChunk}
  * describes the lock-free protocol.
  *
- * <p>Positions never decrease within a queue, including holes, so both ends are found by binary search. In a queue
- * with moved messages this holds only from {@link RowChunk#ascendingFrom}. Earlier entries are all committed; deleted
- * ones are skipped one by one, or block by block after a sweep, and until that sweep the min offset is only a lower
+ * <p>Log positions never decrease within a queue, including those of holes, so the min and max offsets are found by
+ * binary search.
+ *
+ * <p>If compaction has relocated messages of a queue, positions ascend only from the offset
+ * {@link RowChunk#ascendingFrom}. Entries below that offset are all committed. Deleted entries among them are skipped
+ * one by one, or block by block after a sweep has freed their blocks. Until that sweep, the min offset is only a lower
  * bound.
  */
 final class QueueViews {
     /** Placeholder for a read that raced with a row change; the result is discarded. */
     private static final long ANY = 0;
 
-    /** Maximum number of deleted entries skipped in one step; the reader sees any further ones as holes. */
+    /** Maximum number of deleted entries skipped in one step. The reader sees any further deleted entries as holes. */
     private static final int SKIPPED_MAX = 1 << 16;
 
     private final QueueRows rows;
@@ -115,8 +118,8 @@ final class QueueViews {
     }
 
     /**
-     * In the range with moved messages, starts {@code dst} after the deleted entries, skipping at most
-     * {@link #SKIPPED_MAX}.
+     * Starts {@code dst} after the deleted entries, skipping at most {@link #SKIPPED_MAX} of them. Used in the offset
+     * range where compaction has relocated messages.
      */
     private void skipDeleted(RowChunk chunk, int row, long fromOffset, IndexEntries dst) {
         long end = chunk.end(row);
@@ -146,7 +149,7 @@ final class QueueViews {
         return min < chunk.ascendingFrom(row) ? min : firstAtOrAfter(chunk, row, min, end, bounds.startPosition());
     }
 
-    /** Returns the offset after the queue's last entry that may precede the position. */
+    /** Returns an offset from which all of the queue's entries are at or after the log position. */
     long endBefore(int queueNo, long position) {
         RowChunk chunk = rows.chunkOf(queueNo);
         if (chunk == null) {
@@ -164,7 +167,10 @@ final class QueueViews {
         }
     }
 
-    /** Uncommitted entries are a short suffix, so this gallops backwards from the end. */
+    /**
+     * Finds the offset after the last committed entry. Only a few entries at the end are uncommitted, so the search
+     * goes backwards from the end in doubling steps.
+     */
     private long maxOffset(RowChunk chunk, int row, long end) {
         long committedPosition = bounds.committedPosition();
         long low = Math.min(end, Math.max(chunk.minHint(row), chunk.ascendingFrom(row)));
@@ -212,8 +218,8 @@ final class QueueViews {
     }
 
     /**
-     * Like {@link #firstRetained(RowChunk, int)} for a queue with moved messages, but may return only an improved
-     * lower bound.
+     * Like {@link #firstRetained(RowChunk, int)}, for a queue whose messages compaction has relocated. The result may
+     * be only a better lower bound rather than the exact offset.
      *
      * @param scratch overwritten
      */

@@ -60,7 +60,10 @@ final class RowChunk implements AutoCloseable {
 
     private final UnsafeBuffer rows = new UnsafeBuffer(ByteBuffer.allocateDirect(ROW_COUNT * ROW_BYTES));
     private volatile @Nullable AtomicReferenceArray<@Nullable AtomicIntegerArray> lists;
-    /** Allocated only once a message in this chunk has been moved. */
+    /**
+     * For each row, the offset from which log positions ascend. Allocated only once compaction has relocated a message
+     * of a queue in this chunk.
+     */
     private volatile @Nullable AtomicLongArray ascendingFrom;
 
     /** Returns whether every row is dropped or was never written; such a chunk reads like a missing one. */
@@ -83,14 +86,18 @@ final class RowChunk implements AutoCloseable {
         rows.putLongRelease(row * ROW_BYTES + END, end);
     }
 
-    /** Returns a lower bound for the first retained offset. It never precedes the first offset with an entry. */
+    /**
+     * Returns a lower bound for the first retained offset. The bound is never below the first offset that has an index
+     * entry.
+     */
     long minHint(int row) {
         return rows.getLong(row * ROW_BYTES + MIN_HINT);
     }
 
     /**
-     * Returns the offset from which positions ascend, or 0 if no message was moved. Earlier entries are all committed,
-     * but their positions may be unordered and their blocks missing.
+     * Returns the offset from which log positions ascend, or 0 if compaction has relocated no message of the queue.
+     * Entries below that offset are all committed, but their positions may be unordered and their blocks may be
+     * missing.
      */
     long ascendingFrom(int row) {
         AtomicLongArray current = ascendingFrom;
@@ -98,9 +105,9 @@ final class RowChunk implements AutoCloseable {
     }
 
     /**
-     * Writer thread only. Raise the offset only between {@link #beginChange} and {@link #endChange}, or while there
-     * are no readers. It may be set to 0 at any time once no earlier entry is retained, since readers get the same
-     * result either way.
+     * Sets the offset from which log positions ascend. Writer thread only. Raise the offset only between
+     * {@link #beginChange} and {@link #endChange}, or while there are no readers. Once no entry below the offset is
+     * retained, the offset may be set to 0 at any time, since readers get the same result with either value.
      */
     void ascendingFrom(int row, long offset) {
         AtomicLongArray current = ascendingFrom;
@@ -243,8 +250,9 @@ final class RowChunk implements AutoCloseable {
     }
 
     /**
-     * Prepends {@code handle}, followed by missing blocks up to the current first one. Writer thread only, and only
-     * without readers: the row's end is too low between the steps.
+     * Extends the row's block list towards lower offsets. Prepends {@code handle}, and marks the blocks between it and
+     * the previous first block as missing. Writer thread only, and only while there are no readers, because the row's
+     * end offset is temporarily too low.
      */
     void extendDown(int row, long minHint, long ordinal, int handle) {
         long end = end(row);

@@ -4,8 +4,9 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The chunks of 4,096 consecutively numbered queues; the unit of one checkpoint slice. The shard thread writes, and any
- * thread may look up chunks. Methods take a queue number or its position in the group.
+ * The rows (index state) of 4,096 consecutively numbered queues, held in chunks. Each group is written as one
+ * checkpoint slice. The shard thread writes, and any thread may look up chunks. Methods accept either a queue number
+ * or the queue's index within the group.
  */
 final class RowGroup implements AutoCloseable {
     static final int ROW_COUNT_SHIFT = 12;
@@ -17,7 +18,10 @@ final class RowGroup implements AutoCloseable {
     private int chunkCount;
     private long stamp;
 
-    /** Returns the log position that the restored slice covered, or 0 if there was none. Writer thread only. */
+    /**
+     * Returns the log position that the group's restored checkpoint slice covers, or 0 if no slice was restored.
+     * Writer thread only.
+     */
     long stamp() {
         return stamp;
     }
@@ -45,7 +49,10 @@ final class RowGroup implements AutoCloseable {
         return chunk;
     }
 
-    /** A reader may still hold the chunk, so the garbage collector frees its memory. */
+    /**
+     * Removes the queue's chunk if it is unused. A reader may still hold the chunk, so freeing its memory is left to
+     * the garbage collector.
+     */
     void releaseIfUnused(int queueNo) {
         RowChunk chunk = chunkOf(queueNo);
         if (chunk != null && chunk.isUnused()) {

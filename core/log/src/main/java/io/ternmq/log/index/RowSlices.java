@@ -54,7 +54,10 @@ final class RowSlices {
         long of(RowChunk chunk, int row);
     }
 
-    /** Passes each row whose field is positive, with its number in the group, and returns how many there are. */
+    /**
+     * Passes each row whose field is positive to the action, together with the row's number in the group. Returns the
+     * number of such rows.
+     */
     private static int forEachRow(RowGroup group, Field field, ObjIntConsumer<RowChunk> action) {
         int count = 0;
         for (int first = 0; first < RowGroup.ROW_COUNT; first += RowChunk.ROW_COUNT) {

@@ -8,9 +8,9 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files that hold the blocks of one size, numbered consecutively across files. Files are only added, so a block
- * number read from a row stays valid. The writer adds files; the maintenance thread preallocates the next one, so the
- * writer rarely waits for zero-filling.
+ * The files that hold the blocks of one size. Blocks are numbered consecutively across the files. Files are only
+ * added, so a block number that a reader has obtained stays valid. The writer adds files. The maintenance thread
+ * preallocates the next file, so the writer rarely waits for zero-filling.
  */
 final class SizedBlocks implements AutoCloseable {
     /** A handle uses two bits for the size and must stay positive. */
@@ -50,7 +50,7 @@ final class SizedBlocks implements AutoCloseable {
         return files.length << fileShift;
     }
 
-    /** Returns the buffer that holds the block, at {@link #indexOf}. */
+    /** Returns the buffer that holds the block. {@link #indexOf} gives the block's index in that buffer. */
     UnsafeBuffer bufferOf(int number) {
         return files[number >>> fileShift].buffer();
     }
@@ -73,7 +73,10 @@ final class SizedBlocks implements AutoCloseable {
         files = opened;
     }
 
-    /** Recreates a file silently: rows that reference its blocks fail their owner check on restore. */
+    /**
+     * Opens the file, or silently recreates it if it is missing or corrupt. The loss is detected later: when a queue
+     * that references one of the file's blocks is restored, the check of the block's owner fails.
+     */
     private BlockFile openOrCreate(int fileNumber) throws IOException {
         try {
             return BlockFile.open(directory, size, fileNumber, generation);

@@ -16,9 +16,9 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 /**
  * A lock file that is held for its owner's lifetime and contains the owner's process id for error messages.
  *
- * <p>POSIX releases a process's lock when the process closes any descriptor of the file. A second attempt within the
- * same process must therefore not open the file, or must never close it; otherwise another process could take the
- * lock.
+ * <p>POSIX releases a process's lock when the process closes any descriptor of the file. A second attempt to lock
+ * within the same process must therefore either not open the file, or never close the descriptor it opened. Otherwise
+ * another process could take the lock.
  */
 final class DirectoryLock implements Closeable {
     private static final int PID_BYTES_MAX = 32;
@@ -26,7 +26,10 @@ final class DirectoryLock implements Closeable {
     /** Files that this process has locked. */
     private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
 
-    /** Channels of files that this process locked through another class loader, such as another web application's. */
+    /**
+     * Channels opened on files that this process had already locked through another class loader, such as another web
+     * application's. Closing such a channel would release that lock.
+     */
     private static final Collection<FileChannel> NEVER_CLOSED = new ConcurrentLinkedQueue<>();
 
     private final Path file;

@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * A directory. Safe for use by any engine thread, but never by an application thread, whose interrupt would close the
- * files.
+ * A directory of the log's storage. Any engine thread may use it. An application thread must never use it, because
+ * interrupting that thread would close the files.
  */
 public interface LogDirectory {
     /**

@@ -4,7 +4,7 @@ import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 
-/** Collects the bytes of one checkpoint slice, big-endian. Not thread-safe. */
+/** Collects the bytes of one slice (section) of a checkpoint, big-endian. Not thread-safe. */
 public final class SliceOutput {
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
     private int length;

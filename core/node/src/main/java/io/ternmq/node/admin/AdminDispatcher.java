@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 
 /** Executes admin calls on one shard: directly if this node leads it, otherwise by a request to its leader. */
 final class AdminDispatcher implements AutoCloseable {
-    /** Longer than a shard waits for one command. */
+    /** How long to wait for another node's response. Longer than the timeout of a single shard command. */
     private static final long RESPONSE_S_MAX = 40;
 
     private static final Logger LOG = LoggerFactory.getLogger(AdminDispatcher.class);
@@ -42,10 +42,16 @@ final class AdminDispatcher implements AutoCloseable {
     private final AdminSettings settings;
     private final String process = Long.toHexString(ThreadLocalRandom.current().nextLong());
 
-    /** Separate from the threads that wait for other nodes, so that two nodes never wait for each other. */
+    /**
+     * The threads that serve requests forwarded by other nodes. They are separate from the threads that wait for other
+     * nodes, so that two nodes cannot deadlock.
+     */
     private final AdminThreads forwarded = new AdminThreads("tern-admin-forwarded");
 
-    /** The shards whose last call got no response. Reads do not wait for them to elect a leader. */
+    /**
+     * The shards whose last call got no response. While such a shard has no leader, reads fail immediately instead of
+     * waiting for the election.
+     */
     private final Set<Integer> unreachable = ConcurrentHashMap.newKeySet();
 
     AdminDispatcher(Node node, AdminSettings settings) {
@@ -152,7 +158,10 @@ final class AdminDispatcher implements AutoCloseable {
                 shard.brokerName() + ": no leader, or the leader is unreachable (" + reason + ")");
     }
 
-    /** Stores an entry in the nearest shard. The change has happened by now, so a failure is only logged, and yields false. */
+    /**
+     * Stores an audit entry, preferably in a shard that this node leads, otherwise in one with a reachable leader. The
+     * audited change has already happened, so a failure is only logged. Returns false on failure.
+     */
     boolean audit(AuditRequest entry) {
         ShardHandle shard = Collections.min(node.router().shards(), Comparator.comparing(ShardHandle::state));
         LocalShard local = shard.local();

@@ -52,7 +52,8 @@ final class CallerAdmin extends ForwardingAdmin implements ServerAdmin {
             throw rejection;
         } finally {
             Audited audited = call.operation().audited();
-            if (audited != null && caller.principal().isAuthenticated()) { // strangers must not fill the disk
+            // unauthenticated callers are not audited, so that they cannot fill the disk
+            if (audited != null && caller.principal().isAuthenticated()) {
                 boolean unused = dispatcher.audit(AuditRequest.of(call, audited, caller, broker, outcome));
             }
         }

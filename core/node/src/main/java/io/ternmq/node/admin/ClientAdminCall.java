@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
 
 /** An admin call that a client, such as the command line, has sent in encoded form. Nothing in it is trusted. */
 public final class ClientAdminCall {
-    /** The limit on the values in a request, and in each argument; it bounds the heap that decoding takes. */
+    /**
+     * The maximum number of encoded values in a request, and separately in each argument. This bounds the heap that
+     * decoding takes.
+     */
     static final int VALUES_MAX = 10_000;
 
     private static final Pattern WHO = Pattern.compile("\\P{Cntrl}{1,128}");
@@ -44,12 +47,15 @@ public final class ClientAdminCall {
         return new ClientAdminCall(request);
     }
 
-    /** Returns the operation's name; empty if the client only asks what the server is. */
+    /** Returns the operation's name; empty if the client only asks for the server's shards and capabilities. */
     public String operation() {
         return request.operation();
     }
 
-    /** Returns who the client says it is; empty if that is unfit for the audit log. */
+    /**
+     * Returns the name that the client reports for itself; empty if the name is too long or contains control
+     * characters, and so cannot go into the audit log.
+     */
     public String who() {
         return WHO.matcher(request.who()).matches() ? request.who() : "";
     }
@@ -86,7 +92,10 @@ public final class ClientAdminCall {
         return call;
     }
 
-    /** The encoding allows null anywhere, and one that the interface does not allow must not reach a shard's thread. */
+    /**
+     * Throws if the value, or anything nested in it, is null where the admin interface does not allow null. The
+     * encoding allows null anywhere, and such a null must not reach a shard's thread.
+     */
     private static void requireValue(String name, @Nullable Object value, boolean isNullable) {
         if (value != null) {
             requireContent(name, value);

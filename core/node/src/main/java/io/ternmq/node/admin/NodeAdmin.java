@@ -16,7 +16,10 @@ import java.util.function.Function;
 public final class NodeAdmin implements AutoCloseable {
     private static final long LOGIN_REPORT_MS = 10_000;
 
-    /** The limit on entries per report, so that guessing names cannot fill the disk. */
+    /**
+     * The maximum number of audit entries per report of failed logins, so that an attacker who guesses user names
+     * cannot fill the disk.
+     */
     private static final int LOGIN_ENTRIES_MAX = 20;
 
     private final Node node;
@@ -24,7 +27,10 @@ public final class NodeAdmin implements AutoCloseable {
     private final AdminDispatcher dispatcher;
     private final AdminThreads threads = new AdminThreads("tern-admin");
 
-    /** Registers the admin services with the node, whose creator must also provide {@code ShardAlerts}. */
+    /**
+     * Registers the admin services with the node. The code that creates the node must also provide the
+     * {@code ShardAlerts} service.
+     */
     public NodeAdmin(Node node, AdminSettings settings) {
         this.node = node;
         this.settings = settings;
@@ -89,7 +95,10 @@ public final class NodeAdmin implements AutoCloseable {
         return new ShardPortAdmin(this, dispatcher, threads, shard);
     }
 
-    /** Returns whether other machines can connect. Without users, HTTP then requires the server's token. */
+    /**
+     * Returns whether other machines can connect. If they can and no users exist, HTTP requests require the server's
+     * token.
+     */
     public boolean isRemotelyReachable() {
         return settings.isRemotelyReachable();
     }

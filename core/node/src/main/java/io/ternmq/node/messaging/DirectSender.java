@@ -13,8 +13,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends one caller's messages that have neither ordering key nor id, one at a time. A message whose turn falls to a
- * local shard goes there without a copy. Confined to the caller's event loop.
+ * Sends one caller's messages, one at a time, if they have neither an ordering key nor an id. Such messages are spread
+ * over the shards round-robin. If the chosen shard is led by this node, the message is stored without being copied.
+ * Confined to the caller's event loop.
  */
 public final class DirectSender {
     private final Messaging messaging;
@@ -31,7 +32,10 @@ public final class DirectSender {
         this.shard = messaging.router.metadata();
     }
 
-    /** Chooses the message's shard. If that is not local, returns false, and the message is for {@link #forward}. */
+    /**
+     * Chooses the message's shard, and sends the message if this node leads that shard and the shard has the topic.
+     * Otherwise returns false, and the caller must pass the message to {@link #forward}.
+     */
     public boolean trySend(ProduceRequest request, ProduceCallback callback) {
         shard = messaging.chooser.inTurn(request.topic());
         LocalShard local = shard.local();
@@ -62,9 +66,9 @@ public final class DirectSender {
     }
 
     /**
-     * Continues a direct send that was rejected, at the shard's next leader or at another shard.
+     * Retries a rejected direct send, at the shard's next leader or at another shard, if such a retry may succeed.
      *
-     * @param record as the send encoded it; read only during this call
+     * @param record the message as the rejected send encoded it; read only during this call
      */
     public void afterRejection(MessageRecord record, RejectedException rejection, Callback<Sent> callback) {
         boolean mayRecover =
@@ -76,7 +80,10 @@ public final class DirectSender {
         }
     }
 
-    /** Repeats a direct send whose outcome is unknown at the same shard, which stores the message once. */
+    /**
+     * Repeats a direct send whose outcome is unknown. The retry goes to the same shard, which detects a duplicate and
+     * stores the message only once.
+     */
     public void afterUnknown(MessageRecord record, String detail, Callback<Sent> callback) {
         if (!shard.isReplicated()) {
             callback.onUnknown(detail);

@@ -10,7 +10,7 @@ import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Reports a send that another shard has stored as if this shard had. */
+/** Reports the result of a send that was forwarded to another shard as if the local shard had stored the messages. */
 final class ForwardedSend implements Callback<Sent> {
     private final ProduceCallback callback;
 
@@ -33,7 +33,10 @@ final class ForwardedSend implements Callback<Sent> {
         callback.onUnknown(detail);
     }
 
-    /** Has partitions, offsets and the recall handle, but neither records nor log positions. */
+    /**
+     * The result of a forwarded send. It has partitions, offsets and the recall handle, but neither records nor log
+     * positions.
+     */
     private record Receipts(List<Sent.Receipt> receipts) implements StoredMessages {
         @Override
         public int count() {

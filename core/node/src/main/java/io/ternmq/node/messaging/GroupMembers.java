@@ -50,7 +50,7 @@ public final class GroupMembers {
         return Groups.settings(config == null ? GroupConfig.of(group) : config);
     }
 
-    /** Returns RocketMQ's delay levels, which a group without delays of its own retries by. */
+    /** Returns RocketMQ's delay levels. They are the retry delays of a group that has not configured its own. */
     public static List<Long> delayLevelsMs() {
         return DelayLevels.allMs();
     }
@@ -88,7 +88,7 @@ public final class GroupMembers {
                 .wantsSubscriptions();
     }
 
-    /** Joins a consumer that shares the group's messages, and either reads by offset or receives by lease. */
+    /** Adds a consumer to a group in clustering mode. The consumer either reads by offset or receives by lease. */
     public void joinConsumers(Member member, String group, boolean byLease, List<TopicSubscription> subscriptions) {
         ConsumerKind kind = new ConsumerKind(
                 byLease ? ConsumerKind.Fetch.LEASE : ConsumerKind.Fetch.PULL,
@@ -173,7 +173,7 @@ public final class GroupMembers {
         return membership.producer(clientId);
     }
 
-    /** Decides by the current rights of the member's user. */
+    /** Returns whether the member's user currently has the right to receive a reply. */
     public boolean mayReceiveReply(Member requester) {
         return broker.authorizer().mayDeliverReply(requester.principal());
     }

@@ -35,7 +35,7 @@ record LeaseMessages(LeaseQuery query, long waitMs) implements ShardRequest<Rece
     public void onUndelivered(LocalShard shard, Client client, Received result) {
         Leases leases = shard.broker().shard().leases();
         for (Delivery delivery : result.deliveries()) {
-            // if the shard is busy, the lease expires
+            // if the shard is too busy to release the lease, the lease simply expires
             boolean unused =
                     client.submit(leases.revertDelivery(delivery.lease().handle(), 0, new IgnoredOutcome<>()));
         }
@@ -111,7 +111,8 @@ record LeaseMessages(LeaseQuery query, long waitMs) implements ShardRequest<Rece
 
         @Override
         public void onUnknown(String detail) {
-            callback.onRejected(new RejectedException(ErrorCode.FAILED, detail)); // its leases were released
+            // a definite failure, because the failed receive has released its leases
+            callback.onRejected(new RejectedException(ErrorCode.FAILED, detail));
         }
     }
 }

@@ -20,7 +20,7 @@ record LeaseQuery(
         boolean renewsWhileOpen,
         @Nullable PollingMember member) {
 
-    /** Authorizes the client before it is listed as a member. */
+    /** Authorizes the client, then lists it as a polling member of the group, and returns the receive to execute. */
     Receive admit(LocalShard shard, Client client, long waitMs) {
         ShardMessaging.of(shard).session(client).check(group, topic, Receive.ANY_PARTITION);
         if (member != null) {

@@ -56,8 +56,9 @@ public final class Messaging {
     }
 
     /**
-     * Stores the messages in one shard: the named one, that of their ordering key, that of their id, or else the next
-     * in turn that accepts them.
+     * Stores all the messages in one shard. That is the shard named in the send, if any; otherwise the shard for the
+     * messages' ordering key; otherwise the shard for their id; otherwise the next shard in round-robin order that
+     * accepts them.
      */
     public void send(Caller caller, Send send, Callback<Sent> callback) {
         try {
@@ -79,10 +80,12 @@ public final class Messaging {
     }
 
     /**
-     * Leases messages of the first shard that has any. A shard that lacks the topic or a leader is asked again during
-     * the wait. The request is rejected if every shard rejects it, or any as invalid or forbidden.
+     * Leases messages from the first shard that has any. A shard that lacks the topic or has no leader is asked again
+     * during the wait. The request is rejected if every shard rejects it, or if any shard rejects it as invalid or
+     * forbidden.
      *
-     * @return cancels the receive; the callback does not run afterwards, and messages leased meanwhile are released
+     * @return an action that cancels the receive; the callback does not run afterwards, and any messages that the
+     *     cancelled receive leases are released
      */
     public Runnable receive(Caller caller, Receive receive, Callback<Received> callback) {
         List<ShardHandle> shards = new ArrayList<>(router.shards());
@@ -91,7 +94,8 @@ public final class Messaging {
             throw new IllegalArgumentException("shards: none (expected: at least one of " + router.count() + ")");
         }
         if (shards.size() > 1) {
-            // a hash, because the names are not validated yet
+            // the counter is keyed by a hash, because the group and topic names are not validated yet and could be
+            // arbitrarily long
             String source = Integer.toString(Objects.hash(receive.group(), receive.topic()));
             Collections.rotate(
                     shards, -Math.floorMod(receiveTurns.counter(source).getAndIncrement(), shards.size()));

@@ -5,7 +5,8 @@ import java.util.Locale;
 
 /** The deliberate differences between the protocols. Everything else about a send or a receive is the same for all. */
 public enum Profile {
-    //  ordered by, tags, new group starts, lease: count, bytes, read: count, bytes, wait ms
+    // Arguments: who decides on ordering, tag comparison, start of a new group, maximum count and bytes per lease
+    // request, maximum count and bytes per read by offset, maximum wait in ms.
     REMOTING(Order.REQUEST, Tags.HASH, Start.REQUEST, 256, 256 << 10, 1_024, 512 << 10, 60_000),
     GRPC(Order.GROUP, Tags.EXACT, Start.LATEST, 256, 256 << 10, 256, 256 << 10, 60_000),
     HTTP(Order.GROUP, Tags.EXACT, Start.EARLIEST, 32, 4 << 20, 0, 0, 60_000),
@@ -20,7 +21,7 @@ public enum Profile {
             4 << 20,
             Long.MAX_VALUE);
 
-    /** The partitions per shard of a topic that a send creates without asking for a number. */
+    /** The number of partitions per shard of an auto-created topic, if the send does not request a number. */
     public static final int NEW_TOPIC_PARTITIONS = 8;
 
     /** The longest delay of a timed message. */
@@ -85,7 +86,10 @@ public enum Profile {
         return Math.max(0, Math.min(requestedMs, waitMsMax));
     }
 
-    /** Remoting's push consumers may pull their group's retry topic themselves; all others get retries with the rest. */
+    /**
+     * Returns whether consumers may pull their group's retry topic directly, as remoting push consumers do. All other
+     * consumers get retries together with the other messages.
+     */
     boolean mayPullRetries() {
         return this == REMOTING;
     }
@@ -95,7 +99,10 @@ public enum Profile {
         return this == GRPC;
     }
 
-    /** gRPC clients look up a topic's route first, and the embedded engine creates topics itself. */
+    /**
+     * Returns whether a send may auto-create its topic. It may not for gRPC, whose clients look up the topic's route
+     * before sending, or for the embedded engine, which creates topics explicitly.
+     */
     boolean createsTopics() {
         return this != GRPC && this != EMBEDDED;
     }

@@ -3,7 +3,10 @@ package io.ternmq.node.messaging;
 import io.ternmq.broker.member.TopicSubscription;
 import io.ternmq.broker.receive.OffsetReadRequest;
 
-/** What a client asks for when it reads by offset. Its {@link Profile} decides the rest. */
+/**
+ * The parameters of a client's read by offset. The client's {@link Profile} supplies the limits and the remaining
+ * options.
+ */
 public final class Read {
     private final Profile profile;
     private final String group;
@@ -47,7 +50,7 @@ public final class Read {
         return this;
     }
 
-    /** For a host that drives its broker itself, as the embedded engine does. */
+    /** Converts this to a broker request, for code that calls the broker directly, such as the embedded engine. */
     public OffsetReadRequest toRequest() {
         return new OffsetReadRequest(
                 group,

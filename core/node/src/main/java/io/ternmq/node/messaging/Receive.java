@@ -9,8 +9,8 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client asks for when it receives by lease. Its {@link Profile} and its group's settings decide the rest. Do
- * not change it after passing it on.
+ * The parameters of a client's receive by lease. The client's {@link Profile} and the group's settings supply the
+ * remaining options. Do not modify an instance after passing it to a receive method.
  */
 public final class Receive {
     public static final int ANY_PARTITION = LeaseRequest.ANY_QUEUE;
@@ -69,19 +69,24 @@ public final class Receive {
         return this;
     }
 
-    /** Has no effect where the profile takes the order from the group's settings. */
+    /** Requests ordered delivery. Has no effect if the profile takes ordering from the group's settings. */
     public Receive ordered(boolean requested) {
         ordered = requested;
         return this;
     }
 
-    /** Has no effect where the profile fixes the start. */
+    /**
+     * Requests that a new group starts at the end of a partition. Has no effect if the profile defines the start
+     * position.
+     */
     public Receive fromLatest(boolean requested) {
         fromLatest = requested;
         return this;
     }
 
     /**
+     * Selects the canary lane.
+     *
      * @param name empty for the base lane
      * @param memberName unique within the group
      */
@@ -90,7 +95,10 @@ public final class Receive {
         return this;
     }
 
-    /** Renews the leases until they are settled, while the condition holds. It is tested on the shard's thread. */
+    /**
+     * Renews the leases until they are settled, for as long as the condition holds. The condition is tested on the
+     * shard's thread.
+     */
     public Receive renewWhile(BooleanSupplier condition) {
         renewal = condition::getAsBoolean;
         return this;
@@ -108,7 +116,7 @@ public final class Receive {
         return this;
     }
 
-    /** Lists the caller as a member of the group for the wait and a minute more. */
+    /** Lists the caller as a member of the group while the request waits and for one minute afterwards. */
     public Receive member(PollingMember identity) {
         member = identity;
         return this;
@@ -161,7 +169,7 @@ public final class Receive {
                 member);
     }
 
-    /** For a host that drives its broker itself, as the embedded engine does. */
+    /** Converts this to a broker request, for code that calls the broker directly, such as the embedded engine. */
     public LeaseRequest toRequest(boolean isGroupOrdered, boolean withRetries) {
         return new LeaseRequest(
                 group,

@@ -25,6 +25,6 @@ record RemovePoller(String group, String clientId) implements ShardRequest<Boole
 
     @Override
     public void onUnknown(String detail) {
-        // As above.
+        // The membership times out anyway.
     }
 }

@@ -13,9 +13,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One send on its way to a shard. It moves to another shard only after a rejection, which guarantees that nothing was
- * stored. After an unknown outcome the shard's handle repeats it there, with the same message ids. Confined to the
- * caller's event loop.
+ * Routes one send to a shard. The send moves to another shard only after a rejection, which guarantees that nothing
+ * was stored. After an unknown outcome, the shard's handle repeats the send at the same shard with the same message
+ * ids. Confined to the caller's event loop.
  */
 final class RoutedSend implements Callback<Sent> {
     /** How long a shard may take to replicate a new topic from the metadata shard. */
@@ -34,7 +34,7 @@ final class RoutedSend implements Callback<Sent> {
     private @Nullable Iterator<ShardHandle> alternatives;
     private long waitedMs;
 
-    /** @param send with message ids */
+    /** @param send the send; in a cluster, its messages must already have ids */
     RoutedSend(ShardRouter router, ShardChooser chooser, Caller caller, Send send, Callback<Sent> callback) {
         this.router = router;
         this.chooser = chooser;
@@ -69,7 +69,10 @@ final class RoutedSend implements Callback<Sent> {
         storeIn(first);
     }
 
-    /** The topic is created first, because even a key's first message must reach the key's shard. */
+    /**
+     * Stores the messages in the shard that their key maps to. A missing topic is created first, because the mapping
+     * depends on the topic, and even the first message of a key must reach that key's shard.
+     */
     private void storeByKey(Function<TopicLayout, ShardHandle> choose) {
         isKeyed = true;
         TopicLayout layout = chooser.layout(send.topic());
@@ -84,7 +87,8 @@ final class RoutedSend implements Callback<Sent> {
 
     private void storeIn(ShardHandle target) {
         shard = target;
-        // Another shard would create the topic with settings that differ from the metadata shard's.
+        // A shard other than the metadata shard would create the topic with settings that differ from the metadata
+        // shard's.
         boolean mayCreate = send.profile().createsTopics() && (target.number() == 0 || send.broker() != null);
         var unused = target.call(caller, new StoreMessages(send, mayCreate), this);
     }
@@ -116,7 +120,10 @@ final class RoutedSend implements Callback<Sent> {
         return alternatives;
     }
 
-    /** Returns whether another shard may accept a request that one has rejected with this code. */
+    /**
+     * Returns whether a rejection with this code may be specific to one shard, so that another shard could accept the
+     * request.
+     */
     static boolean isOfOneShard(ErrorCode code) {
         return code.kind() != ErrorCode.Kind.INVALID && code.kind() != ErrorCode.Kind.FORBIDDEN;
     }

@@ -8,10 +8,11 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Messages to be stored atomically in one partition, which the first of them chooses.
+ * Messages to be stored atomically in one partition. The first message determines the partition.
  *
  * @param broker the shard's broker name; null for any
- * @param partition a partition of that shard or else of the metadata shard, or {@link #ANY_PARTITION}
+ * @param partition a partition of the named shard, or of the metadata shard if no shard is named; or
+ *     {@link #ANY_PARTITION}
  * @param messages at least one
  */
 public record Send(Profile profile, String topic, @Nullable String broker, int partition, List<Outgoing> messages) {

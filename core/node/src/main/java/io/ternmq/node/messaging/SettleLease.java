@@ -22,7 +22,10 @@ record SettleLease(
         }));
     }
 
-    /** Any other settlement invalidates the lease, so that its repetition would be reported as too late. */
+    /**
+     * Only an acknowledgement can be repeated safely. Any other settlement invalidates the lease, so repeating it
+     * would be reported as too late.
+     */
     @Override
     public boolean isIdempotent() {
         return settlement instanceof Settlement.Acknowledged;

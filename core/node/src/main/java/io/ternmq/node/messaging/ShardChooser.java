@@ -54,7 +54,10 @@ final class ShardChooser {
         return shards.get(Partitioner.unifiedShard(key, shards.size(), layout.writeQueues()));
     }
 
-    /** A compacted topic stays in the metadata shard, so that each key has one latest message. */
+    /**
+     * Returns the shard for a message id or key. All messages of a compacted topic go to the metadata shard, so that
+     * each key has only one latest message.
+     */
     ShardHandle byId(TopicLayout layout, String id) {
         return layout.isCompacted() ? router.metadata() : router.shard(Partitioner.hashedShard(id, router.count()));
     }

@@ -58,7 +58,10 @@ public final class ShardMessaging {
         return shard.service(ShardMessaging.class);
     }
 
-    /** Call on the caller's event loop; the session may be kept for as long as the caller. */
+    /**
+     * Returns a session for the caller. Call on the caller's event loop. The session may be kept for the caller's
+     * lifetime.
+     */
     public ShardSession session(Caller caller) {
         return session(shard.client(caller));
     }
@@ -68,8 +71,9 @@ public final class ShardMessaging {
     }
 
     /**
-     * Stores messages whose sender knows nothing of the partitioner, in the shard of their ordering key. A topic from
-     * before the unified partitioner keeps them in the shard that they arrived at.
+     * Stores messages in the shard that their ordering key maps to, for senders that do not apply TernMQ's partitioner
+     * themselves. If the topic was created before the unified partitioner was introduced, the messages stay in the
+     * shard at which they arrived.
      */
     public void sendByKey(
             Caller caller, Profile profile, ProduceRequest request, String key, ProduceCallback callback) {
@@ -87,7 +91,8 @@ public final class ShardMessaging {
             request.next(fields.clear());
             messages.add(Outgoing.of(fields));
         }
-        if (target.local() == null) { // another node cannot charge the connection's rate limit
+        // count the send here, because the node that stores it cannot apply this connection's rate limit
+        if (target.local() == null) {
             caller.onSent(request.count(), request.contentBytes(), timeMs());
         }
         messaging.send(caller, Send.of(profile, request.topic(), messages), new ForwardedSend(callback));

@@ -33,12 +33,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One caller's direct way to a shard that this node leads: no copy, no encoding and no thread hop. Use it on the
- * caller's event loop, where the callbacks run. A method either throws a {@link RejectedException} or completes its
- * callback.
+ * One caller's direct access to a shard that this node leads, without copying, encoding or switching threads. Use it
+ * on the caller's event loop, where the callbacks run. A method either throws a {@link RejectedException} or completes
+ * its callback.
  */
 public final class ShardSession {
-    /** A group has no committed offset, or a partition no message. */
+    /** The result if a group has no committed offset, or if a partition has no message. */
     public static final long NONE = Offsets.NONE;
 
     private final ShardMessaging services;
@@ -108,7 +108,10 @@ public final class ShardSession {
                 }));
     }
 
-    /** Throws unless the caller and the group may consume the partition, or {@link Receive#ANY_PARTITION}. */
+    /**
+     * Throws unless both the caller and the group may consume the partition. The partition may be
+     * {@link Receive#ANY_PARTITION}.
+     */
     public void check(String group, String topic, int partition) {
         Topic unused = services.consume.check(client, group, topic, partition);
     }
@@ -130,7 +133,8 @@ public final class ShardSession {
     }
 
     private LeaseRequest toRequest(Receive receive) {
-        client.principal().requireReceive(receive.topic(), receive.group()); // before the group is auto-created
+        // authorize first, because the group lookup below may auto-create the group
+        client.principal().requireReceive(receive.topic(), receive.group());
         boolean pullsRetries = receive.profile().mayPullRetries() && services.assignments.readsRetries(receive.group());
         return receive.toRequest(services.rules.group(receive.group()).ordered(), !pullsRetries);
     }
@@ -149,7 +153,7 @@ public final class ShardSession {
         services.consume.countWaiting(client, group, topic, callback);
     }
 
-    /** Removes the caller from the group and its lanes. */
+    /** Removes the caller from the group and from the group's canary lanes. */
     public void leave(String group) {
         services.consume.leave(client, group);
     }
@@ -218,7 +222,8 @@ public final class ShardSession {
     public record TopicPartition(String topic, String brokerName, int id) {}
 
     /**
-     * Locks the free ones of this shard's partitions for an ordered consumer, and renews those that it holds.
+     * Locks partitions of this shard for an ordered consumer. Acquires the requested partitions that are free, and
+     * renews the locks that the consumer already holds.
      *
      * @param callback gets the partitions that the client now holds
      */

@@ -16,14 +16,16 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One receive over several shards. It watches all of them at once without leasing, and leases from one at a time, so
- * it never holds messages that it does not return. The first attempt goes straight to the shard whose turn it is,
- * which makes a receive from a busy topic one request. Confined to the caller's event loop.
+ * One receive across several shards. It watches all shards at once, using long polls that report available messages
+ * without leasing them. It then leases from one shard at a time, so it never leases messages that it does not return.
+ *
+ * <p>The first attempt skips the watch and leases from the next shard in round-robin order, so a receive from a busy
+ * topic takes only one request. Confined to the caller's event loop.
  */
 final class ShardedReceive {
     /** A cancelled watch stays in its shard until it expires, so watches are short and repeated. */
     private static final long WATCH_MS_MAX = 5_000;
-    /** The pause before asking a shard again whose responses come at once and bring nothing. */
+    /** The pause before asking a shard again if it keeps responding immediately without messages. */
     private static final long PAUSE_MS = 20;
 
     private static final long REJECTED_PAUSE_MS = 100;
@@ -114,7 +116,10 @@ final class ShardedReceive {
                 .toList();
     }
 
-    /** A timer for the whole wait could not be cancelled, and would keep the caller in memory that long. */
+    /**
+     * Checks the deadline at short intervals. A single timer for the whole wait could not be cancelled, and would keep
+     * the caller in memory until it fired.
+     */
     private void tick() {
         if (!isDone) {
             caller.callerLoop().later(TICK_MS, this::tick);
@@ -259,7 +264,10 @@ final class ShardedReceive {
                 }
             }
 
-            /** The leader changed. If it had leased messages, the next one releases them. */
+            /**
+             * The shard's leader changed. If the old leader had leased messages for this request, the new leader
+             * releases them.
+             */
             @Override
             public void onUnknown(String detail) {
                 if (!caller.isOpen()) {

@@ -9,7 +9,7 @@ import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.catalog.Partitioner;
 import io.ternmq.shard.catalog.Topic;
 
-/** What decides a keyed message's shard. */
+/** The topic properties that determine the shard of a message with an ordering key or id. */
 record TopicLayout(int writeQueues, boolean isUnified, boolean isCompacted) {
     static TopicLayout of(Catalog catalog, Topic topic) {
         return new TopicLayout(

@@ -20,7 +20,10 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Tells clients that address shards themselves where a topic's partitions are, as one shard sees it. Thread-safe. */
+/**
+ * Provides a topic's routes, as one shard sees them, to clients that connect to each shard directly. A route says
+ * where the topic's partitions are. Thread-safe.
+ */
 public final class TopicRoutes {
     /** RocketMQ's permission bits. */
     public static final int WRITE = Permission.WRITE;
@@ -71,7 +74,10 @@ public final class TopicRoutes {
         topics.whenReplicated(topic, (delayMs, step) -> caller.later(delayMs, step::finish), next::run);
     }
 
-    /** Returns this shard's part; null if it neither has the topic nor will get it. */
+    /**
+     * Returns the topic's route in this shard; null if this shard does not have the topic and will not get it by
+     * replication.
+     */
     public @Nullable ShardRoute local(String name) {
         TopicConfig config = topics.configIn(broker.catalog(), name);
         if (config == null

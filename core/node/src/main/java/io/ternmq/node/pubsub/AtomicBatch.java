@@ -32,8 +32,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes to one shard that are stored atomically. Single use; do not modify it after submitting it. It is not checked
- * against the memory budget: the adapter does that before adding to it.
+ * A set of changes to one shard that are stored atomically. A batch can be used only once, and must not be modified
+ * after it is submitted. The batch does not check the memory budget; the adapter must do that before adding a change.
  */
 public final class AtomicBatch {
     private static final long RECORD_BYTES = 256;
@@ -77,7 +77,7 @@ public final class AtomicBatch {
         });
     }
 
-    /** Removes a row, if it exists. */
+    /** Removes a row (a key-value entry of the MQTT state), if it exists. */
     public void remove(String name) {
         SettingKey key = StateStore.key(name);
         change(
@@ -98,7 +98,10 @@ public final class AtomicBatch {
         });
     }
 
-    /** Appends an entry. Once the batch is stored, the result has its offset; negative if the queue did not exist. */
+    /**
+     * Appends an entry to a queue. Once the batch is stored, the returned supplier gives the entry's offset, or a
+     * negative value if the queue did not exist.
+     */
     public LongSupplier enqueue(String queue, byte[] entry) {
         return append(queue, entry, Map.of())::queueOffset;
     }
@@ -111,7 +114,10 @@ public final class AtomicBatch {
         });
     }
 
-    /** Creates a group unless it exists, and starts it in each queue of the topic where it has no offset. */
+    /**
+     * Creates a group unless it exists, and sets its start offset in each queue of the topic where the group has no
+     * offset yet.
+     */
     void startGroup(String group, String topicName, StartOffset start) {
         change(2 * RECORD_BYTES + group.length(), decision -> {
             if (decision.state().groups().get(group) == null) {
@@ -146,7 +152,10 @@ public final class AtomicBatch {
         });
     }
 
-    /** Adds the changes of another batch, which are applied only if the row's value then passes the test. */
+    /**
+     * Adds the changes of another batch conditionally. They are applied only if the named row's value passes the test
+     * at the time this batch is stored.
+     */
     void ifValue(String name, Predicate<@Nullable String> test, AtomicBatch conditional) {
         hasMessages |= conditional.hasMessages;
         change(conditional.bytes, decision -> {

@@ -14,9 +14,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts the groups of shared subscriptions at the end of every shard. The start in another shard is first stored in
- * the metadata shard, as the row {@code shared/SHARD/GROUP} with a log position, and then turned into offsets there;
- * so subscribing does not depend on that shard's leader. Earlier releases kept a group's progress in the same rows.
+ * Makes the group of a shared subscription start at the current end of every shard.
+ *
+ * <p>For each shard other than the metadata shard, the start is first stored in the metadata shard as a log position,
+ * in the key-value row {@code shared/SHARD/GROUP}. The position is later converted to offsets in the shard that it
+ * refers to. Subscribing therefore does not depend on that shard's leader. Older releases kept a group's progress in
+ * the same rows.
  */
 public final class GroupStarts {
     private static final Logger LOG = LoggerFactory.getLogger(GroupStarts.class);
@@ -65,7 +68,10 @@ public final class GroupStarts {
         batch.startGroup(group, topic, Decision::nextOffset);
     }
 
-    /** Returns the shards from which the group must not receive yet, and starts it there. */
+    /**
+     * Returns the shards in which the group's start offsets are not set yet, and begins to set them. The group must
+     * not receive from those shards until then.
+     */
     public BitSet pendingShards(String group, String topic) {
         BitSet pending = new BitSet();
         for (int shard = 1; shard < shardCount; shard++) {

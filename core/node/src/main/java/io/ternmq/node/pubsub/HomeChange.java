@@ -5,28 +5,39 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A change to a shard that is the home of MQTT topic names. */
+/**
+ * A change to a home shard. The home shard of an MQTT topic name is the shard that stores the messages published to
+ * that name.
+ */
 sealed interface HomeChange {
     /**
      * Stores a message.
      *
-     * @param topicId the topic's id in the metadata shard; unused in that shard
-     * @param config creates the topic; null unless the shard may not have copied it yet
+     * @param topicId the topic's id in the metadata shard; unused if the message is stored in the metadata shard
+     * @param config the configuration with which to create the topic if the home shard may not have replicated it yet;
+     *     otherwise null
      * @param deletedAt the position in the metadata shard's log at which a topic of this name was last deleted, or -1
      */
     record AppendMessage(
             Publication publication, int topicId, @Nullable TopicConfig config, long deletedAt) implements HomeChange {}
 
-    /** Removes the receipts of publications. */
+    /**
+     * Removes receipts. A receipt is a key-value row stored with a publication, so that a repeat of that publication
+     * can be detected.
+     */
     record RemoveReceipts(List<String> keys) implements HomeChange {}
 
-    /** Removes retained messages, by name, except those that have been replaced since. */
+    /**
+     * Removes retained messages by MQTT topic name. A retained message is kept if it is no longer the expected one,
+     * because a newer message has replaced it.
+     */
     record RemoveRetained(Map<String, RetainedRef> expected) implements HomeChange {}
 
     /**
      * The result of a change.
      *
-     * @param isFenced whether nothing was changed because the shard must be opened again
+     * @param isFenced true if the shard refused the change and stored nothing; the link to the shard must then be
+     *     opened again with a new epoch
      * @param position the position of the stored message; -1 if there is none
      * @param retained the message's retained copy, if it has one
      */

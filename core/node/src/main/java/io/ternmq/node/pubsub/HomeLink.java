@@ -23,17 +23,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The ordered stream of writes to a shard other than the metadata shard.
+ * The ordered stream of MQTT writes to one shard other than the metadata shard, called the target shard here.
  *
- * <p>Before the first write, after a leader change there, and after any unknown outcome, the link is opened: it stores
- * a new epoch in the metadata shard, which only that shard's leader can do, fences earlier epochs with it, and loads
- * the shard's rows. While it is open, the sessions therefore know exactly which receipts and retained messages the
- * shard has. Meanwhile writes are held; their publishers have charged them to the memory budget.
+ * <p>The link is opened before the first write, after a leader change in the target shard, and after any unknown
+ * outcome. Opening has three steps. First, a new epoch is stored in the metadata shard, which only the metadata
+ * shard's leader can do. Second, the target shard is told to reject (fence) writes of older epochs. Third, the target
+ * shard's key-value rows are loaded.
+ *
+ * <p>While the link is open, the sessions therefore know exactly which receipts and retained messages the target shard
+ * has. While it is not open, writes are queued; their publishers have already charged them to the memory budget.
  */
 final class HomeLink {
     private static final Logger LOG = LoggerFactory.getLogger(HomeLink.class);
 
-    /** The row of the link's latest epoch. Without it, the shard has never been written to. */
+    /**
+     * The key prefix of the row that stores the link's latest epoch. If that row is missing, the target shard has
+     * never been written to.
+     */
     private static final String EPOCH_PREFIX = "epoch/";
 
     private static final int ATTEMPTS_MAX = 50;
@@ -49,7 +55,10 @@ final class HomeLink {
     private final Deque<Write> held = new ArrayDeque<>();
     private final List<Write> fenced = new ArrayList<>();
 
-    /** The publishers that had a write with an unknown outcome, which their later writes must not overtake. */
+    /**
+     * The publishers that had a write with an unknown outcome. Their queued writes are failed, so that they cannot
+     * overtake that write.
+     */
     private final Set<String> interrupted = new HashSet<>();
 
     private Publisher.RowListener listener = (number, rows) -> {};
@@ -103,7 +112,10 @@ final class HomeLink {
         return state == State.UNUSED || state == State.OPEN;
     }
 
-    /** Returns whether the rows are worth waiting for, which they are not once an attempt has failed. */
+    /**
+     * Returns whether the shard's rows are being loaded, so that a caller should wait for them. False after a failed
+     * attempt to open the link, until an attempt succeeds.
+     */
     boolean isLoading() {
         return !hasFailed && (state == State.OPENING || state == State.DRAINING);
     }
@@ -117,7 +129,10 @@ final class HomeLink {
         onAcknowledged = step;
     }
 
-    /** Runs the step once the retained messages that are in flight now have been reported. One step at a time. */
+    /**
+     * Runs the step once all writes of retained messages that are in flight now have completed. Only one step can be
+     * waiting at a time.
+     */
     void afterRetained(Runnable step) {
         if (completedCount >= lastRetainingCount) {
             step.run();
@@ -128,10 +143,11 @@ final class HomeLink {
     }
 
     /**
-     * Writes a change after all earlier ones.
+     * Writes a change after all changes that were submitted before it.
      *
      * @param publisher the client id, or an empty string for the server's own changes
-     * @param isNeeded asked just before each attempt, when all rows are known; if not, the write succeeds unsent
+     * @param isNeeded evaluated just before each attempt, when all of the shard's rows are known; if it returns false,
+     *     the write succeeds without being sent
      */
     void write(
             String publisher, HomeChange change, BooleanSupplier isNeeded, Callback<HomeChange.HomeResult> callback) {
@@ -154,7 +170,10 @@ final class HomeLink {
         awaitLeader(LEADER_WAITS_MAX);
     }
 
-    /** The shards of one server start one after the other, and an election takes a while. */
+    /**
+     * Waits a limited time for the shard to have a leader. It may have none yet because the shards of a server start
+     * one after another, or because an election is running.
+     */
     private void awaitLeader(int waitsLeft) {
         if (shard.state() != ShardHandle.State.LEADERLESS) {
             fence();
@@ -182,7 +201,8 @@ final class HomeLink {
         private final Map<String, String> rows = new HashMap<>();
 
         void onFenced(Long current) {
-            if (current > epoch) { // The metadata shard has lost its tail in a forced recovery.
+            // The shard knows a higher epoch, so the metadata shard lost the end of its log in a forced recovery.
+            if (current > epoch) {
                 epoch = current;
                 open();
             } else {
@@ -210,7 +230,10 @@ final class HomeLink {
             onUnknown(rejection.detail());
         }
 
-        /** A held write may repeat one that is stored, so it cannot be rejected as having had no effect. */
+        /**
+         * Opening failed. Queued writes get an unknown outcome, not a rejection: a queued write may be a repeat of one
+         * that is already stored, and a rejection would promise that nothing was stored.
+         */
         @Override
         public void onUnknown(String detail) {
             if (context.isOpen()) {

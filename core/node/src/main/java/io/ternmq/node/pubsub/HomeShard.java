@@ -31,8 +31,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies {@link HomeChange}s to a shard that this node leads. Writes are admitted only in the epoch that was opened
- * during this leadership, and without gaps: so a write never overtakes one that was lost. Thread-safe.
+ * Applies {@link HomeChange}s to a shard that this node leads. A write is admitted only if it belongs to the epoch
+ * that was opened during this leadership and has the next sequence number. A write therefore never overtakes an
+ * earlier write that was lost. Thread-safe.
  */
 final class HomeShard {
     /** The epoch of writes to the metadata shard, whose leader is the only writer. */
@@ -60,7 +61,10 @@ final class HomeShard {
         this.producing = new ProduceService(shard.broker(), shard.identity().produceOptions());
     }
 
-    /** Completes once the new epoch is committed, and so after every write that was decided before it. */
+    /**
+     * Opens a new epoch. Completes once the epoch is committed, and therefore after every write that the shard
+     * accepted before the epoch.
+     */
     void open(Client client, long requested, Callback<Long> callback) {
         Callback<Long> opened = callback.after(current -> {
             if (current == requested) {
@@ -102,13 +106,17 @@ final class HomeShard {
         return isNext;
     }
 
-    /** A deletion that this shard has yet to copy from the metadata shard would take the new message with it. */
+    /**
+     * Returns whether the message must wait because this shard has not yet replicated a deletion of its topic from the
+     * metadata shard. Applying that deletion later would delete the new message too.
+     */
     private boolean awaitsDeletion(HomeChange change) {
         if (!(change instanceof HomeChange.AppendMessage append)
                 || MetadataReplicator.hasDeletedTopicsTo(catalog, append.deletedAt())) {
             return false;
         }
-        // A node that has the new topic but does not remember the deletion will never copy it.
+        // If this node already knows the recreated topic but has no record of the deletion, the deletion will never be
+        // replicated, so do not wait for it.
         Catalog source = shard.node().router().metadata().catalog();
         String name = append.publication().topic();
         Topic known = source.topic(name);
@@ -196,7 +204,10 @@ final class HomeShard {
         });
     }
 
-    /** The empty record lets compaction remove the retained message from the log. */
+    /**
+     * Returns the changes that remove a retained message. They append an empty record (a tombstone), which lets
+     * compaction remove the retained message from the log.
+     */
     private AtomicBatch removal(String name) {
         AtomicBatch removal = newBatch();
         EncodedMessage unused =
@@ -213,7 +224,10 @@ final class HomeShard {
         return new AtomicBatch(shard.identity().storeHost());
     }
 
-    /** A write that was admitted may still reach the shard after the next epoch has been opened. */
+    /**
+     * Makes the batch check the epoch again when it is stored, because an admitted write may reach the shard only
+     * after the next epoch has been opened.
+     */
     private static AtomicBatch fenced(AtomicBatch batch, long writeEpoch) {
         if (writeEpoch != UNFENCED) {
             batch.require(decision -> {

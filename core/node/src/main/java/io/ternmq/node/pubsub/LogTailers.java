@@ -18,9 +18,9 @@ import java.util.function.Consumer;
 import org.agrona.collections.IntArrayList;
 
 /**
- * Tails the topics that have subscribers: those named by a filter's first level, or all application topics while a
- * filter starts with a wildcard. For persistent sessions, reading resumes after a restart at the committed offsets of
- * the group {@link #GROUP}. Event loop only.
+ * Tails the topics that have subscribers. These are the topics named by the first level of an MQTT topic filter, or
+ * all application topics if any filter starts with a wildcard. For persistent sessions, reading resumes after a
+ * restart at the committed offsets of the group {@link #GROUP}. Event loop only.
  */
 public final class LogTailers<M extends TailedMessage> {
     /** The consumer group that reads on behalf of all MQTT clients. */
@@ -75,26 +75,35 @@ public final class LogTailers<M extends TailedMessage> {
         context.catalog().addTopicListener(topic -> context.client().replies().run(() -> onTopicChanged(topic)));
     }
 
-    /** With little free memory only one other shard is read at a time, and its first message may exceed the budget. */
+    /**
+     * Returns whether another read of a peer shard may start. When little memory is free, only one peer shard is read
+     * at a time, and the first message of that read may exceed the memory budget.
+     */
     private boolean mayReadPeer() {
         return context.account().hasCapacity(MemoryUse.DELIVERIES, QueueReads.CONCURRENT_READS_FREE_BYTES_MIN)
                 || peerShards.stream().noneMatch(PeerShardTailer::isReading);
     }
 
-    /** Adds the creation of a group, and its start at the end of every queue of the topic where it has no offset. */
+    /**
+     * Adds changes to the batch that create the group and make it start at the end of each queue of the topic. Queues
+     * in which the group already has an offset are left unchanged.
+     */
     public void startGroupAtEnd(AtomicBatch batch, String group, String topic) {
         groupStarts.startAtEnd(
                 batch, group, topic, shard -> peerShards.get(shard - 1).endPosition());
     }
 
-    /** Returns a test of whether all that clients have published to other shards until now has been processed. */
+    /**
+     * Returns a condition that becomes true once every message that clients have published to other shards before this
+     * call has been processed.
+     */
     public BooleanSupplier catchingUp() {
         List<BooleanSupplier> tests =
                 peerShards.stream().map(PeerShardTailer::catchingUp).toList();
         return () -> tests.stream().allMatch(BooleanSupplier::getAsBoolean);
     }
 
-    /** Returns whether no future message would be missed. Briefly false during startup. */
+    /** Returns whether a subscription made now would get every future message. Briefly false during startup. */
     public boolean isReady() {
         return peerShards.stream().allMatch(PeerShardTailer::isReady);
     }

@@ -38,7 +38,10 @@ public final class MqttRecords {
         return name != null && isNameOf(name, topic) ? name : TopicName.of(topic, record.property(PropertyNames.TAGS));
     }
 
-    /** Any client can set the property, so it must not redirect into a topic that the client may not send to. */
+    /**
+     * Returns whether the MQTT topic name is valid and belongs to the broker topic. Any client can set the name
+     * property, and it must not make a message appear in a topic that the client may not send to.
+     */
     private static boolean isNameOf(String name, String topic) {
         return TopicName.validate(name) == null
                 && (topic.equals(RETAINED_TOPIC) || TopicName.of(name).topic().equals(topic));

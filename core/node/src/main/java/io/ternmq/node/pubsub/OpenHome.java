@@ -6,8 +6,8 @@ import io.ternmq.node.LocalShard;
 import io.ternmq.node.ShardRequest;
 
 /**
- * Fences all writes of earlier epochs. The result is the shard's epoch afterwards, which is higher than the requested
- * one if that is stale.
+ * Opens a new epoch in a shard, so that the shard rejects all writes of older epochs. The result is the shard's epoch
+ * afterwards. A result higher than the requested epoch means that the request was stale.
  */
 record OpenHome(long epoch) implements ShardRequest<Long> {
     @Override

@@ -10,12 +10,14 @@ import java.util.PriorityQueue;
 import java.util.Queue;
 
 /**
- * The messages of one read of another shard's log, charged to the memory budget while they are held. They arrive queue
- * by queue; if they do not all fit, those with the highest positions are left for the next read, so that one position
- * still describes the progress. The first message is kept even beyond the budget. One thread at a time.
+ * The messages from one read of another shard's log, charged to the memory budget while they are held.
+ *
+ * <p>The messages arrive grouped by queue, not in log order. If they do not all fit, those with the highest log
+ * positions are left for the next read, so that a single position still describes the progress. The message with the
+ * lowest position is always kept, even if it exceeds the budget. Used by one thread at a time.
  */
 final class PeerChunk<M extends TailedMessage> {
-    /** The limit with bodies decompressed. */
+    /** The size limit of a chunk, counting bodies at their decompressed size. */
     private static final long BYTES_MAX = 2 * 1024 * 1024;
 
     private final int shard;
@@ -57,7 +59,10 @@ final class PeerChunk<M extends TailedMessage> {
         return lastFirst.stream().sorted(logOrder).toList();
     }
 
-    /** Returns where the next read begins, if this one ended at the given position. */
+    /**
+     * Returns the position at which the next read begins: the given end of this read, or the position of the first
+     * message that did not fit.
+     */
     long end(long readEnd) {
         return Math.min(readEnd, cutPosition);
     }

@@ -89,12 +89,18 @@ final class PeerShardTailer<M extends TailedMessage> implements TailSource {
         return endPosition() != UNKNOWN;
     }
 
-    /** Returns the end of the log as far as this node knows it, which includes all that its clients have published. */
+    /**
+     * Returns the end of the shard's log as far as this node knows it. The position is past every acknowledged message
+     * that this node's clients have published.
+     */
     long endPosition() {
         return Math.max(processedTo, Math.max(replica.position(), link.acknowledgedTo()));
     }
 
-    /** Returns a test of whether everything that clients have published until now has been processed. */
+    /**
+     * Returns a condition that becomes true once every message that clients have published before this call has been
+     * processed.
+     */
     BooleanSupplier catchingUp() {
         long position = link.acknowledgedTo();
         return () -> !isRunning || processedTo >= position;
@@ -195,9 +201,11 @@ final class PeerShardTailer<M extends TailedMessage> implements TailSource {
         Cancellable unused = link.shard().call(context, request, new Callback<ReadLog.LogChunk>() {
             @Override
             public void onSuccess(ReadLog.LogChunk found) {
-                if (version != filters.version()) { // It may lack the messages of a new subscription.
+                // The filters changed during the read, so the result may lack the messages of a new subscription.
+                if (version != filters.version()) {
                     retry(0);
-                } else if (found.end() <= processedTo) { // The message was acknowledged before its commit.
+                // The message was acknowledged before it was committed, so the leader cannot return it yet.
+                } else if (found.end() <= processedTo) {
                     retry(POLL_MS);
                 } else {
                     submit(context.broker().readers(), read, scratch -> {
@@ -251,7 +259,8 @@ final class PeerShardTailer<M extends TailedMessage> implements TailSource {
             }
         } else {
             isRouting = true;
-            // A subscriber that came between a retained message's routing and its acknowledgement would never get it.
+            // Route only after the writes of retained messages are acknowledged. A client that subscribed after the
+            // routing but before the acknowledgement would get neither the live message nor the retained one.
             link.afterRetained(() -> listener.onMessages(this, messages, () -> onRouted(end)));
         }
     }

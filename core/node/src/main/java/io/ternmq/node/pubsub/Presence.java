@@ -11,7 +11,7 @@ import io.ternmq.shard.claim.Connection;
 public final class Presence {
     private static final String PROTOCOL = "mqtt";
 
-    /** The producer group under which publishers are listed, and their language. */
+    /** The producer group under which publishers are listed. Also shown as their client language. */
     private static final String PRODUCERS = "MQTT";
 
     private final Membership membership;

@@ -46,13 +46,19 @@ public final class PubSub implements AutoCloseable {
         this.presence = new Presence(metadata.broker().membership());
     }
 
-    /** Lets the node serve the shards that it leads to the node that holds the sessions. */
+    /**
+     * Registers the requests and the service through which the node that holds the MQTT sessions uses the shards that
+     * this node leads.
+     */
     public static void register(Node node) {
         node.register(OpenHome.class, ReadHomeRows.class, WriteHome.class, StartGroup.class, ReadLog.class);
         node.provide(HomeShard.class, HomeShard::new);
     }
 
-    /** Returns whether sessions or retained messages may be stored. Thread-safe. */
+    /**
+     * Returns whether the metadata shard has any MQTT state, in which case sessions or retained messages may exist.
+     * Thread-safe.
+     */
     public static boolean hasState(LocalShard metadata) {
         return StateStore.hasRows(metadata.broker().catalog());
     }
@@ -90,7 +96,10 @@ public final class PubSub implements AutoCloseable {
         return presence;
     }
 
-    /** Returns the server's own caller. Whoever uses it checks the client's permissions first. */
+    /**
+     * Returns the server's own caller, which has all permissions. Code that uses it on behalf of a client must check
+     * that client's permissions first.
+     */
     public Caller caller() {
         return context;
     }

@@ -18,7 +18,10 @@ import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.memory.MemoryAccount;
 import java.util.concurrent.ScheduledExecutorService;
 
-/** The metadata shard as this package uses it, and the caller of the server's own requests. */
+/**
+ * Gives this package access to the metadata shard. Also acts as the caller of the requests that the server makes for
+ * MQTT.
+ */
 final class PubSubContext implements Caller {
     private final LocalShard shard;
     private final CallerLoop loop;
@@ -73,7 +76,10 @@ final class PubSubContext implements Caller {
         return broker().timeMs();
     }
 
-    /** The event loop outlives this leadership, so retries and polls must end here. */
+    /**
+     * Runs the step after the delay, unless this context has been closed. The event loop keeps running after this node
+     * stops leading the metadata shard, so this check is what stops retries and polls.
+     */
     @Override
     public void later(long delayMs, Runnable step) {
         if (!isClosed) {

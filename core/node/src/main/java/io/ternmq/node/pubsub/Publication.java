@@ -5,14 +5,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message to publish, with the state that is stored in the same step.
+ * A message to publish, with the state that is stored atomically with it.
  *
  * @param name the MQTT topic name; messages with the same name stay in order
- * @param topic the broker topic of that name
+ * @param topic the broker topic that the MQTT topic name maps to
  * @param payload must not be modified afterwards
  * @param properties the record's properties; must not be modified afterwards
- * @param retains whether the message replaces the name's retained message; an empty payload removes that
- * @param receipt the key of a row to store with the message; null for none
+ * @param retains whether the message replaces the name's retained message; an empty payload removes the retained
+ *     message
+ * @param receipt the key of a key-value row to store with the message, so that a repeated publication can be detected;
+ *     null for none
  */
 @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
 public record Publication(

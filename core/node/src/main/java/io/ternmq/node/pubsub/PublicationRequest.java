@@ -14,7 +14,10 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /** A publication as a send to one shard. All messages of one name go to the same queue, which keeps their order. */
 record PublicationRequest(Catalog catalog, Publication publication, AppendRule alongside) implements ProduceRequest {
-    /** Enough for consumers of other protocols to share the load, yet cheap if every device has its own topic. */
+    /**
+     * The queue count of an auto-created topic. Enough for consumers of other protocols to share the load, yet cheap
+     * if every device has its own topic.
+     */
     static final int QUEUES_OF_NEW_TOPIC = 4;
 
     @Override
@@ -22,7 +25,10 @@ record PublicationRequest(Catalog catalog, Publication publication, AppendRule a
         return publication.topic();
     }
 
-    /** A topic that is being created is asked for again afterwards. */
+    /**
+     * Chooses the queue by the MQTT topic name. While the topic does not exist, any queue will do, because this method
+     * is called again after the topic has been created.
+     */
     @Override
     public int queueId() {
         Topic topic = catalog.topic(topic());

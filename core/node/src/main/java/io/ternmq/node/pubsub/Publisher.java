@@ -13,9 +13,10 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores publications. Each MQTT topic name has one home shard, which holds its messages, its retained message and the
- * receipts of its messages. The home depends on the name alone, so it survives a change of the topic's partitions.
- * Topics from before the unified partitioner keep all names in the metadata shard.
+ * Stores publications. Each MQTT topic name has one home shard, which holds the name's messages, its retained message,
+ * and the receipts by which repeated publications are detected. The home shard depends only on the name, so it stays
+ * the same when the topic's partition count changes. For topics created before the unified partitioner was introduced,
+ * the home of every name is the metadata shard.
  */
 public final class Publisher {
 
@@ -23,18 +24,21 @@ public final class Publisher {
     private final HomeShard metadata;
     private final List<HomeLink> links;
 
-    /** Receives the rows of a shard other than the metadata shard. */
+    /**
+     * Receives the key-value rows (receipts and retained message references) of a shard other than the metadata shard.
+     */
     @FunctionalInterface
     public interface RowListener {
-        /** The rows replace all that was known of the shard. */
+        /** The given rows replace all previously known rows of the shard. */
         void onRows(int shard, Map<String, String> rows);
     }
 
     /**
      * A stored publication.
      *
-     * @param shard the shard that holds it and its receipt
-     * @param isDuplicate whether it was stored earlier, so that nothing has changed now
+     * @param shard the shard that holds the publication and its receipt
+     * @param isDuplicate whether the publication was already stored by a previous attempt, so that this attempt
+     *     changed nothing
      * @param retained its retained copy, if it has one
      */
     public record Published(
@@ -61,14 +65,20 @@ public final class Publisher {
         return links.stream().anyMatch(HomeLink::isLoading);
     }
 
-    /** Returns whether a publication may first create its topic. Until it completes, later ones could overtake it. */
+    /**
+     * Returns whether a publication may have to create its topic first. Until such a publication completes,
+     * publications submitted after it could overtake it.
+     */
     public boolean mayCreate(String topic, String name) {
         Topic known = context.catalog().topic(topic);
         int home = known == null ? 0 : home(known, name);
         return known == null || (home > 0 && !hasCopied(home, topic));
     }
 
-    /** Returns whether the shard is known to have the topic, rather than none or a deleted one of that name. */
+    /**
+     * Returns whether the shard is known to have replicated the current topic. False if the shard lacks the topic, or
+     * may still have a deleted topic of the same name.
+     */
     private boolean hasCopied(int shard, String topic) {
         Catalog copy = link(shard).shard().catalog();
         return copy.topic(topic) != null && MetadataReplicator.hasDeletedTopicsTo(copy, deletedAt(topic));
@@ -89,10 +99,11 @@ public final class Publisher {
     }
 
     /**
-     * Stores a publication after the earlier ones of its name.
+     * Stores a publication after all previous publications with the same MQTT topic name.
      *
-     * @param clientId after an unknown outcome, this client's pending publications fail rather than overtake it
-     * @param isNew asked once the receipts of the home shard are known; if false, nothing is stored
+     * @param clientId the publisher; if one of its publications has an unknown outcome, its pending publications fail
+     *     so that they cannot overtake that one
+     * @param isNew evaluated once the receipts of the home shard are known; if it returns false, nothing is stored
      */
     public void publish(
             Principal user,
@@ -144,7 +155,10 @@ public final class Publisher {
         write(shard, new HomeChange.RemoveReceipts(keys), callback);
     }
 
-    /** Removes retained messages of one shard, by name, except those that have been replaced since. */
+    /**
+     * Removes retained messages of one shard by MQTT topic name. A retained message is kept if it is no longer the
+     * expected one, because a newer message has replaced it.
+     */
     public void removeRetained(int shard, Map<String, RetainedRef> expected, Callback<Boolean> callback) {
         write(shard, new HomeChange.RemoveRetained(expected), callback);
     }

@@ -27,7 +27,10 @@ final class QueueReads<M extends TailedMessage> {
     private static final int COUNT_MAX = 256;
     private static final int BYTES_MAX = 512 * 1024;
 
-    /** With less free memory than the largest message needs, only one read runs, and it may exceed the budget. */
+    /**
+     * The free memory needed to run reads concurrently, which is enough for the largest message. With less, only one
+     * read runs at a time, and that read may exceed the memory budget.
+     */
     static final long CONCURRENT_READS_FREE_BYTES_MIN = 5L * 1024 * 1024;
 
     private static final long RETRY_MS = 500;
@@ -59,7 +62,7 @@ final class QueueReads<M extends TailedMessage> {
         context.broker().watch(watch);
     }
 
-    /** Returns a read of all messages of a queue that neither waits nor commits. */
+    /** Returns a request that reads a queue without a filter. The request does not long poll and commits no offset. */
     static OffsetReadRequest request(String topic, int queueId, long offset, int countMax, int bytesMax) {
         return new OffsetReadRequest(
                 LogTailers.GROUP,
@@ -135,7 +138,10 @@ final class QueueReads<M extends TailedMessage> {
         }
     }
 
-    /** Reads may complete synchronously, so this loops instead of recursing, and yields to the connections. */
+    /**
+     * Starts reads of the queues that have new messages. Reads may complete synchronously, so this loops instead of
+     * recursing. After a limited number of reads it yields, so that the event loop can serve its connections.
+     */
     private void start() {
         if (isStarting) {
             return;
@@ -184,7 +190,7 @@ final class QueueReads<M extends TailedMessage> {
         failed.add(queueNo);
     }
 
-    /** One read of one queue, until its messages are routed. */
+    /** One read of one queue. It stays active until its messages have been routed to the subscribers. */
     private final class QueueRead implements ResponseCollector<RecordSink, OffsetReadResult>, TailSource {
         private final TailedTopic topic;
         private final int queueNo;
@@ -267,7 +273,10 @@ final class QueueReads<M extends TailedMessage> {
                     List.of(new CommittedOffset(LogTailers.GROUP, topic.name(), queueId, last.queueOffset() + 1)));
         }
 
-        /** A deleted topic is removed when the catalog reports it. */
+        /**
+         * Retries later, unless the shard has stopped. If the topic was deleted, the retries end when the catalog
+         * reports the deletion.
+         */
         @Override
         public void onRejected(RejectedException rejection) {
             if (rejection.errorCode() != ErrorCode.STOPPED) {

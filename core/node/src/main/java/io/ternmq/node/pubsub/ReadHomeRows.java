@@ -10,7 +10,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Reads a page of a shard's rows, in the order of their keys. An empty page is the last. */
+/** Reads a page of a shard's MQTT key-value rows, in key order. An empty page means that there are no more rows. */
 record ReadHomeRows(String afterKey) implements ShardRequest<ReadHomeRows.RowPage> {
     private static final int PAGE_CHARS = 512 * 1024;
 

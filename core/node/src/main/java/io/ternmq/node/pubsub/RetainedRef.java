@@ -1,8 +1,8 @@
 package io.ternmq.node.pubsub;
 
 /**
- * The place of a retained message. Stored in the message's own shard, as the row {@code retained/NAME} with the value
- * {@code POSITION TOPIC_ID}.
+ * The location of a retained message. It is stored in the shard that holds the message, as the key-value row
+ * {@code retained/NAME} with the value {@code POSITION TOPIC_ID}.
  *
  * @param location see {@link MessageLocation}
  * @param topicId see {@link TopicDirectory}

@@ -6,7 +6,10 @@ import io.ternmq.log.index.QueueIndex;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.ShardRequest;
 
-/** Creates a group in a shard, and starts it at a log position in each queue of the topic where it has no offset. */
+/**
+ * Creates a group in a shard. In each queue of the topic where the group has no offset yet, sets the offset that
+ * corresponds to the given log position.
+ */
 record StartGroup(String group, String topic, long position) implements ShardRequest<Boolean> {
     @Override
     public void execute(LocalShard shard, Client client, Callback<Boolean> callback) {

@@ -14,7 +14,10 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** The state of sessions in the metadata shard: rows of text, and queues of small entries. */
+/**
+ * Stores the state of MQTT sessions in the metadata shard. The state consists of rows, which are text key-value
+ * entries kept as settings, and of queues of small entries.
+ */
 public final class StateStore {
     private static final int READ_BYTES_MAX = 64 * 1024;
 

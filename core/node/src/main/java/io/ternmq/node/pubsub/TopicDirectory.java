@@ -5,8 +5,9 @@ import io.ternmq.shard.catalog.Topic;
 import java.util.function.Consumer;
 
 /**
- * The topics and groups of the metadata shard. A topic's id is the number of its first queue there; these numbers
- * increase and are never reused, so the id tells a topic from a deleted one with the same name.
+ * The topics and groups of the metadata shard. A topic's id is the queue number of its first queue in that shard.
+ * Queue numbers increase and are never reused, so the id distinguishes a topic from a deleted topic with the same
+ * name.
  */
 public final class TopicDirectory {
     /** The id of a topic that does not exist. */

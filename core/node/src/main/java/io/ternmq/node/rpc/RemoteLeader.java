@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class RemoteLeader implements ShardLeader, AutoCloseable {
     private static final long RECONNECT_MS = 200;
     private static final long PROBE_OUTDATED_MS = 5_000;
-    /** Lets a former leader finish its calls. */
+    /** How long the link stays open after it is told to close, so that a former leader can finish its calls. */
     private static final long LINGER_MS = 2_000;
 
     private final String brokerName;

@@ -11,16 +11,16 @@ import io.ternmq.shard.command.ErrorCode;
 sealed interface RpcFrame {
     long PING_MS = 1_000;
 
-    /** A stream ends after this many pings' time without a frame. */
+    /** A stream ends if no frame arrives for this many ping intervals. */
     int SILENT_PINGS_MAX = 3;
 
     /** The limit of a request or result; the rest of a frame is for the envelope. */
     int PAYLOAD_BYTES_MAX = FrameStream.FRAME_BYTES_MAX - 1024 * 1024;
 
     /**
-     * A sign of life. The leader's first one tells the other node that it may send calls.
+     * A heartbeat. The leader's first ping tells the forwarding node that it may send calls.
      *
-     * @param position the leader's committed log position; 0 from the other node
+     * @param position the leader's committed log position; 0 in pings from the forwarding node
      */
     record Ping(long position) implements RpcFrame {}
 
@@ -34,7 +34,10 @@ sealed interface RpcFrame {
     /** The caller's callback has run. */
     record Confirm(long id) implements RpcFrame {}
 
-    /** @param position the log position that the caller's replica must reach first; 0 for none */
+    /**
+     * @param position the log position that the forwarding node's replica must reach before the result is delivered; 0
+     *     for none
+     */
     record Result(long id, byte[] value, boolean needsConfirm, long position) implements RpcFrame {}
 
     record Rejected(long id, ErrorCode code, String detail) implements RpcFrame {}

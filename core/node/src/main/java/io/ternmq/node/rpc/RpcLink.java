@@ -53,12 +53,17 @@ final class RpcLink implements FrameStream.Listener {
     private final AtomicBoolean hasEnded = new AtomicBoolean();
     private volatile @Nullable FrameStream stream;
     private volatile boolean hasResponded;
-    /** The leader's position at its last ping, and at the one before. */
+    /**
+     * The leader's log position at its latest ping. The next field holds the position at the ping before that, which
+     * the local replica must have reached to count as current.
+     */
     private volatile long lastPosition;
 
     private volatile long requiredPosition;
 
-    /** @param onEnd learns whether the leader runs a version without this RPC */
+    /**
+     * @param onEnd called when the stream ends, with true if the leader runs a version that does not support this RPC
+     */
     RpcLink(String brokerName, LongSupplier replicaPosition, CallerLoop timers, Consumer<Boolean> onEnd) {
         this.brokerName = brokerName;
         this.replicaPosition = replicaPosition;
@@ -80,7 +85,10 @@ final class RpcLink implements FrameStream.Listener {
         }
     }
 
-    /** Calls are sent only to a leader that has responded, so that a failure to connect is no unknown outcome. */
+    /**
+     * Returns whether calls may be sent. They are sent only after the leader has responded, so that a failure to
+     * connect gives a definite rejection instead of an unknown outcome.
+     */
     boolean isReady() {
         return hasResponded && stream != null && !hasEnded.get();
     }

@@ -29,7 +29,10 @@ import org.slf4j.LoggerFactory;
 final class RpcSession implements FrameStream.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(RpcSession.class);
 
-    /** A larger result is charged to the memory limit until it is confirmed. */
+    /**
+     * A result larger than this must be confirmed by the forwarding node, and is charged to the memory limit until
+     * then.
+     */
     private static final int UNCONFIRMED_RESULT_BYTES_MAX = 2 * 1024;
 
     private static final int CALL_OVERHEAD_BYTES = 256;
@@ -248,7 +251,10 @@ final class RpcSession implements FrameStream.Listener {
             return address;
         }
 
-        /** Outlives the call, so that leases can be renewed for as long as the other node is connected. */
+        /**
+         * Returns whether the forwarding node is connected. This stays true after the call has ended, so that the
+         * call's leases keep being renewed for as long as that node is connected.
+         */
         @Override
         public boolean isOpen() {
             return isConnected;

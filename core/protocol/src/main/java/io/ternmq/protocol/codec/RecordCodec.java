@@ -5,13 +5,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes records by component name, so that two versions of a record can talk: an unknown component is skipped, and a
- * missing one is null, zero or empty. Components may be primitives, strings, enums, arrays, lists, sets, maps,
- * optionals, instants, durations, host addresses, records, and sealed interfaces of records. The decoder creates only
- * the types that the expected type declares, never one that the input names. Thread-safe.
+ * Encodes records by component name, so that one version of a record can decode another: an unknown component is
+ * skipped, and a missing component is null, zero or empty. Components may be primitives, strings, enums, arrays,
+ * lists, sets, maps, optionals, instants, durations, host addresses, records, and sealed interfaces of records. The
+ * decoder creates only the types that the expected type declares; the input cannot make it create any other type.
+ * Thread-safe.
  *
- * <p>Each value is a tag byte and its content. Numbers and lengths are zigzag varints. A name is written once, and is
- * referred to by its index afterwards.
+ * <p>Each value is a tag byte followed by the value's content. Numbers and lengths are zigzag varints. A name is
+ * written once, and is referred to by its index afterwards.
  */
 public final class RecordCodec {
     static final int NULL = 0;
@@ -28,7 +29,7 @@ public final class RecordCodec {
 
     static final int DEPTH_MAX = 32;
 
-    /** Bounds the heap that an input of tiny values can claim. */
+    /** Maximum number of values in one input. It limits how much heap the decoding of many tiny values can use. */
     private static final int VALUES_MAX = 4_000_000;
 
     private RecordCodec() {}

@@ -3,7 +3,7 @@ package io.ternmq.protocol.filter;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Splits one expression into tokens, discarding whitespace and both kinds of SQL comments. */
+/** Splits one expression into tokens, discarding whitespace, line comments and block comments. */
 final class Lexer {
     private final String source;
     private final List<Token> tokens = new ArrayList<>();

@@ -5,7 +5,7 @@ sealed interface Operand {
     /** Describes the operand for error messages. */
     String description();
 
-    /** A message property, with its slot in {@link PropertyValues}. */
+    /** A message property. The slot is the index of its value in {@link PropertyValues}. */
     record Property(String name, int slot) implements Operand {
         @Override
         public String description() {

@@ -39,7 +39,10 @@ abstract class PropertyValues {
         return names;
     }
 
-    /** Records the location of a slot's value. If a property occurs twice, the later value wins. */
+    /**
+     * Records where the value of the property with this slot (index) is located. If a property occurs twice in a
+     * message, the last value wins.
+     */
     final void found(int slot, int begin, int length) {
         begins[slot] = begin;
         lengths[slot] = length;

@@ -6,7 +6,10 @@ enum Truth {
     FALSE,
     /** A referenced property is missing. */
     UNKNOWN,
-    /** A property is not numeric where a number is required. No dependent condition matches, even when negated. */
+    /**
+     * A property is not numeric where a number is required. No condition that depends on this result matches, even
+     * when negated.
+     */
     BROKEN;
 
     static Truth of(boolean holds) {

@@ -17,7 +17,10 @@ public final class BodyDecompression {
 
     private static final int BODY_BYTES_MAX = 64 << 20;
 
-    /** Only the magic distinguishes gzip from zlib; no zlib stream starts with it. */
+    /**
+     * The magic number of gzip, which is the only way to tell a gzip body from a zlib body. No zlib stream starts with
+     * these bytes.
+     */
     private static final int GZIP_MAGIC = GZIPInputStream.GZIP_MAGIC;
 
     private BodyDecompression() {}

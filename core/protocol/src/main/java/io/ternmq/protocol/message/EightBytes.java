@@ -5,8 +5,8 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import org.agrona.DirectBuffer;
 
 /**
- * Searches eight bytes at a time (SWAR). A result has the top bit set in the first matching byte, counting from the
- * least significant; later bytes of the result are unspecified.
+ * Searches eight bytes at a time within a long (SWAR). A search returns a mask in which the first matching byte,
+ * counting from the least significant, has its top bit set. The more significant bytes of the mask are unspecified.
  *
  * @see <a href="https://graphics.stanford.edu/~seander/bithacks.html#ZeroInWord">Bit Twiddling Hacks</a>
  */

@@ -5,10 +5,13 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The key index's hash of a topic and a message key. It is persisted, so it must never change. Starting from a basis,
- * it consumes the UTF-8 bytes of the topic and then of the key in little-endian 8-byte words, zero-padding the last of
- * each: {@code h = mix(h ^ word)}, where {@code mix} is {@code h *= 0xD6E8FEB86659FD93; h ^= h >>> 32}. A final
- * {@code mix} follows. 0 is mapped to 1, because an index uses 0 for 'no key'.
+ * The hash of a topic and a message key, as used by the key index. Hashes are persisted, so the function must never
+ * change.
+ *
+ * <p>The state {@code h} starts at a fixed constant. The UTF-8 bytes of the topic, and then those of the key, are
+ * consumed in little-endian 8-byte words; the last word of each string is padded with zeros. Each word updates the
+ * state as {@code h = mix(h ^ word)}, where {@code mix} is {@code h *= 0xD6E8FEB86659FD93; h ^= h >>> 32}. A final
+ * {@code mix} follows. A result of 0 is mapped to 1, because an index uses 0 for 'no key'.
  */
 public final class KeyHash {
     private static final long BASIS = 0xCBF29CE484222325L;

@@ -130,15 +130,18 @@ public final class MessageFields {
     }
 
     /**
-     * Sets whether to prepend the region property, if it fits. RocketMQ's consumers trace only messages that have this
-     * property, which its brokers add.
+     * Sets whether to prepend the region property, provided that the properties stay within their size limit.
+     * RocketMQ's brokers add this property, and RocketMQ's consumers trace only messages that have it.
      */
     public MessageFields region(boolean region) {
         this.region = region;
         return this;
     }
 
-    /** Sets everything but topic, queue, retry count and properties as the record has it. */
+    /**
+     * Clears all fields, then copies the flag, the system flags, the born timestamp, both hosts and the body from the
+     * given record. The topic, queue, retry count, properties and prepared-transaction offset are not copied.
+     */
     public MessageFields copyOf(MessageRecord source) {
         return clear().flag(source.flag())
                 .sysFlag(source.sysFlag())

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A flyweight over a message record. Call {@link #wrap}, then {@link #validate} if the bytes may be corrupt, then the
- * accessors. Only returned strings, arrays and addresses are copies. Not thread-safe.
+ * accessors. Nothing is copied, except for the strings, arrays and addresses that accessors return. Not thread-safe.
  */
 public final class MessageRecord {
     private final BodyChecksum checksum = new BodyChecksum(new CRC32());

@@ -60,7 +60,8 @@ public final class MessageRecordEncoder {
         MessageRecordPlaceholders.fill(dst, index, 0, 0, 0);
         int bodyLengthAt = index + MessageRecordLayout.bodyLength(sysFlag);
         encodeVariableParts(fields, dst, bodyLengthAt);
-        // Checksum the copy: it is in the CPU cache, and our own buffer can be read in place.
+        // Compute the checksum over the copied body: the copy is in the CPU cache, and our own buffer can be read in
+        // place.
         int bodyCrc = checksum.of(dst, bodyLengthAt + Integer.BYTES, fields.bodyLength());
         dst.putInt(index + MessageRecordLayout.BODY_CRC, bodyCrc, BIG_ENDIAN);
         return length;

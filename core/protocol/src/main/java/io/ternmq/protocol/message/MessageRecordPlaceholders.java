@@ -22,8 +22,9 @@ public final class MessageRecordPlaceholders {
     }
 
     /**
-     * Sets the new position of a moved record. Its original position is preserved in the prepared-transaction offset,
-     * where committed transactional messages also keep theirs.
+     * Sets the new position of a record that compaction relocates. The original position is preserved in the
+     * prepared-transaction offset field. Committed transactional messages keep their original position in the same
+     * field.
      */
     public static void move(MutableDirectBuffer buffer, int index, long position) {
         int sysFlag = buffer.getInt(index + MessageRecordLayout.SYS_FLAG, BIG_ENDIAN);

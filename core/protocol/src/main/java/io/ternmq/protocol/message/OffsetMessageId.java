@@ -43,7 +43,8 @@ public record OffsetMessageId(HostAddress host, long position) {
     /** Writes an id as ASCII without allocating, and returns the number of characters written. */
     public static int encode(HostAddress host, long position, MutableDirectBuffer dst, int index) {
         int hostBytes = host.encodedLength();
-        // Stage the raw bytes in the second half of the output; the digits only overwrite bytes already read.
+        // Put the raw bytes in the second half of the output first. The hex digits then overwrite only raw bytes that
+        // were already read.
         int from = index + hostBytes + Long.BYTES;
         host.encode(dst, from);
         dst.putLong(from + hostBytes, position, BIG_ENDIAN);
@@ -54,7 +55,10 @@ public record OffsetMessageId(HostAddress host, long position) {
         return 2 * byteCount;
     }
 
-    /** Converts four bytes to eight hex digits in parallel. This is hot: a batch response has one id per message. */
+    /**
+     * Converts four bytes to eight hex digits in parallel. Speed matters here, because a batch response has one id per
+     * message.
+     */
     private static long digits(int bytes) {
         long spread = Integer.toUnsignedLong(bytes);
         spread = ((spread << 16) | spread) & 0x0000FFFF0000FFFFL;

@@ -39,15 +39,21 @@ public final class PropertyNames {
     public static final String PUSH_REPLY_TIME = "PUSH_REPLY_TIME";
     public static final String POP_CHECK = "POP_CK";
 
-    /** Client id of the producer that sent a half message; transaction checks go to it first. */
+    /** Client id of the producer that sent a half message. Transaction checks go to that producer first. */
     public static final String PREPARED_BY = "__PREPARED_BY";
 
-    /** The message's lane (canary routing). TernMQ-specific; RocketMQ clients treat it as an ordinary property. */
+    /**
+     * The message's canary lane, which routes it to the consumers of that lane. TernMQ-specific; RocketMQ clients
+     * treat it as an ordinary property.
+     */
     public static final String LANE = "__LANE";
 
     public static final String PRIORITY = "_SYS_MSG_PRIORITY_";
 
-    /** Offset message id of the original of a deliberately resent message, such as a redriven dead letter. */
+    /**
+     * Set on a message that was deliberately resent, such as a redriven dead letter. The value is the offset message
+     * id of the original message.
+     */
     public static final String REDRIVEN_FROM = "REDRIVEN_FROM";
 
     /** The message's lite topic, a feature that only RocketMQ supports. */
@@ -71,7 +77,7 @@ public final class PropertyNames {
     /** Why consumption failed. Set on retries and dead letters if the consumer's client reports it. */
     public static final String FAILURE = "FAILURE";
 
-    /** The time of that failure, in epoch milliseconds. */
+    /** The time at which consumption failed, in epoch milliseconds. */
     public static final String FAILURE_MS = "FAILURE_MS";
 
     /** Separates the keys in {@link #KEYS}. */

@@ -84,7 +84,7 @@ public record TopicName(String topic, @Nullable String tag) {
         return name.toString();
     }
 
-    /** Returns whether a literal percent sign would be misread on decoding and must be encoded itself. */
+    /** Returns whether a literal percent sign must be percent-encoded, because decoding would otherwise misread it. */
     private static boolean looksEncoded(String level, byte[] bytes, int i) {
         return level.length() == 1 || encodedAt(bytes, i) >= 0;
     }
@@ -115,7 +115,10 @@ public record TopicName(String topic, @Nullable String tag) {
         }
     }
 
-    /** Returns the byte encoded as %XX at the index, or -1 if there is none or that byte needs no encoding. */
+    /**
+     * Returns the byte that a %XX sequence at the index stands for. Returns -1 if there is no such sequence, or if the
+     * byte is a character that needs no encoding.
+     */
     private static int encodedAt(byte[] bytes, int i) {
         if (i + HEX_DIGITS >= bytes.length) {
             return -1;

@@ -20,7 +20,7 @@ public record EventLoops(
         EventLoopGroup group, ChannelFactory<? extends ServerChannel> serverChannels, ByteBufAllocator allocator)
         implements AutoCloseable {
     private static final int PAGE_BYTES = 8 * 1024;
-    /** Gives 1 MiB chunks, because the process has little memory and larger buffers are rare. */
+    /** Makes the allocator use 1 MiB chunks, because the process has little memory and larger buffers are rare. */
     private static final int CHUNK_ORDER = 7;
 
     private static final int SMALL_CACHE = 256;
@@ -46,8 +46,8 @@ public record EventLoops(
     }
 
     /**
-     * Waits until every loop has polled its connections once more. Only then has NIO released a closed port. Do not
-     * call it on a loop.
+     * Waits until every event loop has polled its connections once more. NIO releases a closed port only at that poll.
+     * Do not call this method on an event loop.
      */
     public void awaitPoll() {
         loops().stream()

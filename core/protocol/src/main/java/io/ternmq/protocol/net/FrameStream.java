@@ -4,7 +4,10 @@ package io.ternmq.protocol.net;
 public interface FrameStream {
     int FRAME_BYTES_MAX = 32 * 1024 * 1024;
 
-    /** Queues a frame of at most {@link #FRAME_BYTES_MAX}; drops it if the stream has ended. The sender limits the backlog. */
+    /**
+     * Queues a frame of at most {@link #FRAME_BYTES_MAX} bytes. The frame is dropped if the stream has ended. The
+     * caller is responsible for limiting the backlog.
+     */
     void send(byte[] frame);
 
     /** Ends the stream. Frames in transit may be lost. */
@@ -14,7 +17,11 @@ public interface FrameStream {
     interface Listener {
         void onFrame(byte[] frame);
 
-        /** @param isUnsupported whether the other node runs a version without frame streams */
+        /**
+         * Called when the stream has ended.
+         *
+         * @param isUnsupported whether the remote node runs a version without frame streams
+         */
         void onEnd(boolean isUnsupported);
     }
 }

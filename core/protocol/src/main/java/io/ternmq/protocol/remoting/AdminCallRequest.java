@@ -3,10 +3,11 @@ package io.ternmq.protocol.remoting;
 import java.util.List;
 
 /**
- * A client's call of an operation of the admin interface. The request and each argument are encoded by {@code RecordCodec}.
+ * A client's request to run one operation of the admin interface. The request and each argument are encoded by
+ * {@code RecordCodec}.
  *
- * @param operation such as {@code topics.get}; empty to ask only for the shards and capabilities
- * @param broker the one shard to call; empty for all
- * @param who the caller as user@host, for the audit log of a server without users
+ * @param operation the operation's name, such as {@code topics.get}; empty to ask only for the shards and capabilities
+ * @param broker the broker name of the shard to call; empty to call all shards
+ * @param who the caller as user@host; written to the audit log if the server has no user accounts
  */
 public record AdminCallRequest(String operation, String broker, String who, List<byte[]> arguments) {}

@@ -4,7 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.agrona.DirectBuffer;
 
-/** A growable buffer for encoding a header; it shrinks again after a large one. */
+/** A growable buffer for encoding a header. The buffer shrinks again after a large header. */
 final class HeaderBuffer {
     private static final int INITIAL_BYTES = 1024;
     private static final int RETAINED_BYTES_MAX = 64 * 1024;

@@ -1,9 +1,9 @@
 package io.ternmq.protocol.remoting;
 
 /**
- * A JSON tokenizer over a byte array. Strings are unescaped in place, which works because an escape is never shorter
- * than its value. Like RocketMQ's parsers, it is lenient about control characters in strings, number syntax and UTF-8
- * validity.
+ * A JSON tokenizer over a byte array. Strings are unescaped in place, which works because an escape sequence is never
+ * shorter than the bytes it stands for. Like RocketMQ's parsers, the tokenizer is lenient about control characters in
+ * strings, number syntax and UTF-8 validity.
  */
 final class JsonCursor {
     private static final int DEPTH_MAX = 16;

@@ -68,7 +68,10 @@ public record PullRequest(
         return (sysFlag & FLAG_SUBSCRIPTION) != 0;
     }
 
-    /** Ignores a subscription sent without its flag: it may be long, and a suspended pull would keep it in memory. */
+    /**
+     * Returns the subscription, or null if the request's subscription flag is not set. An unflagged subscription is
+     * ignored because it may be long, and a suspended pull would keep it in memory.
+     */
     private static @Nullable String subscription(RemotingFrame frame, NameCache names) {
         return (frame.getInt("sysFlag") & FLAG_SUBSCRIPTION) == 0 ? null : optionalName(frame, "subscription", names);
     }

@@ -75,7 +75,9 @@ public final class RemotingFrame {
         return body;
     }
 
-    /** Returns the size of an oversized body that was skipped, in which case {@link #body} is empty; otherwise 0. */
+    /**
+     * If the body was too large and was skipped, returns its size; {@link #body} is then empty. Otherwise returns 0.
+     */
     public int skippedBytes() {
         return skippedBytes;
     }

@@ -6,8 +6,8 @@ import javax.crypto.Mac;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes the content that RocketMQ clients sign: the request's field values sorted by field name, without the
- * signature itself, followed by the body. Reusable and does not allocate per field; not thread-safe.
+ * Computes the content that RocketMQ clients sign: the request's field values sorted by field name, followed by the
+ * body. The signature field is left out. Reusable and does not allocate per field; not thread-safe.
  */
 public final class SignedContent {
     /** The user name, which RocketMQ calls the access key. */

@@ -5,9 +5,10 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * The queue and offset of one message of a batch. A send response normally gives only the first message's, and clients
- * increment from there. If that would be wrong because some messages were deduplicated, TernMQ lists all of them in
- * the field {@value #FIELD}, as {@code queue:offset,queue:offset}.
+ * The queue and offset of one message of a batch. A send response normally gives only the location of the first
+ * message, and clients count up from its offset. Counting up gives wrong offsets if some messages were deduplicated.
+ * In that case TernMQ lists every message's location in the field {@value #FIELD}, as
+ * {@code queue:offset,queue:offset}.
  */
 public record StoredOffset(int queueId, long offset) {
     /** The name of the response field. */

@@ -25,12 +25,18 @@ public enum MessageType {
     /** The attribute name, as in RocketMQ. */
     public static final String ATTRIBUTE = "message.type";
 
-    /** Excludes PRIORITY, because older clients cannot parse a route that lists it. */
+    /**
+     * The types accepted by a topic that declares none. PRIORITY is excluded, because older clients cannot parse a
+     * route that lists that type.
+     */
     private static final Set<MessageType> ALL = Collections.unmodifiableSet(EnumSet.complementOf(EnumSet.of(PRIORITY)));
 
     private static final Set<MessageType> PRIORITY_OR_NONE = Collections.unmodifiableSet(EnumSet.of(NORMAL, PRIORITY));
 
-    /** Returns the types that the topic accepts; all except priority messages if it declares none. */
+    /**
+     * Returns the types that the topic accepts. A topic that declares no type accepts all types except
+     * {@code PRIORITY}.
+     */
     public static Set<MessageType> acceptedBy(TopicConfig topic) {
         String declared = topic.attributes().get(ATTRIBUTE);
         if (declared == null) {

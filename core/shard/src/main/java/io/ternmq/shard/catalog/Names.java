@@ -91,7 +91,10 @@ public final class Names {
         return isSystemTopic(topic) || topic.startsWith(INTERNAL_PREFIX);
     }
 
-    /** Returns whether every shard gets the topic from the metadata shard; otherwise each has its own, or none. */
+    /**
+     * Returns whether the topic is defined on the metadata shard and copied from there to every shard. Any other topic
+     * is defined by each shard separately, and may be missing on some shards.
+     */
     public static boolean isShardedTopic(String topic) {
         return !isSystemTopic(topic)
                 && !isRetryTopic(topic)

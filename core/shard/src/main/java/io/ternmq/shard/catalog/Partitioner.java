@@ -1,14 +1,16 @@
 package io.ternmq.shard.catalog;
 
 /**
- * Maps ordering keys to shards and queues. The unified mapping is that of the Java API's default selector, which
- * hashes a key over the queues of all shards in the order of their broker names. Topics that are older than the
- * unified mapping keep the legacy one, so that no key moves.
+ * Maps ordering keys to shards and queues, using one of two mappings. The unified mapping is the same as that of the
+ * Java API's default queue selector: it hashes a key over the queues of all shards, with the shards sorted by broker
+ * name. Topics created before the unified mapping was introduced keep the legacy mapping, so that no key changes its
+ * queue.
  */
 public final class Partitioner {
     /**
-     * The number of the first queue created under the unified mapping. Queue numbers only grow, so one setting marks
-     * every later topic, in a form that older nodes of a cluster replicate without understanding it.
+     * The setting that holds the number of the first queue created under the unified mapping. Queue numbers only grow,
+     * so this one setting identifies every topic created since. Because it is an ordinary setting, cluster nodes that
+     * run an older version replicate it without having to understand it.
      */
     public static final SettingKey FIRST_UNIFIED_QUEUE = new SettingKey(SettingKey.PARTITIONER, "first-queue");
 
@@ -18,7 +20,7 @@ public final class Partitioner {
 
     private Partitioner() {}
 
-    /** @param catalog the catalog that the topic is from */
+    /** @param catalog the catalog that contains the topic */
     public static boolean isUnified(Catalog catalog, Topic topic) {
         String first = catalog.setting(FIRST_UNIFIED_QUEUE);
         return first != null && topic.queueNo(0) >= Integer.parseInt(first);

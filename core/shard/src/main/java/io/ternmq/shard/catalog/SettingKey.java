@@ -20,7 +20,7 @@ public record SettingKey(String namespace, String key) {
     /** MQTT persistent sessions and retained messages. */
     public static final String MQTT = "TERN_MQTT";
 
-    /** Marks the topics that have the unified {@link Partitioner}. */
+    /** Records which topics use the unified key mapping of {@link Partitioner}. */
     public static final String PARTITIONER = "TERN_PARTITIONER";
 
     /** Returns whether the value must never be exposed. */

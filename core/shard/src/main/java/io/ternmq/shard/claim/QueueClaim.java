@@ -10,7 +10,10 @@ import org.jspecify.annotations.Nullable;
  * the methods in the shard thread section.
  */
 public final class QueueClaim {
-    /** The lock's expiry is updated only if it is off by more than the lock time divided by this value. */
+    /**
+     * A renewal updates the lock's expiry only if the expiry would change by more than the lock time divided by this
+     * value.
+     */
     private static final int RENEWALS_PER_LOCK = 4;
 
     private static final Owner FREE = new Owner(false, null, 0);
@@ -146,7 +149,8 @@ public final class QueueClaim {
     }
 
     /**
-     * Checks a member's offset commit. Once a commit passes all offsets acknowledged by lease, pulls may seek freely.
+     * Checks whether a member may commit the offset. Once a commit is beyond all offsets that lease consumers
+     * acknowledged, those offsets are forgotten and pulls no longer skip them.
      *
      * @return false while the queue is leased, or if the offset is below what lease consumers had committed
      */

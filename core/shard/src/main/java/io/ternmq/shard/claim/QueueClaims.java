@@ -11,12 +11,15 @@ import org.jspecify.annotations.Nullable;
  * All groups' claims on a shard's queues. Any thread may look them up; only the shard thread adds and removes them.
  */
 public final class QueueClaims {
-    /** Three times the five-second interval at which pull clients commit offsets, even when busy. */
+    /**
+     * Three times the five-second interval at which pull clients commit offsets. They keep committing even while they
+     * are busy.
+     */
     public static final long LOCK_MS_DEFAULT = 15_000;
 
     /**
-     * How long offsets acknowledged by lease are remembered, because an earlier pull consumer may still hold a stale
-     * offset.
+     * How long the offsets acknowledged by lease consumers are remembered. They are needed because a pull consumer
+     * that owned the queue before may resume from a stale offset.
      */
     static final long ACKNOWLEDGED_RETENTION_MS = 600_000;
 

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The key of a message in a compacted topic: the whole KEYS property, scoped to one queue. Each message gets an extra
- * key index entry, so that the versions of a key can be found without scanning the queue.
+ * entry in the key index, so that all messages with the same key can be found without scanning the queue.
  */
 public final class CompactionKey {
     private CompactionKey() {}

@@ -16,8 +16,8 @@ public interface Decision {
     long RETRY_MS = 1_000;
 
     /**
-     * Returns the state left by earlier commands; only records change it. This command's topic changes are visible
-     * immediately, its other changes only after it finishes.
+     * Returns the state as earlier commands left it. The state is changed only by appending records. The current
+     * command's topic changes are visible immediately; its other changes become visible only after it finishes.
      */
     ShardState state();
 

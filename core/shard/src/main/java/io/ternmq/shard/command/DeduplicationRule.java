@@ -28,7 +28,10 @@ public final class DeduplicationRule implements DuplicateDetectingRule {
     private final long dueMs;
     private final @Nullable MessageId[] ids;
     private final @Nullable DeduplicationEntry[] originals;
-    /** This command's messages, which reach the state only when the command ends. */
+    /**
+     * The messages stored by this command. They are tracked here because the shard state includes them only after the
+     * command ends.
+     */
     private final Map<MessageId, DeduplicationEntry> inThisCommand = new HashMap<>();
 
     private int next;

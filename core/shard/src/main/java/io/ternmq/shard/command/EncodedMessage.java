@@ -62,7 +62,7 @@ public final class EncodedMessage {
         return keyHashes;
     }
 
-    /** Returns the size in the log: the record plus its row in the entry's table. */
+    /** Returns the size in the log: the record plus the row that describes it in its log entry's table of messages. */
     public long logBytes() {
         return CommandLimits.messageBytes(length, keyHashes.length);
     }

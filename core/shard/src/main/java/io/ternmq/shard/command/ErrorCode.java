@@ -37,7 +37,10 @@ public enum ErrorCode {
     BUSY(Kind.BUSY),
     /** The disk is full. Reads still work, and writes resume once space is available. */
     DISK_FULL(Kind.READ_ONLY),
-    /** Corruption found at startup may hide state changes; an operator must accept it. */
+    /**
+     * The shard is read-only because corruption was found at startup, and state changes may have been lost with it. An
+     * operator must accept the corruption before writes resume.
+     */
     READ_ONLY(Kind.READ_ONLY),
     /** Not a rejection: the log failed during the request, which may or may not have taken effect. */
     OUTCOME_UNKNOWN(Kind.UNAVAILABLE),

@@ -11,18 +11,24 @@ import java.io.UncheckedIOException;
 import org.agrona.collections.LongArrayList;
 
 /**
- * Resolves the old log positions in clients' message ids. For a moved message, the key index maps both its original
- * and its previous position to the current one.
+ * Resolves outdated log positions in clients' message ids. A message gets a new position when it is moved, that is,
+ * copied to the end of the log so that it survives retention. The key index then maps both the message's original
+ * position and its position before the latest move to the current position.
  */
 public final class FormerPosition {
-    /** Used in place of a topic name; not a valid one. */
+    /**
+     * Takes the place of the topic name when a position is hashed for the key index. No real topic can have this name.
+     */
     private static final String POSITIONS = ":";
-    /** The maximum number of extra key index entries of a moved message. */
+    /** The maximum number of extra key index entries that a message gets when it is moved to a new log position. */
     public static final int KEYS_MAX = 2;
 
     private FormerPosition() {}
 
-    /** Returns the hashes plus those of the former positions of a record that is about to be moved. */
+    /**
+     * Returns the given key hashes plus the hashes of the record's former positions. Call this for a record that is
+     * about to be moved to a new log position.
+     */
     public static long[] with(long[] keyHashes, MessageRecord record) {
         long[] all = CompactionKey.with(keyHashes, hash(record.position()));
         long first = record.preparedTransactionOffset();

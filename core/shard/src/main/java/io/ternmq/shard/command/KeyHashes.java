@@ -15,8 +15,9 @@ import org.agrona.DirectBuffer;
  */
 public final class KeyHashes {
     /**
-     * The maximum number of indexed keys; further keys are stored but not indexed. This is the log's per-record limit
-     * minus the entries that compaction and moves add.
+     * The maximum number of indexed keys; further keys are stored but not indexed. This is the log's limit of key
+     * index entries per record, minus the entries reserved for the compaction key and for the former positions of a
+     * relocated message.
      */
     public static final int COUNT_MAX = KeyIndex.RECORD_KEY_COUNT_MAX - 1 - FormerPosition.KEYS_MAX;
 

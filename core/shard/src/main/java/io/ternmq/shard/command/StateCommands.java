@@ -118,9 +118,9 @@ public final class StateCommands {
     }
 
     /**
-     * Commits an offset on behalf of a non-member. It is visible immediately and written in a batch within a second,
-     * so a crash redelivers at most that second's messages. If the queue is leased, this acts like
-     * {@link #resetOffsets} and ends all its leases.
+     * Commits an offset for a caller that is not a member of the group. The offset is visible immediately and is
+     * written together with other offsets within a second, so a crash redelivers at most that second's messages. If
+     * the queue is leased, this acts like {@link #resetOffsets} and ends all leases on the queue.
      */
     public static Command commitOffset(CommittedOffset offset, Outcome<CommittedOffset> outcome) {
         return new StateCommand<>(
@@ -138,8 +138,8 @@ public final class StateCommands {
     }
 
     /**
-     * Commits a group member's offset. Like {@link #commitOffset}, but a stale member cannot undo what the group has
-     * since acknowledged by lease.
+     * Commits a group member's offset. Like {@link #commitOffset}, except that a member with an outdated offset cannot
+     * undo what the group's lease consumers have acknowledged in the meantime.
      */
     public static Command reportOffset(CommittedOffset offset, Outcome<CommittedOffset> outcome) {
         return new StateCommand<>(
@@ -271,7 +271,10 @@ public final class StateCommands {
         }
     }
 
-    /** Returns {@code earlierBytes}, the memory needed by the command's earlier offsets, plus this offset's. */
+    /**
+     * Checks that the offset fits the memory budget. Returns the memory needed for this offset plus
+     * {@code earlierBytes}, the memory needed for the offsets that the command has already checked.
+     */
     private static long admitOffset(Decision decision, CommittedOffset offset, long earlierBytes) {
         long bytes = decision.state().progress().growthBytes(offset.group(), offset.topic(), offset.queueId());
         if (bytes > 0) {
@@ -280,7 +283,10 @@ public final class StateCommands {
         return earlierBytes + bytes;
     }
 
-    /** A group's offsets in one topic are one array, so only the highest partition of each counts. */
+    /**
+     * Checks that the offsets fit the memory budget. A group's offsets in one topic are stored in one array, so only
+     * the highest queue id of each group and topic determines the memory needed.
+     */
     private static void admitOffsets(Decision decision, List<CommittedOffset> offsets) {
         Map<List<String>, CommittedOffset> highest = new HashMap<>();
         for (CommittedOffset offset : offsets) {

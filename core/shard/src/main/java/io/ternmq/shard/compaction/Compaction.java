@@ -20,13 +20,14 @@ import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Preserves the latest message per key when retention deletes part of the log: scans that part and moves the retained
- * messages. Shard thread only, except {@link #scan}.
+ * Preserves the latest message per key when retention deletes part of the log. It scans that part and moves the
+ * messages to keep, which means copying them to the end of the log with unchanged queue offsets. Shard thread only,
+ * except {@link #scan}.
  */
 public final class Compaction implements Relocator {
     /** Compaction is skipped if more than this fraction of the range would have to be moved. */
     private static final double MOVED_SHARE_MAX = 0.75;
-    /** The maximum size of the list of messages to move, at one or two bytes each. */
+    /** The maximum size in bytes of the list of messages to move. Each message takes one or two bytes in the list. */
     static final int RETAINED_LIST_BYTES_MAX = 4 * 1024 * 1024;
     /**
      * Limits per command, because each move reads from the oldest part of the log. The last message may exceed the

@@ -16,16 +16,19 @@ import org.agrona.collections.LongArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the messages of compacted queues before a position that must be retained: those with no newer version in the
- * log. It reads each message in that range once and looks up its key in the key index, so the work is proportional to
- * the range being deleted. A newer version counts only after it was read and its key compared, so hash collisions lose
- * nothing. In doubt, a message is retained.
+ * Finds the messages of compacted queues that lie before a given log position and must be retained. A version is a
+ * message with the same key in the same queue, and a message is retained if the log has no newer version.
  *
- * <p>A message with a read error is retained, as is every later tombstone in its queue, which may have the same key. A
- * message that fails validation is dropped. Both are counted and reported as corruption.
+ * <p>The scan reads each message in the range once and looks up its key in the key index, so the work is proportional
+ * to the range being deleted. A newer version counts only after it was read and its key compared, so hash collisions
+ * lose nothing. In doubt, a message is retained.
  *
- * <p>A message without a body is a tombstone. It is dropped unless an older version was moved past it in the log and
- * would otherwise reappear.
+ * <p>A message without a body is a tombstone. A tombstone is dropped, unless compaction has copied an older version to
+ * a later log position, so that the older version would reappear.
+ *
+ * <p>A message with a read error is retained. So is every later tombstone in its queue, because the tombstone may have
+ * the same key. A message that fails validation is dropped. Read errors and validation failures are both counted and
+ * reported as corruption.
  *
  * <p>{@link #work} runs on the log's background thread; the shard thread may read the results once {@link #isDone}.
  */
@@ -78,8 +81,8 @@ final class CompactionScan {
     /**
      * @param queueNos the compacted queues
      * @param before the future start of the log
-     * @param retainedListBytesMax the size limit of the result list; on overflow, another scan finds the rest after these
-     *     messages were moved
+     * @param retainedListBytesMax the size limit of the list of retained messages. If the list overflows, the listed
+     *     messages are copied to the end of the log first, and another scan then finds the rest
      */
     CompactionScan(CommitLog log, int[] queueNos, long before, int retainedListBytesMax) {
         this.log = log;
@@ -184,7 +187,9 @@ final class CompactionScan {
     private boolean isRetained(Candidate candidate, ReadScratch scratch) {
         long position = newest.newest(candidate.hash());
         if (position < candidate.position()) {
-            return true; // written before the topic was compacted; the move will index its key
+            // The message was written before the topic became compacted. Its key is indexed when it is copied to the
+            // end of the log.
+            return true;
         }
         if (position == candidate.position()) {
             return !candidate.isTombstone() || mayHideUnread(candidate);
@@ -224,7 +229,10 @@ final class CompactionScan {
         return tombstone.queueNo() == unreadQueueNo;
     }
 
-    /** Versions at lower positions are older, except one that arrived while this message was being moved. */
+    /**
+     * Returns whether no newer version is found at a higher log position. Versions at lower positions are not checked:
+     * they are older, unless they arrived while compaction was relocating this message.
+     */
     private boolean isNewest(Candidate candidate, ReadScratch scratch) {
         findVersions(candidate);
         for (int i = 0; i < versions.size() && versions.getLong(i) > candidate.position(); i++) {

@@ -3,10 +3,11 @@ package io.ternmq.shard.compaction;
 import java.util.Arrays;
 
 /**
- * A compact, bounded list of the (queue, offset) pairs to move. Written by one thread, then read by one.
+ * A compact, bounded list of the (queue, offset) pairs of the messages that compaction must copy to the end of the
+ * log. One thread writes the list, and afterwards one thread reads it.
  *
- * <p>Offsets ascend within a queue and are stored as varint deltas of at least 1. A 0 is followed by the next queue
- * number, whose deltas start from -1.
+ * <p>Offsets ascend within a queue and are stored as varint deltas of at least 1. The value 0 starts a new queue and
+ * is followed by the queue number. The first delta of a queue is relative to offset -1.
  */
 final class RetainedOffsets {
     private static final int INITIAL_BYTES = 256;

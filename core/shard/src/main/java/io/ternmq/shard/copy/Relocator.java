@@ -3,7 +3,9 @@ package io.ternmq.shard.copy;
 import io.ternmq.shard.command.Command;
 import java.util.function.Consumer;
 
-/** Copies live data forward to the end of the log before retention deletes its current position. */
+/**
+ * Copies data that is still needed to the end of the log, before retention deletes the part of the log that holds it.
+ */
 @FunctionalInterface
 public interface Relocator {
     /**

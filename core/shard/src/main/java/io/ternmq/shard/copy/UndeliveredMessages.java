@@ -14,11 +14,15 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Moves due messages that cannot be delivered to a topic for operators, so that they do not block others. A command
- * that fails on a message writes nothing; its next run sets that message aside. Shard thread only.
+ * Moves due messages that cannot be delivered to a separate topic, where operators can inspect them, so that they do
+ * not block other messages. A command that fails on a message writes nothing. When the command runs again, it moves
+ * that message instead of delivering it. Shard thread only.
  */
 public final class UndeliveredMessages {
-    /** Exceeds the number of messages that currently failing commands can have reached. */
+    /**
+     * The maximum number of failed messages that are remembered. It is larger than the number of messages on which the
+     * commands currently being retried can have failed.
+     */
     private static final int TRACKED_FAILURES_MAX = 4_096;
 
     private static final TopicConfig TOPIC =
@@ -76,7 +80,10 @@ public final class UndeliveredMessages {
         }
     }
 
-    /** Returns and clears the flag that a delivery failed, in which case rerunning the command will make progress. */
+    /**
+     * Returns whether a delivery has failed since the last call. If so, running the command again will make progress,
+     * because the failed message is then set aside.
+     */
     public boolean getAndClearFailed() {
         boolean hasFailed = failed;
         failed = false;

@@ -13,8 +13,8 @@ import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Accepts a stored message if it equals the one being sent: same topic, body and properties, ignoring those that vary
- * per attempt.
+ * Accepts a stored message if it equals the message being sent: same topic, body and properties. Properties that vary
+ * between send attempts are ignored.
  */
 final class DuplicateMatcher implements RecordSink {
     private final MessageRecord sent;

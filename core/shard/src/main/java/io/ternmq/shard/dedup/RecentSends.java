@@ -58,7 +58,10 @@ public final class RecentSends {
     private final int pageShift;
     private final int pageMask;
 
-    /** The low 32 bits of a send number. One that is 2^32 sends old leads to another bucket, where no hash matches. */
+    /**
+     * For each hash bucket, the low 32 bits of the sequence number of its newest send. A value that is 2^32 sends old
+     * wraps around and points to a send of another bucket. That is harmless, because no hash matches there.
+     */
     private final int[] newest;
 
     private final int mask;
@@ -85,7 +88,7 @@ public final class RecentSends {
         mask = countMax - 1;
     }
 
-    /** Creates an instance sized for the heap: at most one 32-byte entry per 512 bytes. */
+    /** Creates an instance sized for the heap: at most one 32-byte entry per 512 bytes of heap. */
     public static RecentSends forHeap(long heapBytes) {
         long count = Math.max(COUNT_MIN, Math.min(COUNT_MAX, heapBytes / HEAP_BYTES_PER_SEND));
         return new RecentSends((int) Long.highestOneBit(count));
@@ -188,7 +191,10 @@ public final class RecentSends {
         return page(slot).senders[slot & pageMask];
     }
 
-    /** Returns whether a send with this born time started before the slot's send, and so was overtaken by it. */
+    /**
+     * Returns whether a send with the given born time started before the send stored in the slot. If so, the stored
+     * send overtook it.
+     */
     boolean isOvertaken(int slot, long bornMs) {
         return (int) bornMs - page(slot).sentMs[slot & pageMask] < 0;
     }

@@ -13,10 +13,13 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects retried sends. A duplicate counts as a retry only if its sender may have missed the first response: the
- * original was stored under another leader, its connection has closed, the response was slow, or the duplicate was
- * overtaken by the acknowledged send. A producer that got the response and sends the same message again, for example
- * by reusing a {@code Message} object, gets it stored again. Shard thread only, except {@link #deduplicate}.
+ * Detects retried sends. A duplicate counts as a retry only if its sender may have missed the response to the
+ * original. That is so if the original was stored under another leader, if the original's connection has closed, or if
+ * the response was slow. A duplicate also counts as a retry if it was sent before the acknowledged send but arrived
+ * after it.
+ *
+ * <p>If a producer got the response and sends the same message again, for example by reusing a {@code Message} object,
+ * the message is stored again. Shard thread only, except {@link #deduplicate}.
  */
 public final class RetriedSends {
     /** Used in place of a hash to skip deduplication. */
@@ -28,7 +31,10 @@ public final class RetriedSends {
     /** Clients may have timed out on a response that took this long. */
     private static final long LATE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** The maximum candidates examined per hash; all but the newest are internal copies. */
+    /**
+     * The maximum number of stored messages examined per hash. Only the newest can have come from a client's send; the
+     * others are copies made by the broker.
+     */
     private static final int CANDIDATES_MAX = 8;
 
     private final RecentSends recent;
@@ -77,8 +83,9 @@ public final class RetriedSends {
     }
 
     /**
-     * Returns whether a possible original is in the current batch. It becomes readable in the next iteration, when a
-     * closed connection is also more likely to have been noticed.
+     * Returns whether the check must wait because a possible original is in the current, uncommitted batch. That
+     * message becomes readable in the next iteration. By then the broker is also more likely to have noticed if the
+     * original's connection has closed.
      */
     boolean isTooEarly(long hash, @Nullable Connection sender) {
         int slot = recent.find(hash, RecentSends.NONE);
@@ -111,8 +118,9 @@ public final class RetriedSends {
     }
 
     /**
-     * Returns whether the original's sender got or will get its response, because it is still connected. A negative
-     * sender number marks a message that was acknowledged again.
+     * Returns whether the sender of the original got or will get the response, which is assumed if that sender is
+     * still connected. A negative sender number means that the message was acknowledged a second time, in response to
+     * a retry.
      */
     private boolean isAcknowledged(int slot) {
         int number = recent.sender(slot);

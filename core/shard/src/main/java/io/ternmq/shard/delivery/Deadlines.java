@@ -21,7 +21,10 @@ public final class Deadlines {
     public static final long TICK_MS = 64;
 
     private static final int PER_POLL_MAX = 1_000;
-    /** An id is the tick number followed by this many bits of timer number. */
+    /**
+     * The number of low bits of a timer id that hold the timer's number within its tick. The higher bits hold the tick
+     * number.
+     */
     private static final int NUMBER_BITS = 24;
 
     private static final int NUMBER_MAX = (1 << NUMBER_BITS) - 1;

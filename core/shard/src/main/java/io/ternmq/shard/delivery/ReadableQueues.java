@@ -5,7 +5,8 @@ import io.ternmq.shard.catalog.Topic;
 
 /**
  * Computes how many queues of a topic consumers must read: the configured count, extended to the last queue that still
- * holds messages. Removed queues are thus drained and lose no messages. Thread-safe.
+ * holds messages. After the queue count is reduced, consumers therefore still drain the removed queues, and no message
+ * is lost. Thread-safe.
  */
 public final class ReadableQueues {
     private final QueueIndex queues;

@@ -5,15 +5,22 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Assigns a queue's in-flight messages to audiences, and bounds how many may wait for consumers that might never come.
- * Reads no messages in a group without lanes. Shard thread only.
+ * Assigns each in-flight message of a queue to an audience, the consumers that may receive it. Also limits how many
+ * messages may wait for consumers that might never come. If the group uses no canary lanes, no message has to be read
+ * for this. Shard thread only.
  */
 final class AudienceRules {
     /** The maximum in-flight messages per queue reserved for consumers of other topics. */
     static final int RESERVED_MAX = QueueLeases.IN_FLIGHT_MAX / 2;
-    /** The maximum in-flight messages per queue assigned to lanes; the excess goes to the base. */
+    /**
+     * The maximum number of in-flight messages per queue that are assigned to canary lanes. Further messages go to
+     * base consumers, which have no lane.
+     */
     static final int LANED_MAX = QueueLeases.IN_FLIGHT_MAX / 2;
-    /** Beyond this number of lists, lanes without consumers share the base's list. */
+    /**
+     * Ready messages are kept in one list per audience. Once there are this many lists, messages of canary lanes
+     * without consumers join the list for base consumers.
+     */
     private static final int LISTS_MAX = 64;
     /** The maximum messages read per request. */
     private static final int READ_MAX = 256;
@@ -53,8 +60,9 @@ final class AudienceRules {
     }
 
     /**
-     * Determines a message's audience from its properties. Falls back to the base if too many messages of the queue
-     * wait for lanes, or too many in the retry topic are reserved for other topics.
+     * Determines a message's audience from its properties. The message goes to base consumers (those without a canary
+     * lane) if too many messages of the queue already wait for lanes. The same applies in a retry topic if too many
+     * messages are reserved for consumers of other topics.
      *
      * @param originalTopic the original topic of a retried message, or null
      */

@@ -51,7 +51,10 @@ final class DeliveryBatch {
         return leases;
     }
 
-    /** Returns the common pop time, which is later than any earlier pop time of these messages. */
+    /**
+     * Returns the pop time shared by all leases of this batch. It is later than the pop time of any previous delivery
+     * of these messages.
+     */
     long popTimeMs() {
         return popTimeMs;
     }

@@ -28,7 +28,10 @@ final class FailedMessages {
     private static final int COUNT_MAX = 128;
 
     private static final long BYTES_MAX = 256 * 1024;
-    /** Lease records may use the command size limit divided by this value, so they always fit next to the copies. */
+    /**
+     * A command's lease records may take up the command size limit divided by this value, so that they always fit into
+     * the command together with the message copies.
+     */
     private static final int LEASE_RECORDS_DIVISOR = 4;
     /** The retry delay when dead-lettering fails or the disk is full. */
     private static final long RETRY_MS = 10_000;
@@ -47,7 +50,8 @@ final class FailedMessages {
     }
 
     /**
-     * @param messageLease an exhausted lease, or one with a long delay, which may still be acknowledged before it is moved
+     * @param messageLease the lease of a message that has no attempts left or has a long retry delay. The consumer may
+     *     still acknowledge the message before it is moved
      */
     void add(MessageLease messageLease) {
         failed.add(messageLease);
@@ -73,7 +77,9 @@ final class FailedMessages {
 
     /** Rolls back a failed command: the offending message is retried later, the others immediately. */
     private void rollBack(long nowMs) {
-        if (closing) { // the leases are already closed in memory, and continuing would persist that without the copies
+        // The leases are already closed in memory. Continuing would persist them as closed although the message copies
+        // were not written.
+        if (closing) {
             throw new IllegalStateException("failed to record moved messages as acknowledged");
         }
         MessageLease culprit = polled.pollLast();
@@ -168,7 +174,10 @@ final class FailedMessages {
         }
     }
 
-    /** Also records the committed offset, because a queue without in-flight messages may be evicted from now on. */
+    /**
+     * Records the queue's leases and its committed offset. The offset is included because the queue's lease state may
+     * be evicted from memory as soon as it has no in-flight messages.
+     */
     private static void persist(QueueLeases queue, Decision decision) {
         TopicLeases topic = queue.topic();
         CommittedOffset floor = new CommittedOffset(topic.group(), topic.name(), queue.queueId(), queue.floorOffset());

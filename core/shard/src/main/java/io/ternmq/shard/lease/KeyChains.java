@@ -6,8 +6,9 @@ import org.agrona.collections.Long2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A queue's in-flight messages by ordering key, in offset order. Only the first message of a key and its direct
- * successors may be delivered, so a failing message blocks only its own key. Shard thread only.
+ * Groups a queue's in-flight messages into one chain per ordering key, each in offset order. Only the first message of
+ * a chain, and the messages directly following it, may be delivered. A failing message therefore blocks only its own
+ * key. Shard thread only.
  */
 final class KeyChains {
     private static final Deque<MessageLease> NONE = new ArrayDeque<>(0);

@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** An active lane of a group and topic. It exists as long as it has a member. Shard thread only. */
+/** An active canary lane of a group and topic. It exists as long as it has a member. Shard thread only. */
 final class Lane implements Deadlines.Timed {
     private final Lanes lanes;
     private final LaneKey key;

@@ -1,11 +1,11 @@
 package io.ternmq.shard.lease;
 
 /**
- * Identifies a consumer and its lane.
+ * Identifies a consumer and its canary lane.
  *
- * @param lane at most {@link #LANE_CHARS_MAX} characters; empty for the base, which receives messages without a lane
- *     and those of lanes without consumers
- * @param name unique within the group; ignored in the base
+ * @param lane at most {@link #LANE_CHARS_MAX} characters; empty for a base consumer, which receives messages without a
+ *     lane and messages whose lane has no consumers
+ * @param name unique within the group; ignored for a base consumer
  */
 public record LaneMember(String lane, String name) {
     public static final LaneMember BASE = new LaneMember("", "");

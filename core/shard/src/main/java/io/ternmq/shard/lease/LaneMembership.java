@@ -1,8 +1,8 @@
 package io.ternmq.shard.lease;
 
 /**
- * A consumer's membership in a lane. It keeps the lane alive while the consumer is in a long poll or was recently
- * active. Shard thread only.
+ * A consumer's membership in a canary lane. The membership keeps the lane alive while the consumer is in a long poll
+ * or was recently active. Shard thread only.
  */
 final class LaneMembership {
     private int waitingCount;

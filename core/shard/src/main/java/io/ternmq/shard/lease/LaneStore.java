@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Persists the active lanes, one setting each, within a second of a change. After a restart, their consumers get time
- * to reconnect. Shard thread only.
+ * Persists the active canary lanes within a second of a change, as one setting per lane. This gives the lanes'
+ * consumers time to reconnect after a restart. Shard thread only.
  */
 final class LaneStore {
     private static final String NAMESPACE = "TERN_LANES";

@@ -12,12 +12,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the active lanes per group and topic. A lane opens with a member's first request. It ends when its last
- * member leaves, or when no member is in a long poll and none has received, acknowledged or renewed for
+ * Tracks the active canary lanes per group and topic. A lane opens with a member's first request. It ends when its
+ * last member leaves, or when no member is in a long poll and none has received, acknowledged or renewed for
  * {@link #ALIVE_MS}. Only shard time is used, so the behaviour is deterministic.
  *
  * <p>Active lanes are persisted, but their members are not. After a restart each lane stays active for
- * {@link #ALIVE_MS}, so its consumers can reconnect before its messages go to the base. Shard thread only.
+ * {@link #ALIVE_MS}, so that its consumers can reconnect before its messages go to the consumers without a lane. Shard
+ * thread only.
  */
 final class Lanes {
     /** The inactivity timeout of a member that is not in a long poll. */

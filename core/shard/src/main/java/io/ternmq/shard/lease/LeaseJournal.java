@@ -12,21 +12,26 @@ import org.agrona.collections.LongArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks what is persisted about a group's leases in one queue, and what has changed since. A delivery below the
- * high-water <em>mark</em> needs no record: after a crash, everything from the first new message up to the mark counts
- * as delivered, for the longest recent lease duration. Shard thread only.
+ * Tracks what is persisted about a group's leases in one queue, and what has changed since. Shard thread only.
  *
- * <p>In a cluster, consumers outlive the crash, and a message whose response was lost with the leader would block its
- * ordering key for a whole lease. A new lease is therefore <em>provisional</em>: it has no deadline in the log, and
- * ends {@value #FAILOVER_GRACE_MS} ms after a failover. Its deadline is recorded once it has been held for
- * {@value #PROVISIONAL_MS} ms, or at a planned shutdown.
+ * <p>The <em>mark</em> is a persisted offset up to which messages may be delivered without writing a record. After a
+ * crash, every message from the first offset not recorded as delivered up to the mark counts as delivered. Those
+ * messages stay invisible for the longest lease duration used recently.
+ *
+ * <p>In a cluster, consumers keep running when the leader crashes. If the response that carried a message was lost
+ * with the leader, that message would block its ordering key for a whole lease. A new lease is therefore
+ * <em>provisional</em>: it has no deadline in the log, and ends {@value #FAILOVER_GRACE_MS} ms after a failover. Its
+ * deadline is recorded once the lease has been held for {@value #PROVISIONAL_MS} ms, or at a planned shutdown.
  */
 final class LeaseJournal {
-    /** The number of deliveries that one record covers. */
+    /**
+     * How many offsets the delivery high-water mark is set ahead of the last delivery. One record thus covers this
+     * many deliveries.
+     */
     static final int MARK_AHEAD = 1_024;
     /**
-     * The longest lease covered by the mark. Longer leases are recorded individually, so that a crash does not hide
-     * other messages for that long.
+     * The longest lease that the delivery high-water mark covers. Longer leases are recorded individually, so that a
+     * crash does not hide the other messages below the mark for that long.
      */
     static final long INVISIBLE_MS_MAX = 60_000;
 
@@ -116,14 +121,14 @@ final class LeaseJournal {
             markOffset = queue.nextOffset(); // no recent deliveries, so a crash need not hide anything
         }
         deliveredSinceRecord = false;
-        invisibleMs = longestSinceRecordMs; // earlier deliveries are now recorded individually
+        invisibleMs = longestSinceRecordMs; // The deliveries made before this record are now recorded individually.
         longestSinceRecordMs = 0;
         return changes(queue.nextOffset(), toRecords(open.stream().filter(MessageLease::isDirty), nowMs));
     }
 
     /**
-     * @param persistedNextOffset the persisted value, which can advance only in a record with all in-flight messages
-     *     before it
+     * @param persistedNextOffset the next offset as last persisted. A partial record must repeat it, because only a
+     *     record that covers all in-flight messages before the next offset may advance that offset
      */
     LeasesChanged toPartialRecord(List<MessageLease> leases, long persistedNextOffset) {
         return changes(

@@ -48,7 +48,7 @@ public abstract class LeasePoll extends Command implements Deadlines.Timed {
             boolean withRetries,
             long deadlineMs,
             LaneMember member) {
-        /** Creates a request for a consumer without a lane. */
+        /** Creates a request for a consumer without a canary lane. */
         public Request(
                 String group,
                 String topic,
@@ -115,7 +115,10 @@ public abstract class LeasePoll extends Command implements Deadlines.Timed {
         return timerId != Deadlines.NONE;
     }
 
-    /** Joins the request's lane, once. Returns false if a lane limit is reached. */
+    /**
+     * Joins the request's canary lane, unless already joined. Returns false if the limit on lanes or on lane members
+     * is reached.
+     */
     final boolean join(Lanes lanes, long nowMs) {
         if (membership == null && !request.member.isBase()) {
             membership = lanes.join(request.group, request.topic, request.member, nowMs);
@@ -124,7 +127,7 @@ public abstract class LeasePoll extends Command implements Deadlines.Timed {
         return true;
     }
 
-    /** Returns whether this is a base consumer's request that covers the queue. */
+    /** Returns whether this request may receive from the queue and comes from a consumer without a canary lane. */
     final boolean covers(int queueId) {
         return request.member.isBase() && (request.queueId == ANY_QUEUE || request.queueId == queueId);
     }
@@ -143,7 +146,7 @@ public abstract class LeasePoll extends Command implements Deadlines.Timed {
         return searchIncomplete;
     }
 
-    /** Returns the lane membership; null in the base. */
+    /** Returns the consumer's canary lane membership, or null for a consumer without a lane. */
     final @Nullable LaneMembership membership() {
         return membership;
     }

@@ -23,11 +23,17 @@ public record LeaseSnapshot(
     public enum Status {
         /** A consumer is processing the message. */
         HELD,
-        /** The message failed or its lease was extended; it will be redelivered later. */
+        /**
+         * The consumer reported a failure or extended the lease. The message becomes visible again at the new
+         * deadline.
+         */
         DELAYED,
         /** Available for redelivery. */
         READY,
-        /** About to be closed, either with earlier messages of its ordering key or as a dead letter. */
+        /**
+         * The lease is about to be closed: the message is acknowledged but waits for earlier messages of its ordering
+         * key, or it is about to be dead-lettered.
+         */
         ENDING
     }
 }

@@ -186,7 +186,7 @@ final class LeaseTopics {
         return queue;
     }
 
-    /** Ends orphaned leases and evicts idle queues. */
+    /** Ends the leases whose message or target topic was deleted, and evicts idle queues. */
     void sweep(ShardState state, long nowMs) {
         List<QueueLeases> all = groups.values().stream()
                 .flatMap(topics -> topics.values().stream())
@@ -199,7 +199,10 @@ final class LeaseTopics {
         claims.sweep(nowMs);
     }
 
-    /** Evicts a queue whose state equals its committed offset, unless a request waits on it. */
+    /**
+     * Evicts a queue's lease state if the committed offset alone describes it, unless a request is waiting on the
+     * queue.
+     */
     void dropIfIdle(QueueLeases queue, long nowMs) {
         QueueClaim claim = claim(queue);
         if (queue.isIdle() && (!claim.isLeased() || !isWaitedFor(queue.topic()))) {

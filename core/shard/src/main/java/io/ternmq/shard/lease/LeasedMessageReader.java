@@ -87,7 +87,10 @@ public final class LeasedMessageReader implements RecordSink {
         }
     }
 
-    /** Skips earlier offsets, which were deleted, or are corrupt and were reported. */
+    /**
+     * Skips the leased offsets before the given offset. Their messages were deleted, or are corrupt and have been
+     * reported.
+     */
     private void skipBefore(long beforeOffset, int end) {
         while (next < end && offsets[next] < beforeOffset) {
             deliveryPlan.skipped().addLong(offsets[next++]);
@@ -104,7 +107,8 @@ public final class LeasedMessageReader implements RecordSink {
                 return true;
             }
             if (reconsumeTimes > Math.max(wanted.retryMax(), RetryCopier.retryMax(message))) {
-                deliveryPlan.exhausted().addLong(offsets[next]); // clients would treat such a message as consumed
+                // If it were sent, clients would treat a message beyond its retry limit as consumed.
+                deliveryPlan.exhausted().addLong(offsets[next]);
                 return true;
             }
         } else if (wanted.matcher() != null && !wanted.matcher().matches(message.buffer(), index, length)) {

@@ -125,8 +125,8 @@ public final class Leases {
     }
 
     /**
-     * Reserves leased messages for the consumers of another topic, as needed for the group's shared retry topic. They
-     * become available immediately, and this delivery does not count as an attempt.
+     * Reserves leased messages for the consumers of another topic. This is needed because all topics of a group share
+     * one retry topic. The messages become available immediately, and this delivery does not count as an attempt.
      */
     public Command reserveForTopic(LeaseHandle handle, String topic, Outcome<LeaseStatus> outcome) {
         return new StateCommand<>(
@@ -213,10 +213,8 @@ public final class Leases {
     }
 
     /**
-     * Stops delivery until the next start. Use before closing connections, when a lost response would hide its
-     * messages for a whole lease.
-     *
-     * @param outcome always receives true
+     * Stops delivery until the next start. Call before closing connections: a response lost with its connection would
+     * hide its messages for a whole lease.
      */
     public Command stopDelivery(Outcome<Boolean> outcome) {
         return new StateCommand<>(
@@ -287,10 +285,11 @@ public final class Leases {
     // ---------------------------------------------------------------- shard thread
 
     /**
-     * Moves in-flight messages to retry topics if the log has more than fit the heap. Call before {@link #begin}.
+     * Moves in-flight messages to retry topics if the log lists more of them than fit on the heap. Call before
+     * {@link #begin}.
      *
-     * @param hasMoved whether an earlier call moved any
-     * @return whether any were moved; if so, commit and call again
+     * @param hasMoved whether a previous call moved any messages
+     * @return whether any messages were moved; if so, commit and call again
      */
     public boolean evictExcess(boolean hasMoved, Consumer<Command> executor) {
         return overflow.moveSome(hasMoved, executor);
@@ -420,7 +419,7 @@ public final class Leases {
         return lanes;
     }
 
-    /** Wakes base consumers, which now receive the lane's messages. */
+    /** Wakes the consumers without a canary lane, which now receive the ended lane's messages. */
     private void laneEnded(Lane.LaneKey lane) {
         TopicLeases topic = topics.get(lane.group(), lane.topic());
         if (topic != null) {
@@ -446,8 +445,9 @@ public final class Leases {
     }
 
     /**
-     * Applies a consumer's request to its leases. In a cluster, a change to a lease whose deadline is in the log is recorded before the
-     * response: if it were lost, the next leader would hide the message until that deadline.
+     * Applies a consumer's request to its leases. In a cluster, if a lease's deadline is already in the log, a change
+     * to that lease is recorded before the response is sent. Otherwise the change could be lost in a failover, and the
+     * next leader would hide the message until the old deadline.
      */
     private LeaseStatus settle(LeaseHandle handle, Decision decision, BiConsumer<QueueLeases, MessageLease> action) {
         if (!isReplicated) {

@@ -174,7 +174,8 @@ final class MessageLease implements Deadlines.Timed {
 
     /** Reverts a delivery that never reached the consumer, so that it does not count as an attempt. */
     void revertDelivery(long visibleMs, Deadlines deadlines) {
-        attempts = Math.max(0, attempts - 1); // may be called twice for a restored lease
+        // Clamped at 0, because the delivery of a restored lease may be reverted twice.
+        attempts = Math.max(0, attempts - 1);
         renew(popTimeMs, visibleMs, deadlines);
     }
 
@@ -184,7 +185,7 @@ final class MessageLease implements Deadlines.Timed {
         dirty = true;
     }
 
-    /** Refreshes the holder's lane membership. */
+    /** Keeps the canary lane membership of the consumer that holds the lease alive. */
     void heartbeat(long nowMs) {
         if (holder != null) {
             holder.heartbeat(nowMs);
@@ -218,7 +219,10 @@ final class MessageLease implements Deadlines.Timed {
         return state == State.HELD && (isRecent || (renewal != null && renewal.isWanted()));
     }
 
-    /** Returns whether the last delivery preceded a restart, so it is unknown whether it was ordered. */
+    /**
+     * Returns whether the last delivery happened before a restart. It is then unknown whether that delivery went to an
+     * ordered consumer.
+     */
     boolean isRestored() {
         return restored;
     }
@@ -280,7 +284,10 @@ final class MessageLease implements Deadlines.Timed {
         return deadlinePersisted;
     }
 
-    /** Returns whether the lease renews automatically. An explicit deadline change then means a retry. */
+    /**
+     * Returns whether the lease renews automatically. The consumer then has no need to extend it, so an explicit
+     * deadline change is treated as a request to retry.
+     */
     boolean isKeptAlive() {
         return renewal != null;
     }

@@ -65,12 +65,12 @@ final class QueueLeases implements LeasedQueue {
         return selection;
     }
 
-    /** Records a base consumer's request. */
+    /** Records a request by a consumer without a canary lane. */
     void onRequest(long nowMs) {
         lastRequestMs = nowMs;
     }
 
-    /** Returns the time of the last request by a base consumer. */
+    /** Returns the time of the last request by a consumer without a canary lane. */
     long lastRequestMs() {
         return lastRequestMs;
     }
@@ -80,7 +80,7 @@ final class QueueLeases implements LeasedQueue {
         return open.values().stream().anyMatch(messageLease -> messageLease.isBeingProcessed(nowMs));
     }
 
-    /** Returns whether a message was delivered since the given time, or is delayed. */
+    /** Returns whether any message was delivered since the given time, or any message is in the delayed state. */
     boolean isActiveSince(long sinceMs) {
         return lastDeliveryMs > sinceMs
                 || open.values().stream().anyMatch(messageLease -> messageLease.state() == MessageLease.State.DELAYED);
@@ -296,8 +296,9 @@ final class QueueLeases implements LeasedQueue {
     }
 
     /**
-     * Reserves a message for the consumers of another topic. If too many are already reserved, the message is requeued
-     * to the retry topic with a delay, or dead-lettered if that topic has no consumers.
+     * Reserves a message for the consumers of another topic. If too many messages are already reserved, the message is
+     * requeued to the retry topic with a delay instead. If in that case the other topic has no consumers, the message
+     * is dead-lettered.
      */
     void reserveForTopic(MessageLease messageLease, String toTopic, long nowMs) {
         if (!audiences.isReservedFull()) {
@@ -324,8 +325,9 @@ final class QueueLeases implements LeasedQueue {
     }
 
     /**
-     * In the retry topic, a message would queue behind lower priorities. But too many kept here would block new
-     * messages.
+     * Returns whether a message waiting for a retry stays in this queue to keep its priority. In the retry topic it
+     * would queue behind messages of lower priority. Messages stay only up to half the in-flight limit, because more
+     * would block new messages.
      */
     private boolean keepsPriority() {
         return topic.isPrioritized() && open.size() <= IN_FLIGHT_MAX / 2;
@@ -441,7 +443,8 @@ final class QueueLeases implements LeasedQueue {
     }
 
     /**
-     * Returns whether another record is needed, because a crash would hide undelivered messages or shorten a lease.
+     * Returns whether another record must be written. Without it, a crash would hide messages that were never
+     * delivered, or would shorten a lease.
      */
     boolean needsAnotherRecord() {
         return journal.markOffset() > nextOffset || journal.hasProvisional();

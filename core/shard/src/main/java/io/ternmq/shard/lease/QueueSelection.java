@@ -90,7 +90,9 @@ final class QueueSelection {
             MessageLease messageLease = queue.open(entries.offset(i));
             batch.add(messageLease, entries.size(i));
             if (chains != null) {
-                chains.add(messageLease, messageLease.offset()); // delivered unordered, so it gets a unique key
+                // The message is delivered unordered, so its offset serves as an ordering key that no other message
+                // shares.
+                chains.add(messageLease, messageLease.offset());
             }
         }
         return true;
@@ -121,7 +123,10 @@ final class QueueSelection {
         return false;
     }
 
-    /** Messages acknowledged before the head of their chain are redelivered with it. */
+    /**
+     * Selects consecutive messages of one ordering key. Messages that were acknowledged while the key's first message
+     * was still unacknowledged are redelivered together with that first message.
+     */
     private void chooseChain(List<MessageLease> chain, DeliveryBatch batch, Search search) {
         for (MessageLease messageLease : chain) {
             boolean isFree = messageLease.isVisible() || messageLease.state() == MessageLease.State.ACKNOWLEDGED;
@@ -151,7 +156,8 @@ final class QueueSelection {
     // ---------------------------------------------------------------- by lane
 
     /**
-     * Selects new messages of the consumer's lane, leaving the others for their lanes.
+     * Selects new messages of the consumer's canary lane. Messages of other lanes are left for the consumers of those
+     * lanes.
      *
      * @return as for {@link #chooseNew}
      */
@@ -232,7 +238,7 @@ final class QueueSelection {
                 return !isRead;
             }
         }
-        return true; // search limit reached; assume so
+        return true; // The search limit was reached, so assume that a message is deliverable.
     }
 
     private boolean usesLanes() {

@@ -9,9 +9,9 @@ import io.ternmq.shard.memory.MemoryUse;
 import java.util.stream.Stream;
 
 /**
- * Assigns queues to pull consumers once the lease consumers are inactive. Lease consumers count as active while one is
- * processing a message, or while one requests messages and the queue has a delayed message or a delivery within the
- * lock time. Shard thread only.
+ * Assigns queues to pull consumers once the lease consumers are inactive. Lease consumers count as active in two
+ * cases. The first is that one of them is processing a message. The second is that one of them is requesting messages,
+ * and the queue either has a delayed message or had a delivery within the lock time. Shard thread only.
  */
 final class ReaderAdmission {
     /** A silent consumer is assumed to be processing a message for at most this long. */
@@ -50,8 +50,8 @@ final class ReaderAdmission {
     }
 
     /**
-     * Requests made before a member left are ignored, because they may be that member's; remaining members will
-     * request again.
+     * Returns whether lease consumers are requesting messages from the queue. Requests made before a member left the
+     * group are ignored, because they may have come from that member. The remaining members will request again.
      */
     private boolean isRequested(QueueLeases queue, long nowMs) {
         TopicLeases topic = queue.topic();

@@ -8,8 +8,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A queue's deliverable in-flight messages, in one FIFO list per audience. A lease that is no longer ready is removed
- * lazily. Shard thread only.
+ * A queue's deliverable in-flight messages, in one FIFO list per audience (the set of consumers that may receive a
+ * message). A lease that is no longer ready is removed lazily. Shard thread only.
  */
 final class ReadyMessages {
     private final List<ReadyList> lists = new ArrayList<>(1);
@@ -102,7 +102,7 @@ final class ReadyMessages {
         return next;
     }
 
-    /** Returns the topics for whose consumers messages are reserved. */
+    /** Returns each topic that has messages reserved for its consumers. */
     List<String> reservingTopics() {
         return lists.stream()
                 .map(list -> list.audience.topic())

@@ -3,8 +3,9 @@ package io.ternmq.shard.lease;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Renews a consumer's leases automatically while it is connected, so that it need not extend them itself. Handles stay
- * valid. The renewal itself is not persisted: after a restart, the lease is an ordinary one.
+ * Renews a consumer's leases automatically while the consumer is connected, so that the consumer does not have to
+ * extend them. Lease handles stay valid across renewals. Automatic renewal is not persisted: after a restart, the
+ * lease is no longer renewed.
  */
 @FunctionalInterface
 public interface Renewal {

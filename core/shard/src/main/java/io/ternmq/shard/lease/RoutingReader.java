@@ -12,9 +12,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the properties that determine who receives a message and when: its ordering key (the sharding key; messages
- * without one share the empty key), its lane and, for a retry, its original topic. Keys are compared by 64-bit hash; a
- * collision only delays messages and never reorders them. Shard thread only.
+ * Reads the properties that determine who receives a message and when: the ordering key, the canary lane and, for a
+ * retry, the original topic. The ordering key is the sharding key; messages without a sharding key share the empty
+ * key. Keys are compared by 64-bit hash; a collision only delays messages and never reorders them. Shard thread only.
  */
 final class RoutingReader {
     static final int COUNT_MAX = 32;

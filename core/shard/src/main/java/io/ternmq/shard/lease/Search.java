@@ -7,9 +7,10 @@ import java.util.function.IntPredicate;
 /**
  * The criteria and buffers for selecting messages from a queue. Shard thread only.
  *
- * @param topic the requested topic, which differs from the queue's when the retry topic is searched
- * @param lane the requester's lane; empty for the base
- * @param tagFilter messages of the requester's audience that fail it count as acknowledged
+ * @param topic the requested topic, which differs from the queue's topic when the retry topic is searched
+ * @param lane the requester's canary lane; empty if it has none
+ * @param tagFilter the requester's tag filter; a message that is meant for the requester but fails the filter counts
+ *     as acknowledged
  */
 record Search(String topic, String lane, IntPredicate tagFilter, Sources sources) {
     /**

@@ -116,9 +116,10 @@ final class TopicLeases {
     }
 
     /**
-     * Returns whether this request is served highest priority first. Such requests are spread evenly.
+     * Returns whether this request is served highest priority first. Such requests are spread evenly among all
+     * requests.
      *
-     * @param factor their percentage
+     * @param factor the percentage of requests to serve that way
      */
     boolean isPriorityTurn(int factor) {
         priorityTurns += factor;
@@ -164,12 +165,12 @@ final class TopicLeases {
         signalled = false;
     }
 
-    /** Returns whether lanes affect delivery from this topic. */
+    /** Returns whether canary lanes affect delivery from this topic. */
     boolean usesLanes() {
         return leases.lanes().isUsed(group, name);
     }
 
-    /** Returns whether the lane has consumers of the topic. */
+    /** Returns whether the canary lane has consumers of the topic. */
     boolean isAlive(String topic, String lane) {
         return leases.lanes().isAlive(group, topic, lane);
     }

@@ -8,8 +8,8 @@ import java.util.function.Consumer;
 import org.agrona.collections.LongArrayList;
 
 /**
- * Returns leased messages that will not be sent to the client to the shard. If the shard is busy, their leases simply
- * expire.
+ * Gives leased messages back to the shard when they will not be sent to the client. If the shard is too busy to take
+ * them back, their leases simply expire.
  */
 public final class UnsentLeases {
     private final Leases leases;

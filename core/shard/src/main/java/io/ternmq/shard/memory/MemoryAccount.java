@@ -16,7 +16,10 @@ public final class MemoryAccount implements AutoCloseable {
     private static final long LOG_INTERVAL_MS = 10_000;
     private static final int KIB = 1024;
 
-    /** Queue numbers have 31 bits and are never reused; the rest is left to the topics that the server creates. */
+    /**
+     * The maximum number of partitions a shard may ever create on request. Queue numbers have 31 bits and are never
+     * reused. The numbers above this limit are left for the topics that the server creates.
+     */
     private static final int CREATED_PARTITIONS_MAX = 2_000_000_000;
 
     private final MemoryBudget budget;
@@ -108,7 +111,10 @@ public final class MemoryAccount implements AutoCloseable {
         budget.close(this);
     }
 
-    /** Records how many index rows the shard may occupy, and how many partitions it has ever created. Shard thread. */
+    /**
+     * Records how many rows of the queue index the shard may occupy, and how many partitions the shard has ever
+     * created. Shard thread only.
+     */
     public void updatePartitions(long rowCount, int createdCount) {
         if (indexRowCount != rowCount || createdPartitionCount != createdCount) {
             indexRowCount = rowCount;

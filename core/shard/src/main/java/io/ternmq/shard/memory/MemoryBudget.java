@@ -23,12 +23,18 @@ public final class MemoryBudget {
     private static final int SHARED_PERCENT = 35;
     private static final int HEADROOM_PERCENT = 5;
 
-    /** The rest of the heap holds the server itself, caches of fixed size and garbage. */
+    /**
+     * The default budget, as a percentage of the heap. The rest of the heap holds the server's own objects, caches of
+     * fixed size and garbage.
+     */
     private static final int HEAP_PERCENT = 60;
 
     private static final MemoryUse[] USES = MemoryUse.values();
 
-    /** The index keeps a row off the heap for every partition that was ever created; partition numbers are not reused. */
+    /**
+     * The off-heap size of one row of the queue index. The index keeps a row for every partition that was ever
+     * created, because partition numbers are not reused.
+     */
     private static final int INDEX_ROW_BYTES = 40;
 
     private final long sizeBytes;
@@ -60,7 +66,8 @@ public final class MemoryBudget {
     }
 
     /**
-     * Returns how many index rows a shard may occupy. All shards together get half of the direct memory.
+     * Returns how many rows of the queue index (one per partition) a shard may occupy. All shards together get half of
+     * the direct memory.
      */
     long indexRowsMax() {
         return directBytes / 2 / INDEX_ROW_BYTES / Math.max(1, accounts.size() - (nodeAccount == null ? 0 : 1));

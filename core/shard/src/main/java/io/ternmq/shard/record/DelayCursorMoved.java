@@ -1,6 +1,9 @@
 package io.ternmq.shard.record;
 
-/** A level's delayed messages before this offset were delivered. Written in the same entry as their copies. */
+/**
+ * A delay level's messages before this offset were delivered. Written in the same log entry as the delivered copies of
+ * those messages.
+ */
 public record DelayCursorMoved(int level, long offset) implements ControlRecord {
     static final int KIND = 7;
 

@@ -1,6 +1,9 @@
 package io.ternmq.shard.record;
 
-/** A half message was copied forward by the same command, ahead of retention. */
+/**
+ * The command that wrote this record copied a half message to the end of the log, so that retention does not delete
+ * it.
+ */
 public record HalfCarried(long id, long position) implements HalfMessageChange {
     static final int KIND = 18;
 

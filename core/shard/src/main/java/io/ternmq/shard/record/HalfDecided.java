@@ -1,6 +1,9 @@
 package io.ternmq.shard.record;
 
-/** Ends a half message's transaction. Any resulting message was stored by the same command. */
+/**
+ * Ends a half message's transaction. If that produced a message, the message was stored by the command that wrote this
+ * record.
+ */
 public record HalfDecided(long id, Fate fate) implements HalfMessageChange {
     static final int KIND = 19;
 

@@ -1,6 +1,6 @@
 package io.ternmq.shard.record;
 
-/** A half message was stored by the same command. */
+/** Adds a pending half message, which was stored by the command that wrote this record. */
 public record HalfPrepared(HalfMessage message) implements HalfMessageChange {
     static final int KIND = 16;
 

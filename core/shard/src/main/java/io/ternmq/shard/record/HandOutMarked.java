@@ -1,11 +1,11 @@
 package io.ternmq.shard.record;
 
 /**
- * Sets the delivery high-water mark of a leased queue. After a crash, messages below the mark that no later record
- * covers are assumed to be in flight.
+ * Sets the delivery high-water mark of a leased queue: the offset up to which messages may have been delivered. After
+ * a crash, messages below that offset are assumed to be in flight, unless a later record covers them.
  *
- * @param handedOut the mark, plus individually recorded leases such as redeliveries; its next offset applies only if
- *     the queue has no earlier state
+ * @param handedOut the new mark, plus the leases that are recorded individually, such as redeliveries. Its
+ *     {@code nextOffset} is used only if the queue has no lease state yet
  */
 public record HandOutMarked(QueueLeaseState handedOut) implements LeaseRecord {
     static final int KIND = 26;

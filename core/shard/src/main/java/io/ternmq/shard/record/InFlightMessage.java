@@ -7,8 +7,8 @@ import java.util.List;
  * The persisted form of a leased, unacknowledged message.
  *
  * @param attempts the delivery count
- * @param visibleMs when it may be redelivered, in epoch milliseconds. While a consumer holds it, the negated lease
- *     deadline, or 0 if none was recorded
+ * @param visibleMs when the message may be redelivered, in epoch milliseconds. While a consumer holds the message,
+ *     this is instead the negated lease deadline, or 0 if no deadline was recorded
  */
 public record InFlightMessage(long offset, int attempts, long visibleMs) {
     /** The encoded size. */

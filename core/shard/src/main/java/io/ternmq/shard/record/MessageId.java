@@ -12,7 +12,10 @@ import org.agrona.concurrent.UnsafeBuffer;
  * @param check a second hash of the same key
  */
 public record MessageId(long hash, long check) {
-    /** Topic names cannot contain a colon. */
+    /**
+     * Prepended to the topic name for the second hash. The result cannot be a real topic name, because topic names
+     * cannot contain a colon.
+     */
     private static final String CHECK_PREFIX = ":";
 
     public static MessageId of(String topic, String uniqueKey) {

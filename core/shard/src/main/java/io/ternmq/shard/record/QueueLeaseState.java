@@ -5,9 +5,9 @@ import java.util.List;
 /**
  * The persisted state of a group's leases in one queue.
  *
- * @param nextOffset the first offset never delivered; earlier ones are acknowledged unless listed in {@code open}
- * @param markOffset the delivery high-water mark: messages up to here may have been delivered since; at least
- *     {@code nextOffset}
+ * @param nextOffset the first offset never delivered; lower offsets are acknowledged unless listed in {@code open}
+ * @param markOffset the delivery high-water mark: messages up to this offset may have been delivered after this state
+ *     was recorded; at least {@code nextOffset}
  * @param invisibleMs how long messages without a recorded deadline stay invisible after a crash
  * @param open the in-flight messages
  */

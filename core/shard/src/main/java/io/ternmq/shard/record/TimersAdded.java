@@ -1,7 +1,7 @@
 package io.ternmq.shard.record;
 
 /**
- * Timed messages were stored in the same entry.
+ * Counts timed messages that were stored in the same log entry as this record.
  *
  * @param topic their destination topic
  */

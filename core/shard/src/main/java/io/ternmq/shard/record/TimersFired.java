@@ -4,10 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The current second's timers were delivered in order by the same entry, up to and including the given one.
+ * The timers of the second at the timer cursor were delivered in order, up to and including the given timer. The
+ * delivered messages are in the same log entry as this record.
  *
- * @param dueMs the last timer's due time, in epoch milliseconds
- * @param offset the last timer's offset in the second's queue
+ * @param dueMs the last delivered timer's due time, in epoch milliseconds
+ * @param offset the last delivered timer's offset in the timer queue for that second
  * @param topics the number of timers per destination topic
  */
 public record TimersFired(long dueMs, long offset, List<TopicCount> topics) implements TimerRecord {

@@ -1,8 +1,8 @@
 package io.ternmq.shard.record;
 
 /**
- * A range of a slot's queue has no pending timers left: each was delivered, cancelled, or copied elsewhere by the same
- * entry.
+ * An offset range in the queue of one time slot has no pending timers left. Each timer in the range was delivered, was
+ * cancelled, or was copied elsewhere in the same log entry as this record.
  *
  * @param slot the queue id in the timer topic
  * @param from the first offset, inclusive

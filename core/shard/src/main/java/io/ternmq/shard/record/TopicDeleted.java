@@ -1,8 +1,8 @@
 package io.ternmq.shard.record;
 
 /**
- * Deletes a topic with its messages and consumer offsets. The queues are listed because replay may start from a state
- * that no longer has the topic but still has its index blocks.
+ * Deletes a topic with its messages and consumer offsets. The record lists the topic's queues because replay may start
+ * from a state in which the topic is already gone while the queue index still holds blocks of those queues.
  */
 @SuppressWarnings("ArrayRecordComponent") // written once, read by apply; never compared
 public record TopicDeleted(String topic, int[] queueNos) implements ControlRecord {

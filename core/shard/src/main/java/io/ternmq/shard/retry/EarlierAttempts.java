@@ -7,7 +7,10 @@ import io.ternmq.shard.catalog.Names;
 public final class EarlierAttempts {
     private EarlierAttempts() {}
 
-    /** Returns the record's reconsume count; 0 for a dead letter, whose attempts belong to another group. */
+    /**
+     * Returns the record's reconsume count. Returns 0 for a dead letter, because its count refers to the group that
+     * dead-lettered it, not to the group that reads it now.
+     */
     public static int of(MessageRecord record) {
         return record.reconsumeTimes() == 0 || Names.isDeadLetterTopic(record.topic()) ? 0 : record.reconsumeTimes();
     }

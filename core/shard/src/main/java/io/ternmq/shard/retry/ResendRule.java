@@ -9,8 +9,8 @@ public final class ResendRule {
     /**
      * Returns whether the message must be dead-lettered.
      *
-     * @param reconsumeTimes the retry count including the upcoming retry, which the 4.x orderly consumer omits; it
-     *     sends only exhausted messages
+     * @param reconsumeTimes the retry count, including the upcoming retry. RocketMQ's 4.x orderly consumer does not
+     *     include that retry, but it sends only messages whose retries are exhausted
      * @param retryMax the retry limit; negative to use the group's
      * @param inOrder whether the group consumes in order
      */

@@ -55,7 +55,7 @@ public final class SendBackCopier {
      * A copy to append.
      *
      * @param destination the retry or dead-letter topic, which must exist before the append
-     * @param topic the topic to append to: {@code home} or the schedule topic
+     * @param topic the topic to append to: {@code destination} or the schedule topic
      * @param queueId the queue of {@code topic}
      * @param message the copy, in its own buffer
      * @param rule the append rule, which redirects a timed copy to the timer topic
@@ -154,7 +154,8 @@ public final class SendBackCopier {
 
     private static void setOriginalTopic(MessageRecord record, Map<String, String> properties) {
         if (Names.isDeadLetterTopic(record.topic())) {
-            properties.put(PropertyNames.RETRY_TOPIC, record.topic()); // overwrite the other group's original topic
+            // Overwrite the original topic that was recorded for the group that dead-lettered the message.
+            properties.put(PropertyNames.RETRY_TOPIC, record.topic());
         } else {
             properties.putIfAbsent(PropertyNames.RETRY_TOPIC, record.topic());
         }

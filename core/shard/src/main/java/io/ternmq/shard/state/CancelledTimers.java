@@ -7,11 +7,11 @@ import org.agrona.collections.Int2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks cancelled timers in one bit set per slot, based at the slot's first pending offset. Bits are dropped as the
- * slot's cursor passes them. Shard thread only.
+ * Tracks cancelled timers in one bit set per time slot. Bit 0 of a set stands for the slot's first pending offset.
+ * Bits are dropped as the slot's cursor passes them. Shard thread only.
  */
 final class CancelledTimers {
-    /** The number of checkpoint slices, split by slot. */
+    /** The number of parts in which a checkpoint stores the cancelled timers. Each part covers a range of slots. */
     static final int PARTS = 64;
 
     private static final int SLOTS_PER_PART = TimerSlots.COUNT / PARTS;

@@ -12,14 +12,20 @@ import org.agrona.collections.Long2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maps the message ids of topics with a deduplication window to their first stored message. Each topic's ids are
- * grouped in time slices, so that they expire in bulk. Shard thread only.
+ * For topics with a deduplication window, maps each message id to the first message stored with that id. Each topic's
+ * ids are grouped by time interval into slices, so that a whole slice can expire at once. Shard thread only.
  */
 public final class DeduplicationTable {
-    /** Slices per window; one more may be partly expired. */
+    /**
+     * The number of time slices that make up one deduplication window. One additional, partly expired slice may be
+     * kept.
+     */
     private static final int SLICES = 4;
 
-    /** An id uses about a tenth of this; the rest is left for other uses of the heap. */
+    /**
+     * The heap size required for each tracked id. The id uses only about a tenth of this; the rest is left for other
+     * uses of the heap.
+     */
     private static final int HEAP_BYTES_PER_ID = 1_024;
 
     private final List<Map<String, Window>> partitions = Partitions.maps();
@@ -65,9 +71,10 @@ public final class DeduplicationTable {
     }
 
     /**
-     * Drops expired ids, which are otherwise dropped only by their topic's next message.
+     * Drops the expired ids of all topics. Without this call, a topic's expired ids are dropped only when the topic
+     * gets its next message.
      *
-     * @param windowMs returns a topic's window
+     * @param windowMs returns a topic's deduplication window
      */
     public void expire(ToLongFunction<String> windowMs, long nowMs) {
         for (Map<String, Window> windows : partitions) {

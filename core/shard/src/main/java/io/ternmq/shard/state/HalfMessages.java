@@ -46,8 +46,8 @@ public final class HalfMessages {
     }
 
     /**
-     * Returns a transaction's outcome; null if it is pending, never existed, or {@link RecentTransactionOutcomes#COUNT_MAX} others
-     * in its partition have ended since.
+     * Returns a transaction's outcome. Returns null if the transaction is pending, if it never existed, or if
+     * {@link RecentTransactionOutcomes#COUNT_MAX} other transactions in the same state partition have ended after it.
      */
     public HalfDecided.@Nullable Fate outcome(long id) {
         return decided.get(Partitions.of(id)).get(id);
@@ -85,7 +85,9 @@ public final class HalfMessages {
         return ids;
     }
 
-    /** @param isUnapplied tests whether the change is not yet reflected for a given id */
+    /**
+     * @param isUnapplied tests whether the state of the half message with a given id does not include this change yet
+     */
     void apply(HalfMessageChange change, LongPredicate isUnapplied) {
         if (change instanceof HalfPrepared prepared) {
             if (isUnapplied.test(prepared.message().id())) {

@@ -33,7 +33,10 @@ public final class HeapBytes {
     private static final int MAP_ENTRY = 128;
     private static final int SETTING = 200;
 
-    /** The text itself, and the growing buffer into which a checkpoint writes all settings at once. */
+    /**
+     * The multiple of a setting's size that is charged. It covers the text on the heap, plus the growing buffer into
+     * which a checkpoint writes all settings at once.
+     */
     private static final int SETTING_COPIES = 4;
 
     private static final int ONE_BYTE_CHARS = 0x80;

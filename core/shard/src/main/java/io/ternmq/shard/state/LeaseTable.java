@@ -18,7 +18,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The persisted lease state, from which a restart resumes. The live leases are in {@code broker.lease}. Shard thread
+ * The persisted lease state, from which a restart resumes. The live leases are in {@code shard.lease}. Shard thread
  * only.
  */
 public final class LeaseTable {
@@ -30,7 +30,7 @@ public final class LeaseTable {
         private long markOffset;
         private long invisibleMs;
 
-        /** Takes over the offsets, and adds or replaces in-flight messages. */
+        /** Copies the offsets from the newer state, and adds or replaces the in-flight messages that it lists. */
         void add(QueueLeaseState later) {
             nextOffset = later.nextOffset();
             addDelivered(later);
@@ -76,7 +76,10 @@ public final class LeaseTable {
         return count;
     }
 
-    /** Returns the state of the matching groups' queue with the most in-flight messages, or null if none has any. */
+    /**
+     * Among the queues of the matching groups, returns the state of the queue with the most in-flight messages, or
+     * null if no queue has any.
+     */
     public @Nullable QueueLeaseState largest(Predicate<String> ofGroup) {
         QueueLeaseState largest = null;
         int mostCount = 0;

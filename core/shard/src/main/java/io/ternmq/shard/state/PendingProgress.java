@@ -119,7 +119,9 @@ public final class PendingProgress {
             resetGrowthIfEmpty();
         } else if (pending.put(key, offset.offset()) == null) {
             long bytes = committed.growthBytes(offset.group(), offset.topic(), offset.queueId());
-            if (bytes > 0) { // a group's offsets in one topic are one array, so only the highest partition counts
+            // A group's offsets in one topic are stored in one array, so only the highest queue id determines the
+            // growth.
+            if (bytes > 0) {
                 Key array = new Key(offset.group(), offset.topic(), 0);
                 growthBytes += Math.max(0, bytes - growthByTopic.getOrDefault(array, 0L));
                 growthByTopic.merge(array, bytes, Math::max);
@@ -133,8 +135,8 @@ public final class PendingProgress {
     }
 
     /**
-     * Buffers a member's commit. It is ignored while the queue is leased, because acknowledgements then determine the
-     * offset, and if it is a stale commit below what lease consumers had committed.
+     * Buffers a member's commit. The commit is ignored while the queue is leased, because acknowledgements then
+     * determine the offset. A stale commit, below what lease consumers had committed, is ignored too.
      */
     public void report(CommittedOffset offset) {
         QueueClaim claim = claims.find(offset.group(), offset.topic(), offset.queueId());

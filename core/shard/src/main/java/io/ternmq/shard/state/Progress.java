@@ -69,7 +69,10 @@ public final class Progress {
         return known ? Optional.of(new OffsetsDeleted(group, topic)) : Optional.empty();
     }
 
-    /** Returns the heap growth from storing that offset; 0 if its partition already has a slot. */
+    /**
+     * Returns the heap growth from storing an offset for the queue; 0 if the group's offset array already has room for
+     * that queue.
+     */
     public long growthBytes(String group, String topic, int queueId) {
         Map<String, long[]> topics = ofGroup(group);
         long[] offsets = topics.get(topic);

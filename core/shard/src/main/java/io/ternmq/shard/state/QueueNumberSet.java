@@ -3,7 +3,7 @@ package io.ternmq.shard.state;
 import java.util.stream.IntStream;
 import org.agrona.collections.Long2LongHashMap;
 
-/** A set of queue numbers whose size does not depend on how high they are: a sparse bit set. Not thread-safe. */
+/** A sparse bit set of queue numbers. Its memory use does not depend on how large the numbers are. Not thread-safe. */
 final class QueueNumberSet {
     private static final int WORD_SHIFT = 6;
 
@@ -23,7 +23,7 @@ final class QueueNumberSet {
         }
     }
 
-    /** Returns how many aligned runs of 64 numbers have a member. */
+    /** Returns how many aligned blocks of 64 consecutive numbers contain at least one member of the set. */
     int runCount() {
         return words.size();
     }

@@ -12,7 +12,9 @@ import org.jspecify.annotations.Nullable;
  * Shard thread only.
  */
 final class RecentTransactionOutcomes {
-    /** Outcomes kept per partition: 65,536 in total, at 9 bytes each. */
+    /**
+     * The number of outcomes kept per state partition. All partitions together keep 65,536 outcomes, at 9 bytes each.
+     */
     static final int COUNT_MAX = 1_024;
 
     private static final int ROW_BYTES = Long.BYTES + Integer.BYTES;

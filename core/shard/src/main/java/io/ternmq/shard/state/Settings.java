@@ -16,10 +16,16 @@ public final class Settings {
     /** The maximum number of settings across all namespaces. */
     public static final int COUNT_MAX = 200_000;
 
-    /** No setting is added beyond this total size. All settings share one checkpoint slice, which holds 64 MiB. */
+    /**
+     * No setting is added beyond this total size. A checkpoint stores all settings in one of its parts, and a part
+     * holds at most 64 MiB.
+     */
     public static final long BYTES_MAX = 32L * 1024 * 1024;
 
-    /** Counters in existing values may still grow by this much when the settings are full. */
+    /**
+     * When the settings are full, an existing value may still grow by this many bytes, so that counters stored in it
+     * can keep increasing.
+     */
     private static final int SMALL_GROWTH_BYTES = 64;
 
     private final Map<SettingKey, String> values = new HashMap<>();
@@ -88,7 +94,7 @@ public final class Settings {
     void restore(RecordInput in) {
         int count = in.count(1);
         for (int i = 0; i < count; i++) {
-            String namespace = in.string().intern(); // a few names, shared by all rows
+            String namespace = in.string().intern(); // Interned, because all settings share a few namespaces.
             apply(new SettingPut(new SettingKey(namespace, in.string()), in.string()));
         }
     }

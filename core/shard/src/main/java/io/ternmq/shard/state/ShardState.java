@@ -32,8 +32,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * All of a shard's state except the queues. It changes only through {@link #apply}, identically on the leader, on
- * followers and during replay. Checkpoints store it in slices, each stamped with the log position at which it was
- * written; a replayed record changes only slices that do not include it yet. Shard thread only.
+ * followers and during replay.
+ *
+ * <p>A checkpoint stores the state in parts called slices. Each slice is stamped with the log position at which it was
+ * written. During replay, a record is applied only to the slices that do not include it yet. Shard thread only.
  */
 public final class ShardState {
     private static final int TOPIC_SLICES = 0;
@@ -207,7 +209,8 @@ public final class ShardState {
     public void publish(Catalog catalog) {
         if (!changedTopics.isEmpty()) {
             SettingKey mapping = Partitioner.FIRST_UNIFIED_QUEUE;
-            if (changedSettings.remove(mapping)) { // before the topic that it describes
+            // Publish this setting before the topics, because it determines their key mapping.
+            if (changedSettings.remove(mapping)) {
                 catalog.publishSetting(mapping, settings.get(mapping));
             }
             deletedTopics.forEach(catalog::topicDeleted);

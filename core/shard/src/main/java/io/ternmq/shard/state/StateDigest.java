@@ -6,8 +6,9 @@ import java.util.Map;
 import java.util.function.IntToLongFunction;
 
 /**
- * A hash that is equal on replicas with the same topics, message counts and consumer offsets. It is a sum because the
- * tables are unordered, and covers one state partition at a time to stay fast.
+ * A hash that is equal on replicas with the same topics, message counts and consumer offsets. It is computed as a sum,
+ * because the tables have no fixed iteration order. Each computation covers only one state partition, so that it stays
+ * fast.
  */
 final class StateDigest {
     private static final long MIX = 0xD6E8FEB86659FD93L;

@@ -41,7 +41,7 @@ public final class TimerSlots {
         return FIRST[level] + (int) (slot & (RING[level] - 1));
     }
 
-    /** Returns the level's first slot that has no queue yet. */
+    /** Returns the level's first slot that lies too far ahead of the hand (the wheel's cursor) to have a queue yet. */
     public static long windowEnd(int level, long hand) {
         if (level == LEVELS - 1) {
             return slotOf(level, hand) + RING[level];
@@ -49,15 +49,18 @@ public final class TimerSlots {
         return (slotOf(level + 1, hand) + 2) << SHIFT;
     }
 
-    /** Returns whether the level can hold a timer due in the given second, for the given hand. */
+    /**
+     * Returns whether the level can hold a timer due in the given second while the hand (the wheel's cursor) is at the
+     * given position.
+     */
     public static boolean holds(int level, long hand, long second) {
         long slot = slotOf(level, second);
         return slot >= slotOf(level, hand) && slot < windowEnd(level, hand);
     }
 
     /**
-     * Returns a timer's queue in the finest level that covers it. A timer beyond the last slot goes into that slot and
-     * is placed again when the slot is spilled.
+     * Returns the queue for a timer, in the finest level that covers its due time. A timer due after the coarsest
+     * level's last slot goes into that last slot, and is placed again when that slot is cascaded into finer slots.
      *
      * @param second the due time; not before {@code hand}
      */
@@ -72,12 +75,18 @@ public final class TimerSlots {
         return queueId(last, Math.min(slotOf(last, second), windowEnd(last, hand) - 1));
     }
 
-    /** Returns the first second of the next coarse slot, which the hand may enter once that slot is spilled. */
+    /**
+     * Returns the first second of the next level 1 slot. The hand (the wheel's cursor) may enter that slot only after
+     * its timers were cascaded into finer slots.
+     */
     public static long nextPeriod(long hand) {
         return (slotOf(1, hand) + 1) << SHIFT;
     }
 
-    /** Returns the queue to spill now in level 1 or 2: that of the slot after the hand's. */
+    /**
+     * Returns the queue in level 1 or 2 whose timers must now be cascaded into finer slots. It belongs to the slot
+     * after the one that contains the hand (the wheel's cursor).
+     */
     public static int spilling(int level, long hand) {
         return queueId(level, slotOf(level, hand) + 1);
     }

@@ -13,8 +13,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The timing wheel's cursors and counts. The pending timers themselves are the messages in each slot's queue from its
- * cursor on, except those cancelled or already fired in the current second. Shard thread only.
+ * The timing wheel's cursors and counts. The pending timers are not stored here: they are the messages in each slot's
+ * queue, from the slot's cursor on. Messages that were cancelled, or that have already fired in the current second,
+ * are not pending. Shard thread only.
  */
 public final class Timers {
     private static final int CURSOR_SLICE = 0;
@@ -57,7 +58,7 @@ public final class Timers {
         return cancelled.contains(slot, offset);
     }
 
-    /** Returns whether the current second's timer with this due time and offset has fired. */
+    /** Returns whether a timer of the current second, given by its due time and offset, has fired. */
     public boolean hasFired(long dueMs, long offset) {
         return dueMs < firedMs || (dueMs == firedMs && offset <= firedOffset);
     }

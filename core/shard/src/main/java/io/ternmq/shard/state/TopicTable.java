@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * records and index blocks cannot be mistaken for another queue's. Shard thread only.
  */
 public final class TopicTable {
-    /** The objects around one chunk of index rows. */
+    /** The heap size of the objects that manage one off-heap chunk of the queue index. */
     private static final int CHUNK_HEAP_BYTES = 512;
 
     private final List<Map<String, Topic>> partitions = Partitions.maps();
@@ -51,7 +51,10 @@ public final class TopicTable {
         return nextQueueNo;
     }
 
-    /** Returns the most index rows that the existing topics can occupy: whole chunks, if one of their queues is live. */
+    /**
+     * Returns the maximum number of queue index rows that the existing topics can occupy. Rows are allocated in
+     * chunks, and a chunk counts in full if any of its queues is live.
+     */
     public long indexRowCount() {
         return (long) liveQueues.runCount() * QueueIndex.ROWS_PER_CHUNK;
     }
@@ -98,7 +101,10 @@ public final class TopicTable {
         }
     }
 
-    /** The queue numbers stay allocated; gaps are harmless. */
+    /**
+     * Undoes a topic change. The queue numbers that the change took stay allocated, because gaps in the numbering are
+     * harmless.
+     */
     void rollBack(TopicPut put, @Nullable Topic before) {
         apply(new TopicDeleted(put.config().name(), put.queueNos()));
         if (before != null) {
@@ -135,7 +141,10 @@ public final class TopicTable {
         partitions.forEach(topics -> topics.values().forEach(action));
     }
 
-    /** Also counts deleted topics, because during replay the topic's slice may be newer than this record. */
+    /**
+     * Makes sure that the queue numbers are never assigned again. This is done even for topics that were deleted
+     * later, because during replay the checkpointed topic state may be newer than the record being replayed.
+     */
     void reserveQueueNumbers(int[] queueNos) {
         for (int queueNo : queueNos) {
             nextQueueNo = Math.max(nextQueueNo, queueNo + 1);

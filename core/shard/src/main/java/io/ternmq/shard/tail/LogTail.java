@@ -18,8 +18,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tails selected topics in chunks. Each chunk contains all their messages in one range of the log, so a single
- * position tracks progress across all queues. Not thread-safe.
+ * Tails selected topics in chunks. Each chunk contains all messages of those topics within one range of the log, so a
+ * single position tracks progress across all queues. Not thread-safe.
  */
 public final class LogTail {
     /** The chunk size, measured from the first selected message. */
@@ -83,7 +83,10 @@ public final class LogTail {
         return end;
     }
 
-    /** A topic may be recreated with the same queues, so the cached queues are valid only until topics change. */
+    /**
+     * Updates the cached list of queues to read. The list is rebuilt after any topic change, because a topic may have
+     * been recreated with the same queue ids.
+     */
     private void findQueues(CommitLog log, Catalog catalog, long from) {
         long topicsNow = catalog.version();
         long selectionNow = selection.version();

@@ -1,6 +1,6 @@
 /**
- * Tails selected topics of a shard's log for another shard's server, on this or another node. Start at
- * {@link io.ternmq.shard.tail.LogTail}.
+ * Follows selected topics in a shard's log on behalf of the server of another shard, which may run on this node or on
+ * another. Start at {@link io.ternmq.shard.tail.LogTail}.
  */
 @NullMarked
 package io.ternmq.shard.tail;

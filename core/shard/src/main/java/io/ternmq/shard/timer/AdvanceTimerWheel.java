@@ -4,7 +4,7 @@ import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.ErrorCode;
 
-/** Advances the timing wheel's hand once all timers of the current second have fired. */
+/** Advances the timing wheel's cursor to a later second, once all timers of the current second have fired. */
 final class AdvanceTimerWheel extends Command {
     private final long second;
 

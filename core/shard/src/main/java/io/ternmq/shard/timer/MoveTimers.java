@@ -11,9 +11,9 @@ import io.ternmq.shard.state.Timers;
 import org.agrona.DirectBuffer;
 
 /**
- * Atomically copies a slot's first timers to the slots where they now belong and advances its cursor. Timers move from
- * a coarse slot to finer ones, or to the end of their own slot when copied ahead of retention. Cancelled timers are
- * dropped.
+ * Atomically copies a slot's first timers to the slots where they now belong, and advances the source slot's cursor.
+ * Timers move from a coarse slot to finer slots. When they are copied to protect them from retention, they may instead
+ * go to the end of the same slot. Cancelled timers are dropped.
  */
 final class MoveTimers extends Command {
     private final TimedDelivery delivery;

@@ -24,8 +24,9 @@ import java.util.Objects;
 import java.util.TreeSet;
 
 /**
- * Lists the timed and delay-level messages that are due next. Scans the slots from the hand on, finest level first,
- * until no later slot can hold an earlier timer. Restarts if a slot is spilled during the scan.
+ * Lists the timed and delay-level messages that are due next. Scans the timing wheel's slots from the current second
+ * on, finest level first, until no remaining slot can hold a timer due before those already found. The scan restarts
+ * if a coarse slot is cascaded into finer slots while it runs.
  */
 public final class NextTimers extends Command {
     /** The maximum number of results per query. */
@@ -34,7 +35,7 @@ public final class NextTimers extends Command {
     /** The read limit per query; the result is incomplete once it is reached. */
     static final int READS_MAX = 50_000;
 
-    /** The same limit as for a spill, because the reads may hit the disk. */
+    /** The same limit as for cascading a slot's timers into finer slots, because the reads may hit the disk. */
     private static final int READS_PER_ITERATION = SlotMessages.COUNT_MAX;
 
     private static final int ENTRIES_PER_ITERATION = 16_384;
@@ -129,7 +130,10 @@ public final class NextTimers extends Command {
         }
     }
 
-    /** Restarts the scan after a spill, which could make it miss a timer or see one twice. */
+    /**
+     * Restarts the scan if timers were cascaded into finer slots since it began. The scan could otherwise miss a timer
+     * or see one twice.
+     */
     private void restartIfSpilled(Timers timers) {
         long now = 0;
         for (int slot = TimerSlots.queueId(1, 0); slot < TimerSlots.COUNT; slot++) {

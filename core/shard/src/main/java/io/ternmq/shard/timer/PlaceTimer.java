@@ -29,7 +29,8 @@ public record PlaceTimer(TimerKey key) implements AppendRule {
         long second = decision.nowMs() / TimerSlots.SECOND_MS;
         EncodedMessage placed;
         if (timers.pendingCount() == 0 && second > timers.hand()) {
-            moveHand(decision, second); // the hand does not advance while no timer is pending
+            // The wheel's cursor does not advance while no timer is pending, so it has to catch up first.
+            moveHand(decision, second);
             placed = place(decision, message, key, second, second * TimerSlots.SECOND_MS);
         } else {
             placed = place(decision, message, key);
@@ -62,7 +63,10 @@ public record PlaceTimer(TimerKey key) implements AppendRule {
         return placed;
     }
 
-    /** Advances the hand. All timers of the current second must have fired or been cancelled. */
+    /**
+     * Advances the hand, the timing wheel's cursor, to the given second. All timers of the current second must have
+     * fired or been cancelled.
+     */
     static void moveHand(Decision decision, long second) {
         Timers timers = decision.state().timers();
         int slot = TimerSlots.queueId(0, timers.hand());

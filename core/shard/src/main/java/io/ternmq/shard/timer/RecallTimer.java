@@ -20,9 +20,9 @@ import io.ternmq.shard.state.TimerSlots;
 import io.ternmq.shard.state.Timers;
 
 /**
- * Cancels all timers with a given key. Searches the slots that cover their due time, matching a partial key hash in
- * the index first so that few messages are read. The result is the number of cancelled timers, including those
- * cancelled earlier and not yet due.
+ * Cancels all timers with a given key. Searches the slots that cover the key's due time. A partial key hash in the
+ * index is compared first, so that few messages are read. The result is the number of cancelled timers, including
+ * timers that an earlier recall cancelled and that are not yet due.
  */
 public final class RecallTimer extends Command {
     /** The index entries scanned per iteration before yielding. */

@@ -7,14 +7,17 @@ import io.ternmq.shard.state.Timers;
 import java.util.Arrays;
 
 /**
- * Sorts the current second's timers by due time, using only the index. If there are too many, it holds the earliest
- * and rescans once those have fired. Shard thread only.
+ * Sorts the current second's timers by due time, using only the index. If there are too many timers, only the earliest
+ * are kept, and the slot is scanned again once those have fired. Shard thread only.
  */
 final class SlotOrder {
-    /** The maximum keys held at once: 0.5 MiB. */
+    /** The maximum number of sort keys held at once. They take 0.5 MiB. */
     static final int COUNT_MAX = 65_536;
 
-    /** A key is the millisecond followed by this many offset bits, so keys sort by both. */
+    /**
+     * The number of low bits of a sort key that hold the timer's offset. The higher bits hold the millisecond within
+     * the second, so keys sort by millisecond and then by offset.
+     */
     private static final int OFFSET_BITS = 50;
 
     private static final long OFFSET_MASK = (1L << OFFSET_BITS) - 1;
@@ -37,7 +40,10 @@ final class SlotOrder {
      * second began.
      */
     private long mustScanTo;
-    /** The smallest key among later, uncommitted appends, and the offset after the last of them. */
+    /**
+     * The smallest sort key among the timers that were appended after the second began and are not yet committed, and
+     * the offset after the last of those timers.
+     */
     private long appendedKey = Long.MAX_VALUE;
 
     private long appendedTo;
@@ -46,7 +52,10 @@ final class SlotOrder {
         this.queues = queues;
     }
 
-    /** Catches up with the hand, the slot's cursor and newly committed timers. */
+    /**
+     * Catches up with the second that the timing wheel is delivering, with the slot's cursor, and with newly committed
+     * timers.
+     */
     void refresh(Timers timers, int handQueueNo) {
         int slot = TimerSlots.queueId(0, timers.hand());
         if (second != timers.hand() || cursor != timers.cursor(slot)) {
@@ -67,7 +76,10 @@ final class SlotOrder {
         }
     }
 
-    /** Makes the next {@link #refresh} start over, because timers already passed did not fire. */
+    /**
+     * Makes the next {@link #refresh} start over. Needed when a command took timers from this order but failed, so
+     * that they did not fire.
+     */
     void reset() {
         second = -1;
     }
@@ -79,7 +91,7 @@ final class SlotOrder {
         lastKey = Long.MAX_VALUE;
     }
 
-    /** Registers a timer appended to the current slot. Later timers wait until it is committed. */
+    /** Registers a timer appended to the current slot. Timers that sort after it do not fire until it is committed. */
     void appended(int tagHash, long offset) {
         appendedKey = Math.min(appendedKey, key(TimerKey.millisOf(tagHash), offset));
         appendedTo = offset + 1;

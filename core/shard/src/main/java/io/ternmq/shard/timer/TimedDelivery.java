@@ -20,9 +20,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Drives the timing wheel: fires the current second's timers, advances the hand to the next occupied second, and
- * spills the next coarse slot into finer ones. Its own fields can always be rebuilt from the shard state and the
- * index. Shard thread only.
+ * Drives the timing wheel. It fires the current second's timers, advances the hand (the wheel's cursor) to the next
+ * second that has timers, and spills (cascades) the next coarse slot into finer slots. The fields of this class can
+ * always be rebuilt from the shard state and the index. Shard thread only.
  */
 public final class TimedDelivery implements Relocator {
     /** No timer is pending. */
@@ -32,9 +32,15 @@ public final class TimedDelivery implements Relocator {
     private static final double RELOCATED_SHARE_MAX = 0.75;
     /** The command limit per iteration, so that client requests are not starved. */
     private static final int COMMANDS_MAX = 16;
-    /** A spill has about 15 minutes to finish, so it gets fewer commands per iteration unless it blocks the hand. */
+    /**
+     * The lower command limit per iteration for cascading a coarse slot into finer slots, which has about 15 minutes
+     * to finish. The limit does not apply once the unfinished cascade keeps the wheel's cursor from advancing.
+     */
     private static final int SPILLS_MAX = 4;
-    /** The hand's maximum lag while timers are pending: half of the finest level's look-ahead. */
+    /**
+     * How far the wheel's cursor may fall behind the current time while timers are pending. This is half the time span
+     * that the finest level covers ahead of the cursor.
+     */
     private static final int LAG_SECONDS_MAX = 512;
 
     private final CommitLog log;
@@ -149,7 +155,10 @@ public final class TimedDelivery implements Relocator {
         return null;
     }
 
-    /** Tracks the hand, which other commands may also move. The slot it left is empty. */
+    /**
+     * Follows the hand (the wheel's cursor), which other commands may also move. The slot that the hand has left is
+     * empty.
+     */
     private void followHand() {
         if (watchedSlot != handSlot()) {
             moved(watchedSlot);
@@ -157,7 +166,9 @@ public final class TimedDelivery implements Relocator {
         }
     }
 
-    /** Returns the second to advance the hand to, or the current one if it stays. */
+    /**
+     * Returns the second to which the wheel's cursor should advance, or the cursor's current second if it should stay.
+     */
     private long nextSecond(long nowMs) {
         long hand = timers().hand();
         long nowSecond = nowMs / TimerSlots.SECOND_MS;
@@ -173,7 +184,8 @@ public final class TimedDelivery implements Relocator {
     }
 
     /**
-     * Returns the last second before the level's next occupied slot, which must be spilled before the hand enters it.
+     * Returns the last second before the level's next occupied slot. That slot must be cascaded into finer slots
+     * before the wheel's cursor may enter it.
      */
     private long lastBeforeBusy(int level, long hand) {
         long end = TimerSlots.windowEnd(level, hand);
@@ -181,7 +193,10 @@ public final class TimedDelivery implements Relocator {
         return slot == Long.MAX_VALUE ? slot : TimerSlots.firstSecond(level, slot) - 1;
     }
 
-    /** Returns the level's first occupied slot after the hand's and before {@code end}, or {@link Long#MAX_VALUE}. */
+    /**
+     * Returns the level's first occupied slot after the slot that contains the wheel's cursor and before {@code end},
+     * or {@link Long#MAX_VALUE} if there is none.
+     */
     private long nextBusySlot(int level, long hand, long end) {
         long slot = TimerSlots.slotOf(level, hand) + 1;
         while (slot < end && !occupied.get(TimerSlots.queueId(level, slot))) {

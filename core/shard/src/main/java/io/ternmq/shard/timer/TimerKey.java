@@ -15,8 +15,8 @@ import java.util.Objects;
  */
 public record TimerKey(String topic, String uniqueKey, long dueMs) {
     /**
-     * The queue index stores 32 bits per message. For a timer, 10 hold the millisecond within its second and the rest
-     * a key hash.
+     * The number of bits for the key hash. The queue index stores 32 bits per message. For a timer, 10 of those bits
+     * hold the millisecond within its second, and the remaining bits hold the key hash.
      */
     private static final int HASH_BITS = 22;
 

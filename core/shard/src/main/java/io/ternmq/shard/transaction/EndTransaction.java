@@ -16,8 +16,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commits or rolls back a transaction; the first decision wins. Repeating it, for example after a lost response or a
- * concurrent check, succeeds without effect. A conflicting decision is rejected with the original outcome.
+ * Commits or rolls back a transaction; the first decision wins. Repeating the same decision, for example after a lost
+ * response or a concurrent check, succeeds without effect. A conflicting decision is rejected with an error that names
+ * the original outcome.
  */
 final class EndTransaction extends Command {
     private final TransactionEnd end;

@@ -16,7 +16,10 @@ import java.util.function.IntSupplier;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Reads half messages and creates their committed, discarded, relocated and check copies. Not thread-safe. */
+/**
+ * Reads half messages and creates copies of them: to deliver after a commit, to keep for operators after the last
+ * check, to save from retention, or to send in a transaction check. Not thread-safe.
+ */
 public final class HalfMessageCopier {
     private final LogReader reader;
     private final IntSupplier queueNo;
@@ -98,7 +101,10 @@ public final class HalfMessageCopier {
         return as(Names.DISCARDED_HALF_TOPIC, half);
     }
 
-    /** Returns a copy for relocation, or null if the message is unreadable. */
+    /**
+     * Returns a copy to append at the end of the log so that the half message survives retention, or null if the
+     * message is unreadable.
+     */
     @Nullable
     EncodedMessage relocated(HalfMessage half) {
         return as(Names.HALF_TOPIC, half);

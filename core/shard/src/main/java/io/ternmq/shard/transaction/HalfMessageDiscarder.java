@@ -48,8 +48,8 @@ final class HalfMessageDiscarder {
     }
 
     /**
-     * Discards one half message. If copying throws, the command writes nothing; later runs leave that message pending,
-     * so it blocks no others.
+     * Discards one half message. If copying throws, the command writes nothing. Later commands then skip that message
+     * and leave it pending, so that it does not block other messages.
      *
      * @return false to retry later: the byte limit is reached, the disk is full, or the message cannot be read or
      *     copied

@@ -14,7 +14,10 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.agrona.collections.LongArrayList;
 
-/** Copies pending half messages forward ahead of retention. Shard thread only. */
+/**
+ * Copies pending half messages to the end of the log before retention deletes the part that holds them. Shard thread
+ * only.
+ */
 final class HalfMessageRelocator implements Relocator {
     /** Limits per command; the last copy may exceed the byte limit. */
     private static final int COUNT_MAX = 64;
@@ -29,7 +32,8 @@ final class HalfMessageRelocator implements Relocator {
     private final HalfMessageCopier copier;
     private final LostHalfMessageListener lost;
     /**
-     * The ids stored before {@link #scannedBefore} at the last scan. Some may have ended since, but none can be added.
+     * The ids of the half messages that the last scan found before {@link #scannedBefore}. Some of their transactions
+     * may have ended since the scan, but no new half message can appear before that position.
      */
     private LongArrayList waiting = new LongArrayList();
 

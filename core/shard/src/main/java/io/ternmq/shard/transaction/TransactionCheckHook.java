@@ -9,8 +9,8 @@ public interface TransactionCheckHook {
     TransactionCheckHook NO_OP = half -> {};
 
     /**
-     * Sends a check to one producer of the half message's group, rotating among them. Called on the shard thread; must
-     * not block or throw.
+     * Sends a check to one producer of the half message's group. Successive checks rotate among the group's producers.
+     * Called on the shard thread; must not block or throw.
      */
     void send(HalfMessage half);
 }

@@ -38,7 +38,10 @@ public final class ServerAdmin implements EngineAdmin {
 
     private static final int READ_AND_WRITE = 6;
     private static final int PARTITIONS_MAX = 1_024;
-    /** Name servers learn of a new topic shortly after its brokers do. */
+    /**
+     * How often to poll for the route of a new topic. Name servers learn of the topic shortly after the brokers have
+     * created it.
+     */
     private static final Duration ROUTE_POLL_INTERVAL = Duration.ofMillis(50);
 
     private static final int ROUTE_POLLS_MAX = 100;
@@ -84,7 +87,10 @@ public final class ServerAdmin implements EngineAdmin {
                         .toList());
     }
 
-    /** Each broker and cluster has a system topic with its name. */
+    /**
+     * Returns the names of all brokers and clusters. Each has a system topic of the same name, which listings must
+     * hide.
+     */
     private CompletableFuture<Set<String>> namesOfBrokers() {
         String what = "list the clusters";
         return nameServers.request(() -> new Call(RequestCode.GET_BROKER_CLUSTER_INFO, what, timeoutMs), response -> {
@@ -119,7 +125,7 @@ public final class ServerAdmin implements EngineAdmin {
         return range.end() - range.begin();
     }
 
-    /** Counts a topic's pending delayed messages. Brokers that do not support this count as zero. */
+    /** Counts a topic's pending delayed messages. A broker that does not support this query contributes zero. */
     public CompletableFuture<Long> countDelayed(String topic) {
         return brokers.each(broker -> new Call(RequestCode.GET_TIMER_METRICS, "count delayed messages", timeoutMs)
                         .to(
@@ -250,7 +256,10 @@ public final class ServerAdmin implements EngineAdmin {
         return health.check();
     }
 
-    /** Uses only the first broker, because a schedule on each would send duplicates. */
+    /**
+     * Sends the request only to the first broker by name. If every broker held the schedule, each would send the
+     * scheduled message.
+     */
     @Override
     public CompletableFuture<List<Map<String, String>>> schedules(
             String action, String name, Map<String, String> fields) {
@@ -297,7 +306,8 @@ public final class ServerAdmin implements EngineAdmin {
     }
 
     /**
-     * Commits the offsets directly, because brokers that delegate a reset to consumers do nothing when none is online.
+     * Resets a group by committing its offsets directly. Some brokers delegate a reset to the group's consumers, and
+     * so do nothing when no consumer is online.
      */
     private CompletableFuture<Void> commitOffsetsAt(String group, List<Partition> partitions, Instant time) {
         return CompletableFuture.allOf(partitions.stream()

@@ -24,7 +24,10 @@ final class ServerHealth {
         this.timeoutMs = timeoutMs;
     }
 
-    /** Reports down if no broker works, and degraded if only some do, since their partitions remain usable. */
+    /**
+     * Reports down if no broker works. If only some brokers work, reports degraded, since the partitions of the
+     * working brokers remain usable.
+     */
     CompletableFuture<Health> check() {
         return brokers.find().thenCompose(found -> {
             List<CompletableFuture<BrokerStatus>> statuses = found.entrySet().stream()

@@ -48,7 +48,7 @@ final class ObjectKeys {
             case '[' -> open.append(']');
             case '}', ']' -> open.setLength(Math.max(0, open.length() - 1));
             default -> {
-                // it does not nest
+                // other characters do not change the nesting
             }
         }
     }

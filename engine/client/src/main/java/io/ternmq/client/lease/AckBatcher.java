@@ -5,11 +5,17 @@ import io.ternmq.client.wire.RequestBatcher;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Merges the acknowledgements of one group that are queued for the event loop together into one request. */
+/**
+ * Merges acknowledgements into one request if they belong to the same group and wait for the event loop at the same
+ * time.
+ */
 final class AckBatcher implements RequestBatcher {
 
     private static final int COUNT_MAX = 1_024;
-    /** The bitmap needs one bit per offset from the start of the POP response to the acknowledged message. */
+    /**
+     * Limits the bitmap in a batched acknowledgement. The bitmap has one bit for each offset from the first offset of
+     * the POP response to the offset of the acknowledged message.
+     */
     private static final int BITS_MAX = 8_192;
 
     private final List<AckCall> all = new ArrayList<>();

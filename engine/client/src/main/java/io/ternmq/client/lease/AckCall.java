@@ -64,7 +64,10 @@ final class AckCall extends Request {
         return result;
     }
 
-    /** Retries individually after a batch was rejected, since only some of its leases may have expired. */
+    /**
+     * Resends this acknowledgement on its own after the broker rejected its batch. The lease may still be valid even
+     * if other leases in the batch have expired.
+     */
     void submitAlone() {
         serverConnection.submit(new AckCall(context, topic, handle, serverConnection, result, true));
     }

@@ -35,8 +35,8 @@ public final class KnownServers {
     }
 
     /**
-     * Returns the cached result without waiting. The first call starts the probe; a broker that rejects it is not
-     * probed again.
+     * Returns the cached result without waiting, or false while there is none. The first call starts the probe. A
+     * broker that rejects the probe is not probed again.
      */
     boolean isKnownAsTern(ServerConnection serverConnection) {
         CompletableFuture<Boolean> known = areTern.get(serverConnection.address());

@@ -6,8 +6,9 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses a POP response field with values per queue or message: {@code mark name number} entries separated by
- * {@code ;}, where the name is a queue id, or {@code qo‹queue›%‹offset›} for one message.
+ * Parses a POP response field that holds a number per queue or per message. Entries have the form
+ * {@code mark name number} and are separated by {@code ;}. The mark is a character that tells the topic from its retry
+ * topics. The name is a queue id, or {@code qo‹queue›%‹offset›} for a single message.
  */
 final class OffsetTable {
 

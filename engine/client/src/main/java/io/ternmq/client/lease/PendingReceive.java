@@ -15,9 +15,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One receive of a member. With one broker it long-polls that broker. With several it first polls each in turn without
- * waiting; if none has messages it long-polls all of them, returns the first result and buffers later ones for the
- * next receive. A broker's pending long poll is reused rather than duplicated.
+ * One receive call of a group member, from its start until it has a result.
+ *
+ * <p>If the topic has one broker, the receive long-polls that broker. If the topic has several brokers, the receive
+ * first polls each in turn without waiting. If none has messages, it long-polls all of them, returns the first
+ * messages that arrive, and buffers later messages for the next receive. If a long poll to a broker is already
+ * pending, the receive shares that poll instead of sending another.
  */
 final class PendingReceive {
 
@@ -96,7 +99,8 @@ final class PendingReceive {
             retry();
             return;
         }
-        schedule(Duration.ofMillis(remainingMs), this::onTimeout); // a joined poll may outlast our timeout
+        // a poll shared with another receive may outlast this receive's timeout
+        schedule(Duration.ofMillis(remainingMs), this::onTimeout);
         MultiPoll multiPoll = new MultiPoll(brokers.size());
         brokers.forEach(broker -> multiPoll.listen(broker, true));
         multiPoll.deliver(); // messages may have been buffered since the last check
@@ -112,7 +116,10 @@ final class PendingReceive {
             this.missing = new AtomicInteger(brokers);
         }
 
-        /** @param isAwaited false for a retry after a failure, which already counted as this broker's result */
+        /**
+         * @param isAwaited whether the receive still waits for this broker's result; false when polling again after a
+         *     failure, because the failure was already counted as the result
+         */
         void listen(String broker, boolean isAwaited) {
             Polls.Poll poll = topic.polls()
                     .join(broker, () -> topic.receive(broker, request, Math.max(0, remainingMs())), this::buffer);

@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The pending long polls of one topic, at most one per broker, which bounds the number of surplus messages.
- * Thread-safe.
+ * The pending long polls of one topic. There is at most one poll per broker, which limits how many messages can arrive
+ * that no receive is waiting for. Thread-safe.
  */
 final class Polls {
 
@@ -20,8 +20,8 @@ final class Polls {
     /**
      * A pending long poll.
      *
-     * @param hasMessages completes, after buffering, with whether it returned messages
-     * @param isJoined whether another receive started it
+     * @param hasMessages completes with whether the poll returned messages, after those messages have been buffered
+     * @param isJoined whether the poll was started by another receive
      */
     record Poll(CompletableFuture<Boolean> hasMessages, boolean isJoined) {}
 

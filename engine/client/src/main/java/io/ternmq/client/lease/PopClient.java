@@ -43,8 +43,9 @@ public final class PopClient {
     }
 
     /**
-     * Registers the member's lane on its existing topics, so that messages sent from now on are held for it. Errors
-     * are left for the next receive to report. Completes immediately for a member without a lane.
+     * Registers the member in its canary lane on each subscribed topic that exists, so that the broker holds the
+     * lane's messages for the member from now on. Errors are ignored here; the next receive reports them. Completes
+     * immediately for a member without a lane.
      */
     public CompletableFuture<Void> enterLane() {
         return context.member().lane().isEmpty()
@@ -92,7 +93,10 @@ public final class PopClient {
             }
         }
 
-        /** Returns buffered messages, and releases those with less than half of their lease left. */
+        /**
+         * Returns buffered messages. A message with less than half of its lease left is released to the server instead
+         * of being returned.
+         */
         @Override
         public List<LeasedMessage> pollBuffered(LeaseRequest request) {
             Queue<LeasedMessage> queue = buffered.get(topic);
@@ -199,13 +203,15 @@ public final class PopClient {
                 call -> call.field("invisibleTime", delayMs)
                         .field(
                                 "maxReconsumeTimes",
-                                Math.max(0, attemptsMax - 1)), // also distinguishes a nack from an extension
+                                // the presence of this field also tells the server that this is a nack, not a lease
+                                // extension
+                                Math.max(0, attemptsMax - 1)),
                 response -> null);
     }
 
     /**
-     * Releases a message immediately. An extension field tells a TernMQ server that its handler never started; other
-     * servers count an attempt.
+     * Makes a message available for redelivery immediately. A TernMQ-specific field tells the server that the
+     * application never began to handle the message. Other servers ignore the field and count a delivery attempt.
      */
     @SuppressWarnings("NullAway") // null is the only value of Void
     public CompletableFuture<Void> release(LeasedMessage lease) {

@@ -9,7 +9,7 @@ final class RetryTopics {
 
     private RetryTopics() {}
 
-    /** Returns the receipt handle's marker for the kind of topic. */
+    /** Returns the character by which a receipt handle tells an ordinary topic from the two kinds of retry topic. */
     static char markOf(String topic) {
         if (!topic.startsWith(PREFIX)) {
             return ReceiptHandle.OF_TOPIC;

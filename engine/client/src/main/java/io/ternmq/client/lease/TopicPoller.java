@@ -30,8 +30,8 @@ final class TopicPoller {
     private static final int ANY_QUEUE = -1;
 
     /**
-     * RocketMQ's init mode that starts a new group at the first offset. A member that starts elsewhere has already
-     * committed its offsets.
+     * RocketMQ's init mode that starts a new group at the first offset. It is always sent: a member that is to start
+     * at another position commits that position before it polls.
      */
     private static final int FROM_FIRST = 0;
 
@@ -59,8 +59,8 @@ final class TopicPoller {
     }
 
     /**
-     * Returns whether the last request found the topic missing, including through a stale route to a broker that has
-     * deleted it.
+     * Returns whether the last request found that the topic does not exist. This includes the case that a stale route
+     * led to a broker that has deleted the topic.
      */
     boolean isMissing() {
         return missing;
@@ -82,7 +82,9 @@ final class TopicPoller {
         });
     }
 
-    /** Sends each broker a notification request, which registers the member in its lane. The future never fails. */
+    /**
+     * Sends each broker a notification request, which registers the member in its canary lane. The future never fails.
+     */
     CompletableFuture<Boolean> enterLane() {
         return brokers()
                 .thenCompose(names -> CompletableFuture.allOf(
@@ -117,7 +119,10 @@ final class TopicPoller {
                         .thenCompose(known -> pop(serverConnection, broker, request, waitMs));
     }
 
-    /** Requires a TernMQ server; any other would ignore the lane and deliver base messages. */
+    /**
+     * Fails unless the broker is a TernMQ server. Any other server would ignore the canary lane and deliver the
+     * messages meant for consumers without a lane.
+     */
     private CompletableFuture<ServerConnection> requireLaneSupport(ServerConnection serverConnection) {
         return context.servers().isTern(serverConnection).thenApply(isTern -> {
             if (!isTern) {

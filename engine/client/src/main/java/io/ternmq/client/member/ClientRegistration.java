@@ -187,12 +187,17 @@ public final class ClientRegistration implements ConnectionListener {
             }
             CompletableFuture<Void> sent = unregister("consumerGroup", group.name());
             if (groups.containsKey(group.name())) {
-                heartbeatAll(); // re-register a member that joined concurrently, which the broker may just have removed
+                // A local member joined concurrently, and the unregister request may have removed it. Register it
+                // again.
+                heartbeatAll();
             }
             return sent;
         }
 
-        /** Other local members remain, so only unregister the lane for topics on which it has no local member left. */
+        /**
+         * Called when a member leaves while this client still has other members in the group. Unregisters only the
+         * member's canary lane, and only for the topics on which this client has no other member in that lane.
+         */
         private CompletableFuture<Void> leaveLane() {
             String lane = member.options().lane().orElse("");
             return CompletableFuture.allOf(group.lastInLane(member).stream()
@@ -231,8 +236,8 @@ public final class ClientRegistration implements ConnectionListener {
     }
 
     /**
-     * Resolves the topics' routes and registers with their brokers. The heartbeat starts first, so that it retries on
-     * failure.
+     * Resolves the topics' routes and registers with their brokers. The periodic heartbeat is started first, so that a
+     * failed registration is retried by the next heartbeat.
      */
     private CompletableFuture<Void> register(Stream<String> topics) {
         heartbeat.start();
@@ -241,8 +246,8 @@ public final class ClientRegistration implements ConnectionListener {
     }
 
     /**
-     * Refreshes the routes, which determine the current brokers, and sends heartbeats. No broker is known until a name
-     * server has responded.
+     * Refreshes the routes and then sends heartbeats. The routes come first because they are the only source of broker
+     * addresses: no broker is known until a name server has responded.
      */
     private void beat() {
         Stream<String> topics = groups.values().stream()

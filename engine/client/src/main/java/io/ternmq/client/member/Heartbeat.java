@@ -7,7 +7,10 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs a task periodically while a condition holds. A failure does not stop it. Thread-safe. */
+/**
+ * Runs a task periodically while a condition holds. The schedule continues even if a run of the task fails.
+ * Thread-safe.
+ */
 final class Heartbeat {
 
     private static final Logger LOG = LoggerFactory.getLogger(Heartbeat.class);
@@ -36,7 +39,7 @@ final class Heartbeat {
         this.beat = beat;
     }
 
-    /** Starts the heartbeat once the condition holds. Idempotent. */
+    /** Starts the heartbeat unless it is already running. Call this after the condition has become true. */
     void start() {
         if (running.compareAndSet(false, true)) {
             Runnable unused = scheduler.schedule(interval, this::next);
@@ -58,7 +61,10 @@ final class Heartbeat {
         }
     }
 
-    /** A {@link #start} call may have been ignored just before the heartbeat stopped. */
+    /**
+     * Checks the condition again after stopping. A {@link #start} call just before the stop saw the heartbeat still
+     * running and did nothing.
+     */
     private void restartIfNeeded() {
         if (isNeeded.getAsBoolean() && running.compareAndSet(false, true)) {
             scheduleNext();

@@ -39,8 +39,8 @@ record HeartbeatBody(
     }
 
     /**
-     * Returns the consumer running info for admin tools. They compare the topics of a group's members, so the retry
-     * topic is listed as RocketMQ's clients list it.
+     * Returns the consumer running info for admin tools. These tools compare the subscribed topics of a group's
+     * members, so the group's retry topic is listed too, as RocketMQ's clients do.
      */
     byte[] running(long sinceMs, String threads) {
         return JsonText.of(json -> {
@@ -84,7 +84,10 @@ record HeartbeatBody(
         json.writeEndObject();
     }
 
-    /** A broker keeps one subscription set per client and group, so a second entry would replace the first. */
+    /**
+     * Merges the subscriptions into one entry per group. A broker keeps one subscription set per client and group, so
+     * a second entry for a group would replace the first.
+     */
     private Collection<MemberOptions> onePerGroup() {
         Map<String, MemberOptions> byGroup = new LinkedHashMap<>();
         consumers.forEach(consumer -> byGroup.merge(consumer.group(), consumer, HeartbeatBody::union));

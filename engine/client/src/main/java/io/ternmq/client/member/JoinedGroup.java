@@ -48,8 +48,9 @@ final class JoinedGroup {
     }
 
     /**
-     * A message that one member filters out counts as consumed for the whole group, so members with different filters
-     * would lose messages. Members of different lanes receive different messages anyway.
+     * Rejects different filters on the same topic. A message that one member filters out counts as consumed for the
+     * whole group, so a member with another filter would never see it. Members of different canary lanes are exempt,
+     * because they receive different messages anyway.
      */
     private static void requireSameFilters(MemberOptions mine, MemberOptions others) {
         if (mine.mode() == MemberOptions.Mode.BROADCAST || !mine.lane().equals(others.lane())) {
@@ -84,7 +85,8 @@ final class JoinedGroup {
     }
 
     /**
-     * Returns the topics for which the departed member was the last local one in its lane; empty if it had no lane.
+     * Returns the topics of the departed member that no remaining local member of the same canary lane subscribes to.
+     * Empty if the departed member had no lane.
      */
     Set<String> lastInLane(Joined left) {
         Optional<String> lane = left.options().lane();

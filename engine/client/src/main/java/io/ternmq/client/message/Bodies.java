@@ -34,9 +34,9 @@ public final class Bodies {
     public record Encoded(byte[] bytes, int sysFlag) {}
 
     /**
-     * Compresses a body if it reaches the threshold and becomes smaller.
+     * Compresses a body if its size reaches the threshold and compression makes it smaller.
      *
-     * @throws InvalidRequestException if it is too large
+     * @throws InvalidRequestException if the resulting body is too large
      */
     public Encoded encode(byte[] body) {
         if (body.length >= thresholdBytes) {

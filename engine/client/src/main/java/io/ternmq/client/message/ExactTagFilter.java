@@ -9,8 +9,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Drops messages that passed the broker's filter only because of a tag hash collision. Filters that are not by tag
- * match everything.
+ * Drops messages that passed the broker's filter only because of a tag hash collision. If the consumer's filter is not
+ * a tag filter, every message is kept.
  */
 public final class ExactTagFilter implements Predicate<StoredMessage> {
 

@@ -64,7 +64,8 @@ public final class PropertiesText {
     /**
      * Adds a property.
      *
-     * @throws InvalidRequestException if the value is empty or either contains a separator
+     * @throws InvalidRequestException if the value is empty, or if the name or the value contains the character that
+     *     separates properties
      */
     public PropertiesText put(String name, String value) {
         if (value.isEmpty() || value.indexOf(VALUE_END) >= 0 || name.indexOf(VALUE_END) >= 0) {

@@ -32,7 +32,10 @@ public final class RecordReader {
 
     /** The prefix reserved for retry and dead-letter topics. */
     private static final String GROUP_TOPIC_PREFIX = "%";
-    /** The number of leading property names to cache; they usually repeat between messages. */
+    /**
+     * How many property names are cached, counted from a message's first property. Consecutive messages usually have
+     * the same names.
+     */
     private static final int REPEATED_NAMES = 8;
 
     private final PropertyScanner scanner = new PropertyScanner();
@@ -42,7 +45,7 @@ public final class RecordReader {
     private final String broker;
     private @Nullable Partition partition;
 
-    /** @param topic the requested topic; records of retries carry a different name */
+    /** @param topic the requested topic; the record of a retried message carries a different topic name */
     public RecordReader(String topic, String broker) {
         this.topic = topic;
         this.broker = broker;
@@ -127,7 +130,10 @@ public final class RecordReader {
                 : scanner.name();
     }
 
-    /** Caches the last partition, because its messages are adjacent. */
+    /**
+     * Returns the partition, reusing the previous object if it matches. The messages of one partition are adjacent in
+     * a response.
+     */
     private Partition partition(String originalTopic, int queueId) {
         Partition last = partition;
         if (last == null || last.id() != queueId || !last.topic().equals(originalTopic)) {
@@ -137,7 +143,10 @@ public final class RecordReader {
         return last;
     }
 
-    /** Returns the original topic, which retries and dead letters report as their topic. */
+    /**
+     * Returns the topic to report to the application. For a message read from a retry or dead-letter topic, this is
+     * the topic to which it was first sent.
+     */
     private String originalTopic(Map<String, String> reserved) {
         return topic.startsWith(GROUP_TOPIC_PREFIX) ? reserved.getOrDefault(PropertyNames.RETRY_TOPIC, topic) : topic;
     }

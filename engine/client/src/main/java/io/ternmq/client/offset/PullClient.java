@@ -25,8 +25,9 @@ public final class PullClient {
     /** The maximum timeout of one long poll. */
     private static final long WAIT_MS_MAX = 20_000;
     /**
-     * Extra response time for a long poll. RocketMQ checks for expired polls only every five seconds, and that
-     * response may carry a reset, which is sent only once.
+     * Extra time to wait for the response to a long poll. RocketMQ checks for expired polls only every five seconds,
+     * so it responds late. The late response must not be missed, because it may carry an offset reset, which the
+     * broker sends only once.
      */
     private static final long GRACE_MS = 10_000;
 
@@ -43,7 +44,7 @@ public final class PullClient {
     }
 
     /**
-     * The messages of a pull, in order, and the offset for the next one.
+     * The messages of a pull, in order, and the offset at which the next pull starts.
      *
      * @param <M> the message type
      */

@@ -48,7 +48,10 @@ public final class Replies {
     private static final String REPLY_TOPIC_SUFFIX = "_REPLY_TOPIC";
     private static final String REPLY = "reply";
 
-    /** Marks the correlation ids of callers that understand {@link #FAILED}. */
+    /**
+     * The prefix of a correlation id that tells the replier that the requester understands the {@link #FAILED}
+     * property.
+     */
     private static final String ACCEPTS_FAILURES = "tern-";
 
     /** The property that marks a response whose body is a failure reason. */

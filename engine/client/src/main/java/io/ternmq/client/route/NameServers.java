@@ -12,7 +12,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Sends requests to the name servers. If one does not respond, it fails over to the next and stays there. Thread-safe.
+ * Sends requests to the name servers. If a server does not respond, the request fails over to the next server, which
+ * is then used for later requests too. Thread-safe.
  */
 public final class NameServers {
 

@@ -24,8 +24,9 @@ import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches topic routes. A route in use is refreshed in the background after {@link #REFRESH_MS}; an invalidated one is
- * fetched on its next use. The cache is cleared when it is full. Thread-safe.
+ * Caches topic routes. A route that is in use is refreshed in the background once it is older than
+ * {@link #REFRESH_MS}. An invalidated route is fetched again on its next use. A full cache is cleared entirely.
+ * Thread-safe.
  */
 public final class RouteCache {
 
@@ -44,7 +45,10 @@ public final class RouteCache {
     /** While a broker is unreachable, its routes are looked up at most this often. */
     private static final long FAILOVER_REFRESH_MS = 200;
 
-    /** The number of lookups triggered by one use of an unreachable broker; enough to cover a leader election. */
+    /**
+     * The maximum number of route lookups that one attempt to use an unreachable broker triggers. They span enough
+     * time for a leader election.
+     */
     private static final int RELOCATIONS_MAX = 10;
 
     private static final int ROUTES_MAX = 16_384;
@@ -61,8 +65,8 @@ public final class RouteCache {
     private final Map<String, Entry> byTopic = new ConcurrentHashMap<>();
     private final Map<String, CompletableFuture<TopicRoute>> lookups = new ConcurrentHashMap<>();
     /**
-     * Every broker ever seen in a route, because a message must be acknowledged on the broker that delivered it even
-     * if routes have changed.
+     * The address of every broker ever seen in a route. Entries are never removed, because a message must be
+     * acknowledged on the broker that delivered it, even if the routes have changed since.
      */
     private final Map<String, HostPort> brokers = new ConcurrentHashMap<>();
 
@@ -103,8 +107,8 @@ public final class RouteCache {
     }
 
     /**
-     * Returns the writable partitions, never empty. For a missing topic, returns those it will have after
-     * auto-creation.
+     * Returns the writable partitions, never empty. If the topic does not exist, returns the partitions that it will
+     * have after auto-creation.
      */
     public CompletableFuture<List<Partition>> writable(String topic) {
         Entry entry = cached(topic);

@@ -61,7 +61,11 @@ public record TopicRoute(
         return new TopicRoute(List.copyOf(readable), List.copyOf(writable), masters, cluster, false);
     }
 
-    /** A TernMQ cluster lists each shard under a second, write-only name for RocketMQ's clients. Its queues are not further partitions. */
+    /**
+     * Returns whether a broker name is only an alias of another broker. For RocketMQ's clients, a TernMQ cluster lists
+     * each shard under a second, write-only name. The queues under that name must not be counted as additional
+     * partitions.
+     */
     private static boolean isProxy(String broker, JsonObject queues, Map<String, HostPort> masters) {
         return broker.endsWith(PROXY_SUFFIX)
                 && queues.number("perm", 0) == WRITABLE

@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** A batch sent explicitly by the application, which is stored atomically. */
+/** The request for a batch that the application sent explicitly. The server stores the batch atomically. */
 final class AtomicBatchSend extends Request {
 
     private final SendContext context;

@@ -22,7 +22,7 @@ final class OneWaySend extends Send {
 
     @Override
     void onStored(SendReceipt receipt, RemotingFrame response) {
-        // Nobody asked.
+        // Nobody waits for the result of a one-way send.
     }
 
     @Override

@@ -23,7 +23,10 @@ public final class RecallClient {
     private static final int HANDLE_FIELDS = 5;
     private static final int BROKER = 2;
 
-    /** The prefix of a handle that was issued before its message had a broker. Not a Base64 character. */
+    /**
+     * The prefix of a recall handle that was issued before a broker was chosen for the message. It is not a Base64
+     * character, so it cannot begin a handle issued by a broker.
+     */
     private static final String RESERVED = "*";
 
     private final RouteCache routeCache;
@@ -47,7 +50,10 @@ public final class RecallClient {
         return RESERVED + dueMs + ' ' + id;
     }
 
-    /** Cancellation on any broker settles the result, even if another one cannot be reached. */
+    /**
+     * Asks every broker of the topic to cancel the message. If one broker cancels it, the recall succeeds even if
+     * another broker is unreachable.
+     */
     private CompletableFuture<RecallResult> recallOnEveryBroker(String topic, String timerKey) {
         return routeCache.readable(topic).thenCompose(partitions -> {
             List<CompletableFuture<RecallResult>> results = partitions.stream()
@@ -97,7 +103,10 @@ public final class RecallClient {
         };
     }
 
-    /** A handle is Base64 of: version, topic, broker, time, key; one space between them. */
+    /**
+     * Extracts the broker name from a recall handle. A handle is the Base64 encoding of five space-separated fields:
+     * version, topic, broker, time and key.
+     */
     private static String broker(String handle) {
         try {
             String[] fields =

@@ -5,7 +5,7 @@ import io.ternmq.client.wire.RequestBatcher;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Merges the sends to one partition that are queued for the event loop together into one request. */
+/** Merges sends into one request if they go to the same partition and wait for the event loop at the same time. */
 final class SendBatcher implements RequestBatcher {
 
     /** Well below the broker's limit, so that one batch does not delay other requests. */

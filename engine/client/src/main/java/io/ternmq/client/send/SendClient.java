@@ -134,7 +134,10 @@ public final class SendClient {
                 partition, message.id(), properties.toBytes(), body.bytes(), 0, body.sysFlag(), clock.time());
     }
 
-    /** Encodes without compression, because all messages of a batch share one flag. */
+    /**
+     * Encodes a batch entry without compression. A batch has only one compression flag, which applies to all of its
+     * messages.
+     */
     private WireMessage encodeUncompressed(Partition partition, OutgoingMessage message) {
         byte[] properties = new PropertiesText().add(message).toBytes();
         return new WireMessage(partition, message.id(), properties, message.body(), 0, 0, clock.time());

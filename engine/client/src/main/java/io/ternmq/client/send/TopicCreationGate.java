@@ -10,8 +10,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Keeps sends in order while their topic is being auto-created. Later messages on the same connection could overtake
- * the first one while the server creates the topic, so they are queued until the first has a response. Thread-safe.
+ * Keeps sends in order while their topic is being auto-created. While the server creates the topic for the first send,
+ * later sends on the same connection could overtake it. They are therefore queued until the first send has its
+ * response. Thread-safe.
  */
 final class TopicCreationGate {
 
@@ -71,7 +72,10 @@ final class TopicCreationGate {
         }
     }
 
-    /** Removes the queued sends. New ones keep queueing until these have been submitted. */
+    /**
+     * Removes and returns the queued sends. New sends keep queueing until a later call finds the queue empty, so they
+     * cannot overtake the returned sends.
+     */
     private synchronized List<Runnable> next(String topic) {
         Queue<Runnable> queue = waiting.get(topic);
         if (queue == null || queue.isEmpty()) {

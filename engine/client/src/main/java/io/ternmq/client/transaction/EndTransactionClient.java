@@ -73,8 +73,8 @@ public final class EndTransactionClient {
     }
 
     /**
-     * Responds that the transaction is still running. TernMQ does not count such a check; RocketMQ treats it as
-     * unknown.
+     * Responds that the transaction is still running. A TernMQ broker does not count this check towards its limit of
+     * checks. A RocketMQ broker treats the response as an unknown outcome.
      */
     CompletableFuture<Void> respondInProgress(ServerConnection broker, HalfMessageRef ref) {
         return end(

@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Responds to brokers' transaction checks on a dedicated pool. If its queue is full, a check is dropped and the broker
- * repeats it.
+ * Responds to brokers' transaction checks on a dedicated thread pool. If the pool's queue is full, the check is
+ * dropped, and the broker repeats it later.
  */
 public final class TransactionCheckResponder implements AutoCloseable {
 

@@ -26,7 +26,10 @@ import org.jspecify.annotations.Nullable;
 /** The state shared by all connections. Thread-safe. */
 final class ConnectionContext {
 
-    /** Limits the channel's buffer; further requests wait in the outbox, where they count towards the limits. */
+    /**
+     * Limits the channel's write buffer. When the buffer is full, further requests wait in the connection's outbox
+     * queue, where they count towards the connection's limits on requests and bytes.
+     */
     private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(512 * 1024, 1024 * 1024);
 
     private final Transport transport;

@@ -42,7 +42,10 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** A plaintext server just closes the connection, without a TLS alert. */
+    /**
+     * Returns the failure as an SSLException. A server that does not speak TLS closes the connection without a TLS
+     * alert, so the original failure may be of another type.
+     */
     private static SSLException handshakeFailure(Throwable cause) {
         return cause instanceof SSLException ssl
                 ? ssl
@@ -54,7 +57,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         serverConnection.received((RemotingFrame) message);
     }
 
-    /** Also fires after a partial frame. */
+    /** Netty also calls this when only part of a frame has been read. */
     @Override
     public void channelReadComplete(ChannelHandlerContext ctx) {
         serverConnection.onReadComplete();

@@ -104,8 +104,8 @@ public final class Connections implements AutoCloseable {
     }
 
     /**
-     * Closes all connections: in-flight sends are awaited and other requests fail. On an event loop it returns without
-     * waiting.
+     * Closes all connections. Waits for in-flight sends and fails other requests. When called on an event loop, this
+     * method returns without waiting.
      */
     @Override
     public void close() {

@@ -6,8 +6,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Pings a server that has been idle while requests are in flight. A host that loses power or network does not close
- * its connections, so a long poll would otherwise wait for its full timeout. Confined to one event loop.
+ * Pings a server that has sent nothing for a while although requests are in flight. A host that loses power or network
+ * does not close its connections, so without the ping a long poll would wait for its full timeout. Confined to one
+ * event loop.
  */
 final class KeepAlive {
 
@@ -17,7 +18,10 @@ final class KeepAlive {
     /** The idle time before a ping while only long polls are in flight. */
     static final long LONG_POLL_IDLE_MS_MAX = 5_000;
 
-    /** The ping timeout. The server's event loops respond to it, so load or a slow disk does not delay it. */
+    /**
+     * The ping timeout. It can be short because the server answers a ping directly on its event loop, where load or a
+     * slow disk does not delay the answer.
+     */
     static final long PING_TIMEOUT_MS = 1_500;
 
     private static final byte[] NO_SUBSCRIPTION = "{}".getBytes(StandardCharsets.UTF_8);
@@ -37,8 +41,8 @@ final class KeepAlive {
     }
 
     /**
-     * Called periodically while requests are in flight. A ping that times out closes the connection, like any other
-     * request.
+     * Sends a ping if the server has been silent for too long. Called periodically while requests are in flight. If
+     * the ping times out with nothing received, the connection is closed, as it is for any other request.
      */
     void check(long nowMs, boolean onlyLongPolls) {
         if (!pingSent && nowMs - sinceMs >= (onlyLongPolls ? LONG_POLL_IDLE_MS_MAX : IDLE_MS_MAX)) {

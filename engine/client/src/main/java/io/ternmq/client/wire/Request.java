@@ -5,9 +5,10 @@ import io.ternmq.protocol.remoting.RemotingFrame;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request to a server. Exactly one of {@link #onResponse} and {@link #fail} is called, once; neither may block. All
- * methods except the getters run on the connection's event loop; {@link #fail} may also run on the submitting
- * thread.
+ * A request to a server. Exactly one of {@link #onResponse} and {@link #fail} is called, once, and neither may block.
+ *
+ * <p>All methods except the getters run on the connection's event loop. As an exception, {@link #fail} may also run on
+ * the submitting thread.
  */
 public abstract class Request {
 
@@ -102,7 +103,10 @@ public abstract class Request {
         readsBefore = count;
     }
 
-    /** Returns the batch that this request carries, for counting batches in flight; null if none. */
+    /**
+     * Returns the batcher that produced this request, or null if the request is not a batch. Used to count the batches
+     * in flight.
+     */
     final @Nullable RequestBatcher sourceBatch() {
         return sourceBatch;
     }

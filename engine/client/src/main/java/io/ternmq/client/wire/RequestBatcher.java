@@ -6,12 +6,15 @@ public interface RequestBatcher {
     /** Adds a request with the same batch key. Returns false if it does not fit and must start a new batch. */
     boolean add(Request request);
 
-    /** Returns the merged request, which passes each original request its part of the response. */
+    /**
+     * Returns the merged request. When its response arrives, the merged request passes each original request the part
+     * that concerns it.
+     */
     Request close();
 
     /**
-     * Returns whether callers usually do not wait for the response, so that the batch may linger until the previous
-     * one has completed.
+     * Returns whether the batch may be held back until the previous batch has completed. This suits requests whose
+     * callers usually do not wait for the response.
      */
     default boolean mayLinger() {
         return false;

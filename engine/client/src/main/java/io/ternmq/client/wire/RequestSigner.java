@@ -10,8 +10,8 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Signs requests for RocketMQ's ACL: HMAC-SHA1 over all field values, sorted by name, followed by the body. Confined
- * to one event loop.
+ * Signs requests for RocketMQ's ACL. The signature is an HMAC-SHA1 over all field values, in the order of their field
+ * names, followed by the body. Confined to one event loop.
  */
 final class RequestSigner {
 

@@ -32,9 +32,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The connection to one server. It connects on first use and reconnects after a loss. The event loop writes all queued
- * requests together and batches them where possible, so under load many share a frame and a system call, while a lone
- * request is sent immediately. A request submitted during the reconnect back-off fails if that attempt fails.
+ * The connection to one server. It connects on first use and reconnects after a loss. A request that is submitted
+ * during the reconnect back-off waits for the next connection attempt, and fails if that attempt fails.
+ *
+ * <p>The event loop writes all queued requests together and batches them where possible. Under load many requests
+ * therefore share a frame and a system call, while a lone request is sent immediately.
  *
  * <p>{@link #submit} and {@link #close} may be called from any thread; the rest is confined to the event loop.
  */
@@ -43,9 +45,15 @@ public final class ServerConnection {
     private static final Logger LOG = LoggerFactory.getLogger(ServerConnection.class);
     private static final int ROUND_REQUESTS_MAX = 4_096;
     private static final int WRITE_BYTES = 64 * 1024;
-    /** With this many batches in flight, further ones linger until they are large enough. */
+    /**
+     * Once this many batches are in flight, a further batch is held back until it is large enough or a response
+     * arrives.
+     */
     private static final int BATCHES_IN_FLIGHT_MAX = 4;
-    /** The same limit for batches whose callers do not wait. */
+    /**
+     * The in-flight limit for batches whose callers do not wait for the response, such as acknowledgements. At the
+     * limit, further such batches are held back.
+     */
     private static final int LINGERING_BATCHES_IN_FLIGHT_MAX = 1;
 
     private static final int BATCH_FLUSH_REQUESTS = 256;
@@ -107,7 +115,10 @@ public final class ServerConnection {
         return unresponsive;
     }
 
-    /** Submits a request, which completes or fails later or immediately. */
+    /**
+     * Submits a request. It normally completes or fails later, but fails during this call if the connection is closed
+     * or has reached its limits.
+     */
     public void submit(Request request) {
         if (closed) {
             request.fail(closedFailure(request));
@@ -125,7 +136,9 @@ public final class ServerConnection {
         }
     }
 
-    /** Reserves in-flight capacity. A single request may exceed the byte limit. */
+    /**
+     * Reserves in-flight capacity. A request larger than the byte limit is accepted if no other bytes are reserved.
+     */
     private boolean reserve(int bytes) {
         if (heldRequests.incrementAndGet() > context.limits().requestsMax()) {
             heldRequests.decrementAndGet();
@@ -198,7 +211,7 @@ public final class ServerConnection {
         }
     }
 
-    /** Writes the batches that may not linger any longer. */
+    /** Writes the pending batches, except those that are held back because too many batches are in flight. */
     private void writeBatches(Channel open, long nowMs) {
         boolean isEnough = batchedRequests >= BATCH_FLUSH_REQUESTS || batchedBytes >= BATCH_FLUSH_BYTES || closed;
         boolean mayWrite = isEnough || batchesInFlight < BATCHES_IN_FLIGHT_MAX;
@@ -329,8 +342,8 @@ public final class ServerConnection {
     }
 
     /**
-     * Called after each read cycle, even for a partial response. Writes lingering batches first, then wakes the
-     * callers.
+     * Called after each read cycle, even if only part of a response was read. Writes the batches that were held back,
+     * and then wakes the callers whose responses have arrived.
      */
     void onReadComplete() {
         reads++;
@@ -474,7 +487,10 @@ public final class ServerConnection {
         }
     }
 
-    /** A bad request from the server must not close the connection and fail everything in flight. */
+    /**
+     * Handles a request from the server and turns an exception into an error response. A bad request must not close
+     * the connection, which would fail everything in flight.
+     */
     private PushResponse handlePush(RemotingFrame push) {
         try {
             return context.pushes().handle(this, push);
@@ -485,8 +501,8 @@ public final class ServerConnection {
     }
 
     /**
-     * Closes gracefully: idempotent requests fail, while sends are awaited, even if the connection is still being
-     * established. The future completes when nothing is in flight.
+     * Closes gracefully. Idempotent requests fail at once. Sends are awaited, even those queued while the connection
+     * is still being established. The future completes when nothing is in flight.
      */
     CompletableFuture<Void> close() {
         closed = true;

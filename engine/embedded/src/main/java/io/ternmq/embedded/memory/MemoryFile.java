@@ -99,7 +99,10 @@ final class MemoryFile implements StorageFile {
         }
     }
 
-    /** A region must be contiguous, so the mapped pages are replaced by slices of one buffer. */
+    /**
+     * A mapped region must be contiguous in memory, so the pages in the region are replaced by views into one new
+     * buffer.
+     */
     @Override
     public synchronized MappedRegion map(long at, int length) throws IOException {
         Content now = ensureSize(at + length);

@@ -9,7 +9,7 @@ import java.util.function.BiConsumer;
 
 /**
  * Converts a message to log properties: its user properties, plus system properties for keys, tag, ordering group,
- * lane and priority.
+ * canary lane and priority.
  */
 public final class OutgoingProperties {
 

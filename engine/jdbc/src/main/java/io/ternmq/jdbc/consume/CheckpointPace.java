@@ -3,9 +3,9 @@ package io.ternmq.jdbc.consume;
 import java.time.Duration;
 
 /**
- * Adapts the checkpoint interval: one second, or longer if checkpoints are slow, as on a busy database or with schema
- * version 1 on PostgreSQL during a long-running transaction. Confined to the session thread, except for
- * {@link #pause}.
+ * Adapts the checkpoint interval. It is one second, or longer if checkpoints are slow. They are slow on a busy
+ * database, and also on PostgreSQL with schema version 1 while a long-running transaction is open. Confined to the
+ * session thread, except for {@link #pause}.
  */
 final class CheckpointPace {
 
@@ -24,8 +24,9 @@ final class CheckpointPace {
     }
 
     /**
-     * Returns how many milliseconds of traffic the delivery limit of a busy partition covers. The limit is stored
-     * again when half of it is used.
+     * Returns how far ahead the delivery limit of a busy partition is set, in milliseconds of traffic. The delivery
+     * limit is the checkpointed offset up to which messages may be delivered. A new limit is stored when half of these
+     * messages have been delivered.
      */
     long aheadMs() {
         return pauseMs / 2;
@@ -35,7 +36,10 @@ final class CheckpointPace {
         beganMs = nowMs;
     }
 
-    /** Records a completed checkpoint. A single slow one does not change the interval. */
+    /**
+     * Records a completed checkpoint. The interval follows the shorter of the last two durations, so a single slow
+     * checkpoint does not lengthen it.
+     */
     void end(long nowMs) {
         long lastMs = costMs;
         costMs = Math.max(0, nowMs - beganMs);

@@ -52,10 +52,10 @@ final class ClaimRows {
     }
 
     /**
-     * A group's state at the time its partition was claimed.
+     * A group's state in a partition at the time this process claimed the partition.
      *
      * @param checkpoint the last checkpoint
-     * @param checkpointMs when it was written
+     * @param checkpointMs when the checkpoint was written
      */
     record Claimed(ClaimCheckpoint checkpoint, long checkpointMs) {}
 

@@ -16,7 +16,10 @@ final class ConsumeTime {
     /** The delay before retrying after a failure. */
     static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
-    /** A message whose retry is delayed for longer is evicted from memory. */
+    /**
+     * If a message's retry is delayed for longer than this, the message is evicted from memory and reloaded when it is
+     * due.
+     */
     static final Duration CACHE_DELAY_MAX = Duration.ofSeconds(10);
 
     private final DatabaseClock clock;

@@ -52,7 +52,10 @@ final class FailureRouter {
                 .thenAccept(appendPosition -> {});
     }
 
-    /** The reason is omitted if it would make the properties too long. */
+    /**
+     * Copies a message and adds the failure reason to its properties. The reason is omitted if it would make the
+     * properties too long.
+     */
     private NewMessage copy(StoredMessage message, Map<String, String> own, String reason) {
         if (reason.isBlank()) {
             return MessageRows.copyOf(message, own);

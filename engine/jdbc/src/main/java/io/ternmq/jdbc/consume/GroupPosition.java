@@ -3,10 +3,11 @@ package io.ternmq.jdbc.consume;
 import java.util.List;
 
 /**
- * The stored progress of a group in a partition. Messages are acknowledged out of order, so one offset does not describe it.
+ * The stored progress of a group in a partition. Messages are acknowledged out of order, so a single offset cannot
+ * describe the progress.
  *
- * @param next    the first offset that was not delivered
- * @param unacked the offsets before that which are in flight or wait for a retry, in ascending order
+ * @param next the first offset that was not delivered
+ * @param unacked the offsets below {@code next} whose messages are in flight or wait for a retry, in ascending order
  */
 public record GroupPosition(long next, List<Long> unacked) {
 

@@ -44,7 +44,10 @@ final class GroupTopic {
     private static final int READ_COUNT = 256;
     private static final int PREFETCH_COUNT_MAX = 512;
 
-    /** The prefetch limit for all partitions together; a partition with an empty buffer may still read once. */
+    /**
+     * The limit on prefetched bytes for all partitions together. Even at the limit, a partition that has nothing
+     * prefetched may read one more batch.
+     */
     private static final long PREFETCH_BYTES_MAX = 16 << 20;
 
     private static final int LOOKED_UP_MAX = 64;
@@ -67,8 +70,9 @@ final class GroupTopic {
      * The components shared by all instances.
      *
      * @param reading the session for single-message lookups
-     * @param lateAcks late acknowledgements from other processes
-     * @param checkpointRequest requests a checkpoint when a delivery limit is reached
+     * @param lateAcks stores and finds acknowledgements of messages whose partition has changed owner
+     * @param checkpointRequest requests a checkpoint when a partition has delivered all the messages that its last
+     *     checkpoint allows
      */
     record Context(
             JdbcTopics topics,
@@ -98,7 +102,7 @@ final class GroupTopic {
             this.jdbcPartition = jdbcPartition;
         }
 
-        /** Returns the current partition metadata, or the last known one if the topic was deleted. */
+        /** Returns the current partition metadata, or the last known metadata if the topic was deleted. */
         JdbcPartition part() {
             JdbcTopic known = context.topics().cached(topic);
             int no = jdbcPartition.partition().id();
@@ -213,7 +217,10 @@ final class GroupTopic {
         serve();
     }
 
-    /** The partition has a new owner; its in-flight messages are now acknowledged through the database. */
+    /**
+     * Drops a partition that this process no longer owns. From now on, acknowledgements of its in-flight messages are
+     * written to the database, where the new owner finds them.
+     */
     synchronized void lost(int part) {
         OwnedPartition partition = owned.remove(part);
         if (partition != null) {
@@ -307,7 +314,10 @@ final class GroupTopic {
         return receive.result();
     }
 
-    /** Prefetches messages and advances the delivery limit before a receive has to wait for them. */
+    /**
+     * Prefetches messages, and requests a checkpoint if a partition is near its delivery limit, so that the next
+     * receive need not wait for either.
+     */
     private void prefetch() {
         boolean isLow = false;
         boolean isNearMark = false;
@@ -396,8 +406,8 @@ final class GroupTopic {
     }
 
     /**
-     * Called when nothing can be delivered: triggers any needed lookup or checkpoint, and schedules a wake-up for the
-     * next due message.
+     * Called when nothing can be delivered. Loads due messages that are not in memory, requests a checkpoint if a
+     * delivery limit has been reached, and schedules a wake-up for the next due message.
      */
     private void requestMore(boolean ordered) {
         long nowMs = context.time().nowMs();

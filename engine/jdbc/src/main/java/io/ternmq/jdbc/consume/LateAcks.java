@@ -24,14 +24,14 @@ final class LateAcks {
     }
 
     /**
-     * A late outcome.
+     * An ack, nack or lease extension that was made after the partition changed owner.
      *
-     * @param untilMs the message is invisible until then, or {@link #ACKED}
+     * @param untilMs the time until which the message is invisible, or {@link #ACKED}
      * @param attempt the delivery count
      */
     record LateAck(long untilMs, int attempt) {}
 
-    /** Replaces any earlier outcome. */
+    /** Stores the outcome of a message, replacing any outcome already stored for that message. */
     void put(Connection connection, int group, int part, long pos, LateAck ack) throws SQLException {
         String delete = dialect.sql("DELETE FROM tern_answered WHERE grp = ? AND part = ? AND pos = ?");
         try (PreparedStatement statement = connection.prepareStatement(delete)) {

@@ -32,14 +32,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Assigns partitions to this process for its groups. Every process computes the same shares, claims free partitions up
- * to its share, and revokes any above it. Non-private methods are thread-safe; private ones run on the session thread.
+ * Assigns partitions to this process for each group that it consumes in. Every process computes the same shares, that
+ * is, how many partitions each process should own. A process claims free partitions until it has its share, and gives
+ * up partitions beyond its share. Non-private methods are thread-safe; private ones run on the session thread.
  */
 public final class PartitionAssignor {
 
     private static final Logger LOG = LoggerFactory.getLogger(PartitionAssignor.class);
 
-    /** A process below its share retries after this delay, by when another process will have released partitions. */
+    /**
+     * A process that owns fewer partitions than its share tries again after this delay. By then, another process
+     * should have released some.
+     */
     private static final Duration REBALANCE_RETRY = Duration.ofSeconds(1);
 
     /** How long handlers may keep working on the messages of a revoked partition. */
@@ -120,9 +124,9 @@ public final class PartitionAssignor {
      * Adds a member to a group.
      *
      * @param of the member's filter for each topic
-     * @return its state by topic, once partitions are claimed
-     * @throws io.ternmq.InvalidRequestException if another local member has a different filter; for a member in
-     *     another process, the future fails with this exception
+     * @return the group's state for each of the member's topics, once partitions have been claimed
+     * @throws io.ternmq.InvalidRequestException if another local member has a different filter; if the conflicting
+     *     member is in another process, the future fails with this exception instead
      */
     CompletableFuture<Map<String, GroupTopic>> join(
             Group group, MemberOptions.Mode mode, String name, Map<String, Filter> of, Runnable events) {
@@ -164,7 +168,9 @@ public final class PartitionAssignor {
         return heartbeat().thenApply(ignored -> {
             try {
                 requireSameFilters(
-                        member); // two members that join concurrently see each other here, and both are rejected
+                        // two members with different filters that join concurrently see each other here, and both are
+                        // rejected
+                        member);
             } catch (InvalidRequestException rejected) {
                 leave(member.name(), groupTopic);
                 throw rejected;
@@ -253,7 +259,7 @@ public final class PartitionAssignor {
         boolean isBelowShare = false;
         for (GroupTopic each : consumed.values()) {
             isBelowShare |= balance(connection, each);
-            each.serve(); // delivery is paused while heartbeats fail
+            each.serve(); // resume delivery, which is paused while heartbeats fail
         }
         if (isBelowShare && !closed) {
             context.time().later(REBALANCE_RETRY, () -> {
@@ -272,7 +278,7 @@ public final class PartitionAssignor {
         return others;
     }
 
-    /** Returns whether this process is still below its share. */
+    /** Claims or gives up partitions to reach this process's share. Returns whether the process still owns too few. */
     private boolean balance(Connection connection, GroupTopic groupTopic) throws SQLException {
         List<JdbcPartition> all = groupTopic.all();
         Map<Integer, ClaimRows.Claim> claims =
@@ -280,7 +286,9 @@ public final class PartitionAssignor {
         groupTopic.epochs().forEach((part, epoch) -> {
             ClaimRows.Claim claim = claims.get(part);
             if (claim == null || claim.epoch() != epoch) {
-                groupTopic.lost(part); // reset, deleted, or taken over while this process was paused
+                // the group was reset or deleted, or another process took over the partition while this process was
+                // paused
+                groupTopic.lost(part);
             }
         });
         List<String> sharing = processes.sharing(groupTopic.group().name(), groupTopic.topic());

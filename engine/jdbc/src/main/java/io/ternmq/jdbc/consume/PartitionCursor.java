@@ -23,15 +23,21 @@ import org.jspecify.annotations.Nullable;
  */
 final class PartitionCursor {
 
-    /** The maximum number of unacknowledged messages; at this count the partition delivers no new ones. */
+    /** The maximum number of unacknowledged messages. At this count, the partition delivers no new messages. */
     static final int UNACKED_MAX = 4_096;
 
-    /** The delivery limit covers at most this many prefetched messages. */
+    /**
+     * Unless the partition is busy, a checkpoint sets the delivery limit at most this many prefetched messages ahead.
+     */
     private static final int FETCHED_MAX = 256;
 
     /**
-     * After a crash, every message below the delivery limit waits for a lease to expire. So the limit covers only
-     * prefetched messages, unless the rate is so high that storing it before every delivery would cost too much.
+     * The delivery rate, in messages per second, from which a partition counts as busy.
+     *
+     * <p>After a crash, any message below the delivery limit may have been delivered, so it must wait for a lease to
+     * expire. The limit therefore normally covers only messages that are already prefetched. In a busy partition,
+     * storing a new limit before every delivery would cost too much, so the limit also covers messages that are
+     * expected soon.
      */
     private static final int BUSY_PER_SECOND = 20;
 
@@ -135,8 +141,8 @@ final class PartitionCursor {
     }
 
     /**
-     * Adds prefetched rows, unless the read position has changed meanwhile. The first row may be beyond {@code from}
-     * if earlier messages were deleted.
+     * Adds prefetched rows. They are ignored if {@code from} is no longer the next offset to prefetch. The first row
+     * may be beyond {@code from} if the messages before it were deleted.
      */
     void read(long from, List<MessageRow> rows) {
         if (from != next + prefetched.size()) {
@@ -162,7 +168,7 @@ final class PartitionCursor {
         return next >= limit && !prefetched.isEmpty();
     }
 
-    /** Returns whether more than half of the last checkpoint's delivery allowance is used. */
+    /** Returns whether more than half of the messages that the last checkpoint allowed have been delivered. */
     boolean isNearLimit() {
         return next > checkpointedNext && limit - next < next - checkpointedNext && (isBusy() || !prefetched.isEmpty());
     }
@@ -171,12 +177,13 @@ final class PartitionCursor {
      * Delivers messages.
      *
      * @param invisibleMs the lease duration
-     * @param wanted the filter; other messages count as acknowledged
+     * @param wanted the filter; messages that do not match count as acknowledged
      * @param ordered whether to deliver from one ordering group only, and never ahead of an earlier message of that
      *     group
      */
     List<Delivery> receive(int countMax, long nowMs, long invisibleMs, Predicate<MessageRow> wanted, boolean ordered) {
-        if (!prefetched.isEmpty()) { // the checkpoint that permits their delivery must cover this lease duration
+        // the checkpoint that allows the prefetched messages to be delivered must record this lease duration
+        if (!prefetched.isEmpty()) {
             hiddenMs = Math.max(hiddenMs, invisibleMs);
         }
         return ordered
@@ -227,7 +234,8 @@ final class PartitionCursor {
             if (deliveries.size() == countMax) {
                 return deliveries;
             }
-            if (each.row == null) { // its ordering group is unknown, so any group might be blocked
+            // this message is not loaded, so its ordering group is unknown and it might block any group
+            if (each.row == null) {
                 return deliveries;
             }
             String key = each.orderingGroup();
@@ -318,8 +326,8 @@ final class PartitionCursor {
     }
 
     /**
-     * Returns the messages that must be looked up before delivery, because they were inherited from another process or
-     * evicted during a long retry delay.
+     * Returns the messages that must be looked up in the database before delivery. They were either inherited from the
+     * partition's previous owner, or evicted from memory during a long retry delay.
      */
     List<UnackedMessage> missing(long nowMs, int countMax, boolean ordered) {
         List<UnackedMessage> missing = new ArrayList<>();
@@ -377,7 +385,8 @@ final class PartitionCursor {
             return null;
         }
         isChanged = false;
-        limit = Math.min(limit, newLimit); // a lower limit applies before it is stored, a higher one after
+        // a lower limit takes effect at once, but a higher limit only after the checkpoint is stored
+        limit = Math.min(limit, newLimit);
         return checkpoint(newLimit);
     }
 
@@ -407,7 +416,7 @@ final class PartitionCursor {
         }
     }
 
-    /** The checkpoint failed, so the next one must repeat it. */
+    /** Marks the state as changed, so that the next checkpoint stores what the failed one did not. */
     void onCheckpointFailed() {
         isChanged = true;
     }

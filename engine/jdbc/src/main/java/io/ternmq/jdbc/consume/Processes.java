@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the live processes through their heartbeat rows. Runs on the thread that holds the connection, except for the
- * methods that only read the last result.
+ * methods that only read the cached list of processes.
  */
 final class Processes {
 

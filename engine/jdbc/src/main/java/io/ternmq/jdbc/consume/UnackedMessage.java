@@ -11,16 +11,22 @@ final class UnackedMessage {
     /** The delivery count. */
     int attempts;
 
-    /** Invisible until then: the lease expiry or the retry time, by the database clock. */
+    /**
+     * The time until which the message is invisible, by the database clock. This is the lease expiry or the retry
+     * time.
+     */
     long dueMs;
 
     /** Increases with each delivery, to detect stale acknowledgements; 0 while not in flight. */
     long lease;
 
-    /** Inherited from a previous owner, whose late acknowledgement must be looked up before delivery. */
+    /**
+     * Whether the message was inherited from the partition's previous owner. That process may still have acknowledged
+     * it through the database, which must be checked before delivery.
+     */
     boolean isForeign;
 
-    /** Null until loaded, and after eviction. */
+    /** The message's content. Null until it has been loaded, and after it has been evicted from memory. */
     @Nullable
     MessageRow row;
 

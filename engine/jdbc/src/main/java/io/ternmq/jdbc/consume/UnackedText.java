@@ -24,7 +24,10 @@ import org.jspecify.annotations.Nullable;
  */
 record UnackedText(long next, long hiddenMs, List<UnackedMessage> open) {
 
-    /** Consecutive messages whose due times differ by less are merged, using the later time. */
+    /**
+     * Consecutive messages share an entry if their due times differ by less than this. The entry has the latest of
+     * their due times.
+     */
     private static final long TOGETHER_MS = 1_000;
 
     static String write(long next, long hiddenMs, Collection<UnackedMessage> open) {

@@ -1,7 +1,8 @@
 /**
- * Consumption. For each group, a partition is owned by one process at a time. Which messages are in flight,
- * acknowledged or awaiting retry is in-memory state of that process, checkpointed to one row every second. Start at
- * {@link io.ternmq.jdbc.consume.PartitionCursor}; {@link io.ternmq.jdbc.consume.PartitionAssignor} assigns the partitions.
+ * Consumption. For each group, a partition is owned by one process at a time. The owner tracks in memory which
+ * messages are in flight, acknowledged or awaiting retry. Every second it checkpoints this state to one database row.
+ * Start at {@link io.ternmq.jdbc.consume.PartitionCursor}; {@link io.ternmq.jdbc.consume.PartitionAssignor} assigns
+ * the partitions.
  */
 @NullMarked
 package io.ternmq.jdbc.consume;

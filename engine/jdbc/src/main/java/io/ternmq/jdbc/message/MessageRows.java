@@ -67,7 +67,7 @@ public final class MessageRows {
      */
     public static NewMessage copyOf(StoredMessage stored, Map<String, String> systemProperties) {
         Map<String, String> properties = new LinkedHashMap<>(((RowOrigin) stored.origin()).all());
-        properties.remove(PropertyNames.FAILURE); // belongs to an earlier attempt
+        properties.remove(PropertyNames.FAILURE); // the recorded failure belongs to an earlier delivery attempt
         properties.remove(PropertyNames.FAILURE_MS);
         properties.putIfAbsent(PropertyNames.RETRY_TOPIC, stored.partition().topic());
         properties.putAll(systemProperties);

@@ -36,8 +36,8 @@ final class PropertiesJson {
     }
 
     /**
-     * Lenient, because any SQL client may have written the row: non-string scalars are read as text, and anything else
-     * is skipped.
+     * Parses leniently, because any SQL client may have written the row. Scalar values that are not strings are read
+     * as text. Nested objects and arrays are skipped.
      */
     static Map<String, String> read(String text) {
         Map<String, String> properties = new LinkedHashMap<>();

@@ -13,7 +13,10 @@ import java.util.Map;
  */
 public record RowOrigin(int group, int part, long pos, Map<String, String> all) {
 
-    /** Returns {@code part:pos} of the original delivery, which differs for a message from the retry topic. */
+    /**
+     * Returns {@code part:pos} of the original message. For a copy in the retry topic, this is not the copy's own
+     * partition and offset.
+     */
     public String first() {
         return all.getOrDefault(PropertyNames.ORIGIN_MESSAGE_ID, part + ":" + pos);
     }

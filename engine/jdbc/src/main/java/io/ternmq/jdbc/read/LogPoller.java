@@ -20,8 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Polls for new messages for all subscribers in this process with one statement: immediately while rows keep coming,
- * then backing off to 5, 10, 20 ms and so on. Public methods are thread-safe; the rest runs on the session thread.
+ * Polls for new messages on behalf of all subscribers in this process, with one SQL statement. While polls return
+ * rows, the next poll follows immediately. After empty polls, the pause grows to 5, 10, 20 ms and so on. Public
+ * methods are thread-safe; the rest runs on the session thread.
  */
 public final class LogPoller {
 
@@ -31,7 +32,7 @@ public final class LogPoller {
     private static final Duration FAILURE_PAUSE = Duration.ofSeconds(1);
     private static final int RANGES_MAX = 32;
 
-    /** An offset that is missing for this long is not an uncommitted row: it was deleted. */
+    /** If an offset stays missing for this long, its row is taken to be deleted rather than not yet committed. */
     private static final long MISSING_NANOS = Duration.ofSeconds(2).toNanos();
 
     private final Session session;
@@ -122,7 +123,7 @@ public final class LogPoller {
         }
         try {
             pollAll();
-        } catch (RuntimeException | Error e) { // the session reports it
+        } catch (RuntimeException | Error e) { // keep polling; the session reports the rethrown exception
             later(FAILURE_PAUSE);
             throw e;
         }
@@ -178,7 +179,10 @@ public final class LogPoller {
         return true;
     }
 
-    /** A committed row becomes visible within moments; a deleted one never does. */
+    /**
+     * Returns whether the rows before {@code first} have been missing for so long that they must have been deleted. A
+     * row that is being committed would have become visible within moments.
+     */
     private boolean isLost(Subscriber subscriber, FetchRange range, long first) {
         Long since = missingSince.putIfAbsent(subscriber, nanoTime.getAsLong());
         missingSince.keySet().retainAll(subscribers);
@@ -193,7 +197,10 @@ public final class LogPoller {
         return true;
     }
 
-    /** Partitions roll over to a new log table a few times a week, and old tables are emptied. */
+    /**
+     * Refreshes partition metadata that may be stale. It changes a few times a week, when partitions roll over to a
+     * new log table and old tables are emptied.
+     */
     private void followLog(List<FetchRange> ranges, long newest) {
         for (FetchRange range : ranges) {
             JdbcPartition jdbcPartition = range.part();

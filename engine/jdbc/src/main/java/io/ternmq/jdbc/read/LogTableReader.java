@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads log tables. Immutable; runs on the thread that holds the connection. */
 public final class LogTableReader {
 
-    /** Larger bodies are read individually, so that a result set with many messages stays small. */
+    /** A body larger than this is read with a separate query, so that a result set with many messages stays small. */
     private static final int BODY_INLINE_MAX = 16 << 10;
 
     private static final long BODIES_BYTES_MAX = 4 << 20;
@@ -117,7 +117,7 @@ public final class LogTableReader {
             if (body == null) {
                 body = body(connection, jdbcPartition, span, each.pos());
             }
-            if (body == null) { // its log table was just emptied
+            if (body == null) { // the log table that held this row was just emptied
                 break;
             }
             rows.add(MessageRow.of(each.pos(), each.id(), each.sentMs(), each.storedMs(), each.props(), body));
@@ -208,11 +208,11 @@ public final class LogTableReader {
     }
 
     /**
-     * Finds a message whose send had an unknown outcome. Blocks until no earlier transaction can still store it, which
-     * lasts as long as a full disk delays that commit.
+     * Finds a message whose send had an unknown outcome. First blocks until every transaction that could still store
+     * the message has ended. This can take long, for example while a full disk delays a commit.
      *
      * @param sentAgoMs an upper bound on the time since the send; evaluated after those transactions have ended
-     * @return its position, or null if it was not stored
+     * @return the message's position, or null if it was not stored
      */
     public @Nullable AppendPosition find(
             Connection connection, JdbcPartition jdbcPartition, String id, LongSupplier sentAgoMs) throws SQLException {

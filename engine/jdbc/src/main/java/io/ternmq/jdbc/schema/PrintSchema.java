@@ -69,8 +69,10 @@ public final class PrintSchema {
     }
 
     /**
-     * One text serves the command-line clients, Flyway and Liquibase: Liquibase's directives are comments to the others, and tell it
-     * to ignore the {@code DELIMITER} lines that the others need around a procedure.
+     * Formats a statement so that the same script works with the databases' command-line clients, Flyway and
+     * Liquibase. The clients and Flyway need {@code DELIMITER} lines around a procedure, while Liquibase must skip
+     * those lines. Directives tell Liquibase to skip them; to the clients and Flyway, the directives are plain
+     * comments.
      */
     private static String changeSet(String id, String statement) {
         String header = "-- changeset ternmq:" + id;

@@ -19,7 +19,10 @@ public final class Schema {
     /** The key of PostgreSQL's advisory lock: 'tern' in ASCII. */
     private static final long LOCK = 0x7465726eL;
 
-    /** Below the network timeout of the engine's connections, so that the error names the lock. */
+    /**
+     * How long to wait for the advisory lock. This is shorter than the network timeout of the engine's connections, so
+     * that the resulting error names the lock as the cause.
+     */
     private static final int LOCK_SECONDS = 25;
 
     private static final int ATTEMPTS_MAX = 5;
@@ -57,8 +60,9 @@ public final class Schema {
      * Checks the schema.
      *
      * @param connection in auto-commit mode
-     * @param creates      whether to create what is missing
-     * @return the version to use. An older one is used, with a warning, if it may not be upgraded
+     * @param creates whether to create what is missing
+     * @return the schema version to use; if the schema is old and cannot be upgraded, its old version is returned and
+     *     a warning is logged
      * @throws UnavailableException when the tables are missing, or the database cannot be reached
      */
     public int prepare(Connection connection, boolean creates) {
@@ -98,7 +102,10 @@ public final class Schema {
                 + (version == 0 ? "" : " --from " + version);
     }
 
-    /** A MySQL database that was restored from a dump without {@code --routines} has the version's row but not its procedures. */
+    /**
+     * Returns the recorded schema version, or 1 if a MySQL database lacks the procedures of version 2. This happens
+     * when the database was restored from a dump made without {@code --routines}.
+     */
     private int usableVersion(Connection connection) throws SQLException {
         int version = version(connection);
         return !isPostgres && version > 1 && !hasProcedures(connection) ? 1 : version;
@@ -116,7 +123,7 @@ public final class Schema {
         }
     }
 
-    /** Calls each with an empty batch, which also checks the EXECUTE privilege. */
+    /** Calls each stored procedure with an empty batch, which also checks the EXECUTE privilege. */
     private boolean hasProcedures(Connection connection) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             for (int log = 0; log < Dialect.LOG_TABLES; log++) {
@@ -149,7 +156,10 @@ public final class Schema {
         return usableVersion(connection);
     }
 
-    /** One transaction under a lock that ends with it, which also works behind a pooler in transaction mode. */
+    /**
+     * Upgrades in one transaction, under an advisory lock that is released when the transaction ends. This also works
+     * behind a connection pooler in transaction mode.
+     */
     private void upgradePostgres(Connection connection) throws SQLException {
         connection.setAutoCommit(false);
         try (Statement statement = connection.createStatement()) {
@@ -202,7 +212,7 @@ public final class Schema {
         try (Statement statement = connection.createStatement()) {
             for (int next = from + 1; next <= newest; next++) {
                 for (String text : SchemaScripts.statements(dialect.family(), next, prefix)) {
-                    // Version 2 replaces the one procedure of version 1, which the engine does not need.
+                    // Skip the only procedure of version 1. The engine does not need it, and version 2 replaces it.
                     boolean isReplaced = next == 1 && text.contains("CREATE PROCEDURE");
                     if (!SchemaScripts.isComment(text) && !isReplaced) {
                         runIdempotent(statement, text);

@@ -32,8 +32,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Group commit: appends the sends of all threads, for any partitions, one transaction at a time; sends that arrive
- * meanwhile form the next batch. {@link #append} is thread-safe; the rest runs on the session thread.
+ * Appends messages with group commit. One transaction at a time stores the sends of all threads, for any partitions.
+ * Sends that arrive while a transaction is running form the next batch. {@link #append} is thread-safe; the rest runs
+ * on the session thread.
  */
 public final class Appender {
 
@@ -42,7 +43,10 @@ public final class Appender {
     private static final int BATCH_COUNT_MAX = 512;
     private static final long BATCH_BYTES_MAX = 4 << 20;
 
-    /** One send call becomes one statement, whose size the server limits. */
+    /**
+     * The maximum size of one send call. Its messages are stored by a single SQL statement, and the database server
+     * limits the size of a statement.
+     */
     private static final long SEND_BYTES_MAX = 8 << 20;
 
     private static final int WAITING_COUNT_MAX = 20_000;
@@ -50,8 +54,8 @@ public final class Appender {
     private static final int TRIES_MAX = 5;
 
     /**
-     * A statement that breaks the connection this often is assumed to be the cause, for example because a proxy limits
-     * its size.
+     * How often a batch is resent after the connection broke. If the connection keeps breaking, the statement is
+     * assumed to be the cause, for example because a proxy limits statement sizes.
      */
     private static final int RESENDS_MAX = 2;
 
@@ -174,11 +178,11 @@ public final class Appender {
             store(batch);
         } catch (TernMQException e) {
             fail(batch, e);
-        } catch (RuntimeException | Error e) { // the session reports it
+        } catch (RuntimeException | Error e) { // fail the batch; the session reports the rethrown exception
             fail(batch, new OutcomeUnknownException("storing the message failed: " + e, e));
             throw e;
         } finally {
-            submit(); // requeued, so that other users of the session get a turn
+            submit(); // the next batch runs as a new task, so that other users of the session get a turn
         }
     }
 
@@ -206,7 +210,10 @@ public final class Appender {
         return batch;
     }
 
-    /** All partitions use the same log table except during a rollover; then each log table gets its own batch. */
+    /**
+     * Stores a batch. Normally all partitions write to the same log table. During a rollover to the next table they
+     * may differ, and the batch is then split by log table.
+     */
     private void store(List<PendingSend> batch) {
         List<PendingSend> left = batch;
         for (int tries = 1; !left.isEmpty() && tries <= TRIES_MAX; tries++) {
@@ -311,8 +318,9 @@ public final class Appender {
     }
 
     /**
-     * Resolves a batch whose response was lost; it was stored either completely or not at all. The lookup takes the
-     * partition's lock, so no earlier transaction can still be running.
+     * Finds out whether a batch was stored after the database's response was lost. A batch is stored either completely
+     * or not at all. The lookup takes the partition's lock, so the transaction that carried the batch cannot still be
+     * running.
      */
     private List<PendingSend> resolveUnknownOutcome(
             long number, List<PendingSend> batch, long sentNanos, SQLException lost, int resends) {

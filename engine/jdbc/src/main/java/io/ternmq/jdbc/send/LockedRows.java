@@ -7,8 +7,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Decides when the outbox relay may skip locked rows. Earlier releases briefly lock rows even without holding the
- * relay lock, and skipping those would reorder messages. So only rows that stay locked are skipped. Not thread-safe.
+ * Decides when the outbox relay may skip locked rows. Older TernMQ releases briefly lock rows even when they do not
+ * hold the relay lock, and skipping such a row would reorder messages. A row is therefore skipped only if it stays
+ * locked for a while. Not thread-safe.
  */
 final class LockedRows {
 

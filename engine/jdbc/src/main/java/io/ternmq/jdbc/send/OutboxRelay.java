@@ -25,9 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves due messages from {@code tern_waiting} to the log. Every process polls periodically, and sooner after its own
- * sends; only one moves at a time, which preserves order. Public methods are thread-safe; the rest runs on the session
- * thread.
+ * Moves due messages from {@code tern_waiting} to the log. Every process polls for due messages periodically, and
+ * polls sooner after its own sends. Only one process moves messages at a time, which preserves their order. Public
+ * methods are thread-safe; the rest runs on the session thread.
  */
 public final class OutboxRelay {
 
@@ -39,8 +39,11 @@ public final class OutboxRelay {
     private static final long RETRY_MS = 20;
 
     /**
-     * A row that commits late lies before the relay's position, among dead rows that are slow to scan. So each poll
-     * starts one second back, and a full scan runs at an interval proportional to its own cost.
+     * How far before the due time of the last moved message each poll starts.
+     *
+     * <p>A row whose transaction commits late can have an earlier due time than rows that were already moved. Scanning
+     * from the very beginning would find it, but is slow because the database must visit the deleted rows. So a normal
+     * poll looks back only this far. A full scan runs at an interval proportional to how long the last full scan took.
      */
     private static final long LOOKBACK_MS = 1_000;
 
@@ -64,7 +67,7 @@ public final class OutboxRelay {
     private boolean isFailing;
 
     /**
-     * @param listener notified of moved messages
+     * @param listener notified when messages have been moved to the log
      * @param pauseMax the maximum poll interval
      */
     public OutboxRelay(
@@ -104,7 +107,8 @@ public final class OutboxRelay {
      * @param dueMs by the database clock
      */
     public synchronized void expect(long dueMs) {
-        // Never later than the regular poll: during a pass nothing is scheduled, so this becomes the next pass.
+        // Cap the delay at the regular poll interval. While a poll is running, no other poll is scheduled, so the one
+        // scheduled here may become the next poll.
         Duration after = Duration.ofMillis(Math.min(pauseMax.toMillis(), Math.max(0, dueMs - clock.nowMs())));
         if (next == null || nextNanos - nanoTime.getAsLong() > after.toNanos()) {
             later(after);
@@ -157,7 +161,7 @@ public final class OutboxRelay {
         }
     }
 
-    /** Keeps an earlier poll that was requested meanwhile. */
+    /** Schedules a poll after the given delay, unless a poll is already scheduled for an earlier time. */
     private synchronized void scheduleAtMost(Duration after) {
         if (next == null || nextNanos - nanoTime.getAsLong() > after.toNanos()) {
             later(after);
@@ -200,12 +204,16 @@ public final class OutboxRelay {
             if (moved > 0) {
                 return nowMs;
             }
-            Due last = page.get(COUNT_MAX - 1); // a whole page is being cancelled
+            // none of this page could be moved, because all its messages are being cancelled
+            Due last = page.get(COUNT_MAX - 1);
             page = readPage(connection, last.dueMs(), last.message().seq());
         }
     }
 
-    /** Returns the number of messages moved, or -1 if they must be retried before any later ones. */
+    /**
+     * Returns the number of messages moved to the log. Returns -1 if they could not be moved now; they must then be
+     * retried before any message that is due later.
+     */
     private int move(Connection connection, long log, List<Due> due) throws SQLException {
         List<DueMessage> messages = due.stream().map(Due::message).toList();
         int moved = dialect.move(connection, log, messages);

@@ -27,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Half messages of transactional sends, invisible until committed. Those left pending by a crash are checked with any
- * process of the producer group. Thread-safe.
+ * The half messages of transactional sends, which are invisible until committed. If a crash leaves a half message
+ * pending, any process of its producer group may run the transaction check. Thread-safe.
  */
 public final class PreparedMessages {
 

@@ -12,7 +12,10 @@ public final class BackgroundFailures {
 
     private static final Logger LOG = LoggerFactory.getLogger(BackgroundFailures.class);
 
-    /** Background tasks repeat at least this often, so one that keeps failing is reported without a gap. */
+    /**
+     * How long a failure is reported. Background tasks repeat at least this often, so a task that keeps failing is
+     * reported without a gap.
+     */
     private static final long REPORTED_NANOS = Duration.ofMinutes(2).toNanos();
 
     private final LongSupplier nanoTime;

@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The database-specific SQL. Each operation is one transaction that never waits for this process, and takes a
- * connection in auto-commit mode. Thread-safe.
+ * The database-specific SQL. Each operation takes a connection in auto-commit mode and runs as one transaction, during
+ * which the database never waits for this process. Thread-safe.
  */
 public interface Dialect {
 
@@ -105,23 +105,26 @@ public interface Dialect {
      *
      * @param log the number of the partitions' current log
      * @param messages at least one, in order
-     * @return the number moved; -1 if another process is moving or the log has rolled over
+     * @return the number moved; -1 if another process is currently moving due messages, or if the log has rolled over
      * @throws SQLException if it fails; nothing was moved, unless {@link SqlFailures#endsConnection}
      */
     int move(Connection connection, long log, List<DueMessage> messages) throws SQLException;
 
     /**
-     * Finds the messages that {@link #move} could move now. The others are deleted, postponed, or locked by a
-     * transaction that is cancelling them.
+     * Finds the messages that {@link #move} could move to the log now. The remaining messages have been deleted or
+     * postponed, or are locked by a transaction that is cancelling them.
      *
      * @param messages at least one
-     * @return their keys; empty if another process is moving, or if {@code move} skips such messages by itself
+     * @return the keys of the movable messages; empty if another process is currently moving due messages, or if this
+     *     dialect's {@code move} already skips the unmovable ones
      */
     default Optional<Set<Long>> movable(Connection connection, List<DueMessage> messages) throws SQLException {
         return Optional.empty();
     }
 
-    /** Rolls all partitions of a log over to a new log, and returns their number. */
+    /**
+     * Switches all partitions that write to one log over to a new log, and returns the number of partitions switched.
+     */
     int rollOver(Connection connection, long log, long nextLog) throws SQLException;
 
     /**

@@ -15,8 +15,8 @@ import java.util.StringJoiner;
 import java.util.stream.Collectors;
 
 /**
- * MariaDB and MySQL. Locking statements reach rows by primary key only: InnoDB locks every row that it scans, and would wait at the
- * uncommitted rows of the application's transactions.
+ * The dialect for MariaDB and MySQL. Statements that lock rows access them by primary key only. InnoDB locks every row
+ * that it scans, so a scan would block on the uncommitted rows of the application's transactions.
  */
 public final class MySqlDialect implements Dialect {
 
@@ -79,7 +79,8 @@ public final class MySqlDialect implements Dialect {
                 return;
             }
         } catch (SQLException e) {
-            if (e.getErrorCode() == UNKNOWN_VARIABLE) { // deprecated in MySQL; without it, the format is ROW
+            // binlog_format is deprecated in MySQL; a server that no longer has the variable always logs rows
+            if (e.getErrorCode() == UNKNOWN_VARIABLE) {
                 return;
             }
             throw e;
@@ -134,7 +135,8 @@ public final class MySqlDialect implements Dialect {
     @Override
     public Optional<Set<Long>> movable(Connection connection, List<DueMessage> messages) throws SQLException {
         String seqs = messages.stream().map(each -> Long.toString(each.seq())).collect(Collectors.joining(", "));
-        // The relay's lock row comes first in the join: without that lock there is no result and no row is touched.
+        // The tern_chore row is the outbox relay's lock. It comes first in the join, so if it cannot be locked, the
+        // query returns nothing and locks no message row.
         String select = "SELECT w.seq FROM tern_chore c LEFT JOIN tern_waiting w FORCE INDEX (PRIMARY) ON w.seq IN ("
                 + seqs + ") AND w.half IS NULL AND w.due <= $now + " + CLOCK_SLACK_MS
                 + " WHERE c.name = 'move' FOR UPDATE SKIP LOCKED";
@@ -202,7 +204,10 @@ public final class MySqlDialect implements Dialect {
         }
     }
 
-    /** An epoch only rises, so a claim that has it after the update also had it during the update. */
+    /**
+     * Returns whether the claim still has the checkpoint's epoch, and thus whether the preceding update stored the
+     * checkpoint. Epochs only increase, so a claim that has this epoch now also had it during the update.
+     */
     private boolean hasEpoch(Connection connection, ClaimCheckpoint checkpoint) throws SQLException {
         String select = "SELECT 1 FROM tern_claim WHERE grp = " + checkpoint.group() + " AND part = "
                 + checkpoint.part() + " AND epoch = " + checkpoint.epoch();

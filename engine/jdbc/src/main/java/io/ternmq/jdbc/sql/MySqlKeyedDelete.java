@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.StringJoiner;
 
 /**
- * Implements {@link Dialect#deleteUnlocked} for InnoDB, where a DELETE waits at every locked row that it scans, matching or not. The keys
- * are read first, a page at a time, and then joined to the table so that only those rows are touched.
+ * Implements {@link Dialect#deleteUnlocked} for InnoDB. There a DELETE blocks on every locked row that it scans, even
+ * if the row does not match. So the matching keys are read first, a page at a time. The DELETE then joins these keys
+ * to the table and touches no other rows.
  */
 final class MySqlKeyedDelete {
 
@@ -68,7 +69,10 @@ final class MySqlKeyedDelete {
                         key.stream().map(name -> "t." + name + " = k." + name).toList());
     }
 
-    /** Spells out a row comparison, for which MySQL would use no index range. */
+    /**
+     * Builds the condition "key is greater than these values" from comparisons of single columns. MySQL would not use
+     * an index range for a row comparison such as {@code (a, b) > (1, 2)}.
+     */
     private static String greater(List<String> key, long[] values, int index) {
         String greater = key.get(index) + " > " + values[index];
         return index == key.size() - 1

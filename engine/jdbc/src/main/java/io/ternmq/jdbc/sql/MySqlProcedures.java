@@ -45,7 +45,8 @@ final class MySqlProcedures implements MySqlLogWriter {
         }
 
         /**
-         * Starts a message's JSON array with its partition, that partition's slot, and its index within the partition.
+         * Starts the JSON array of one message with three numbers: the partition id, the partition's index among the
+         * partitions of the batch, and the message's index among the batch's messages for that partition.
          */
         StringBuilder add(StringBuilder json, int part) {
             int slot = slots.getOrDefault(part, 0);

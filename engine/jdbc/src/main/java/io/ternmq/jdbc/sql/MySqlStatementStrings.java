@@ -19,7 +19,10 @@ import java.util.stream.Collectors;
  */
 final class MySqlStatementStrings implements MySqlLogWriter {
 
-    /** Makes a null in a NOT NULL column an error, which is how a string aborts. */
+    /**
+     * The SQL mode that makes a null in a NOT NULL column an error. A multi-statement string aborts its transaction by
+     * causing this error on purpose.
+     */
     private static final String STRICT = "STRICT_TRANS_TABLES";
 
     private final UnaryOperator<String> sql;
@@ -111,8 +114,8 @@ final class MySqlStatementStrings implements MySqlLogWriter {
     }
 
     /**
-     * Locks each partition by updating its row, then reads its next offset into a variable with a non-locking read.
-     * The variable is null if the partition is not in this log.
+     * Appends SQL that locks each partition by updating its row. A non-locking read then stores the offset for each
+     * partition's first new message in a variable. The variable is null if the partition does not write to this log.
      *
      * @param condition an operand such as {@code + @x} that makes the update fail if it is null; empty for none
      */
@@ -141,7 +144,7 @@ final class MySqlStatementStrings implements MySqlLogWriter {
         text.append("); ");
     }
 
-    /** 1048: a column cannot be null. */
+    /** Returns whether this is MySQL error 1048, "column cannot be null". */
     private static boolean isMissingValue(SQLException e) {
         return e.getErrorCode() == 1048;
     }
@@ -180,7 +183,8 @@ final class MySqlStatementStrings implements MySqlLogWriter {
         String seqs = messages.stream().map(each -> Long.toString(each.seq())).collect(Collectors.joining(", "));
         StringBuilder text = new StringBuilder("BEGIN; SET @c = NULL; SELECT name INTO @c FROM tern_chore"
                 + " WHERE name = 'move' FOR UPDATE SKIP LOCKED; ");
-        // If another process is moving, or a row is locked, gone or postponed, @m is null and the string fails.
+        // @m becomes null if another process is moving due messages, or if a row is locked, deleted or postponed. A
+        // null @m aborts the transaction.
         text.append("SELECT COUNT(*) INTO @w FROM tern_waiting FORCE INDEX (PRIMARY)")
                 .append(" WHERE @c IS NOT NULL AND half IS NULL AND due <= ")
                 .append(MySqlDialect.NOW);

@@ -9,7 +9,10 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
 
-/** MySQL's {@code max_allowed_packet}. The server closes a connection that exceeds it, so sizes are checked first. Thread-safe. */
+/**
+ * MySQL's {@code max_allowed_packet}. The server closes the connection if a statement exceeds this limit, so sizes are
+ * checked before sending. Thread-safe.
+ */
 final class PacketLimit {
 
     /** Overhead of the SQL text, per statement and per message. */
@@ -32,7 +35,10 @@ final class PacketLimit {
         return limit - STATEMENT_BYTES;
     }
 
-    /** Counts as MariaDB's driver encodes. Connector/J may need more, but rejects such a statement itself without sending it. */
+    /**
+     * Rejects messages that exceed the limit when encoded as MariaDB's driver encodes them. MySQL's Connector/J may
+     * need more bytes, but that driver rejects an oversized statement without sending it.
+     */
     void check(List<NewMessage> messages) {
         long bound = 0;
         for (NewMessage each : messages) {

@@ -19,11 +19,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Shares connections from the application's pool among all sessions.
  *
- * <p>One connection is always held back. Otherwise application threads that hold every connection of the pool while they wait for a send
- * would deadlock with the engine. That one is exchanged for another every second, so that the pool can retire it and reports no leak.
- * Further connections are borrowed while sessions wait, and returned within about {@link #EXTRA_LOAN}.
+ * <p>This class always keeps one connection in reserve. Otherwise application threads could hold every connection of
+ * the pool while they wait for a send, and deadlock with the engine. The reserve connection is exchanged for a new one
+ * every second, so that the pool can retire it and does not report a leak. Further connections are borrowed while
+ * sessions wait, and returned within about {@link #EXTRA_LOAN}.
  *
- * <p>Thread-safe. Only the threads of this class wait for the pool; sessions take whichever connection is free first, in FIFO order.
+ * <p>Thread-safe. Only the threads of this class block on the pool. Sessions queue in FIFO order and take whichever
+ * connection is free first.
  */
 public final class PooledConnections implements SessionConnections, AutoCloseable {
 
@@ -138,7 +140,7 @@ public final class PooledConnections implements SessionConnections, AutoCloseabl
         return borrowedNanos.size() > 1 && hasPassed(EXTRA_LOAN, borrowedNanos.getOrDefault(borrowedConnection, 0L));
     }
 
-    /** Also discards the idle connections, since they lead to the same server. */
+    /** Also discards the idle connections, since they lead to the same server and are probably broken too. */
     @Override
     public void discard(BorrowedConnection borrowedConnection) {
         synchronized (this) {

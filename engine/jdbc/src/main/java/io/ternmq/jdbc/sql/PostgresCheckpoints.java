@@ -10,9 +10,10 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /**
- * Writes progress checkpoints and heartbeats on PostgreSQL. MVCC retains every row version that an open transaction
- * might see, and a lookup scans them all. So each write inserts a new row with a higher key, which is found by a
- * backward scan, and deletes its predecessor by key. Immutable.
+ * Writes progress checkpoints and heartbeats on PostgreSQL. Updating one row repeatedly would become slow: PostgreSQL
+ * keeps every row version that an open transaction might see, and a lookup scans them all. So each write inserts a new
+ * row with a higher key and deletes the previous row by its key. Readers find the newest row by scanning backwards.
+ * Immutable.
  */
 final class PostgresCheckpoints {
 

@@ -112,7 +112,8 @@ public final class PostgresDialect implements Dialect {
 
     @Override
     public int move(Connection connection, long log, List<DueMessage> messages) throws SQLException {
-        // The rows are locked after the relay's lock, so only rows that a transaction is cancelling are skipped.
+        // Message rows are locked only after the outbox relay's lock in tern_chore is held. So SKIP LOCKED skips only
+        // rows that a transaction is cancelling.
         String call = sql("SELECT tern_move_" + log % LOG_TABLES + "(?, ARRAY(SELECT w.seq FROM tern_waiting w"
                 + " WHERE w.seq = ANY (?) AND c.name = 'move' FOR UPDATE SKIP LOCKED), ?)"
                 + " FROM (SELECT name FROM tern_chore WHERE name = 'move' FOR UPDATE SKIP LOCKED) c");

@@ -6,7 +6,9 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import org.jspecify.annotations.Nullable;
 
-/** Extensions of PostgreSQL's JDBC driver. They are called by reflection, because the driver is the application's. */
+/**
+ * Extensions of PostgreSQL's JDBC driver. They are called by reflection, because the application supplies the driver.
+ */
 public final class PostgresDriver {
 
     private static final String EXTENSIONS = "org.postgresql.PGConnection";
@@ -35,7 +37,8 @@ public final class PostgresDriver {
     }
 
     /**
-     * Detects a pooler such as PgBouncer: the process id that it announces at login is not that of the server process.
+     * Detects a connection pooler such as PgBouncer. The process id that a pooler announces at login differs from the
+     * id of the server process that runs the queries.
      *
      * @param connection to any database
      * @return false for a direct connection, and for other databases

@@ -173,8 +173,8 @@ public final class Session implements AutoCloseable {
     }
 
     /**
-     * Acquires the connection for the next call of {@link #callOnce}, which must follow. A failure here means that nothing
-     * was sent.
+     * Acquires the connection for the next call of {@link #callOnce}. The caller must make that call next. If this
+     * method fails, nothing was sent to the database.
      */
     public Connection acquire() throws SQLException {
         if (borrowedConnection == null) {
@@ -233,7 +233,9 @@ public final class Session implements AutoCloseable {
         closed = true;
         try {
             thread.execute(
-                    this::disconnect); // on the session thread, because an unresponsive database blocks this call too
+                    // disconnect on the session thread, because even closing a connection can block on an unresponsive
+                    // database
+                    this::disconnect);
         } catch (RejectedExecutionException full) {
             LOG.debug("{}: {} requests are queued; the connection is closed after them", name, WAITING_MAX);
         }

@@ -21,7 +21,7 @@ public final class SqlFailures {
     /** PostgreSQL: read-only transaction, shut down, crashed, starting. */
     private static final Set<String> UNAVAILABLE_STATES = Set.of("25006", "57P01", "57P02", "57P03");
 
-    /** MySQL and MariaDB: read-only server, or transaction; shutting down; connection killed. */
+    /** MySQL and MariaDB: read-only server, read-only transaction, server shutting down, connection killed. */
     private static final Set<Integer> UNAVAILABLE_CODES = Set.of(1290, 1792, 1836, 1053, 1927, 3169);
 
     /** MySQL and MariaDB: access denied to a table, a database, an operation or a procedure. */
@@ -35,8 +35,8 @@ public final class SqlFailures {
     }
 
     /**
-     * Returns whether a table does not exist. MySQL reports that as a missing privilege to a user without privileges
-     * on it.
+     * Returns whether a table does not exist. If the user has no privileges on the table, MySQL reports a missing
+     * privilege instead, so that error counts too.
      */
     public static boolean isMissingTable(SQLException e) {
         return state(e).equals("42P01") || e.getErrorCode() == 1146 || e.getErrorCode() == 1142;

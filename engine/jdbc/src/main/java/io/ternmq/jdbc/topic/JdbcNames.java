@@ -5,7 +5,10 @@ import io.ternmq.InvalidRequestException;
 /** The naming rules for topics and groups, the same as on a server, and the reserved names. */
 public final class JdbcNames {
 
-    /** Prefix of a group's retry topic, used by members that share partitions. */
+    /**
+     * Prefix of a group's retry topic. It is used by members that divide the partitions among themselves and read them
+     * by offset.
+     */
     public static final String RETRY_PREFIX = "%RETRY%";
 
     /** Prefix of a group's dead-letter topic. */

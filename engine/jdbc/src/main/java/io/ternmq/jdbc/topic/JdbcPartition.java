@@ -5,11 +5,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * An immutable snapshot of a partition's metadata. The spans change a few times a week, at each rollover.
+ * An immutable snapshot of a partition's metadata. The spans change a few times a week, whenever the partition rolls
+ * over to the next log table.
  *
  * @param id its database id; never reused
  * @param partition its API identity
- * @param spans the log tables that hold its messages, oldest first; at least one
+ * @param spans one entry for each log table that holds messages of the partition, oldest first; at least one
  */
 public record JdbcPartition(int id, Partition partition, List<Span> spans) {
 
@@ -18,11 +19,11 @@ public record JdbcPartition(int id, Partition partition, List<Span> spans) {
     }
 
     /**
-     * Creates a partition from its row.
+     * Creates a partition from its database row.
      *
      * @param log the number of the current log
-     * @param first its first offset in that log
-     * @param earlier its first offsets in earlier logs: {@code number:position number:position}
+     * @param first the partition's first offset in the current log
+     * @param earlier the partition's first offset in each older log, as space-separated {@code logNumber:offset} pairs
      */
     static JdbcPartition of(int id, Partition partition, long log, long first, String earlier) {
         List<Span> spans = new ArrayList<>();
@@ -51,7 +52,7 @@ public record JdbcPartition(int id, Partition partition, List<Span> spans) {
         return spans.get(spans.size() - 1);
     }
 
-    /** Returns the span that contains an offset, or the first span for an earlier offset. */
+    /** Returns the span that contains an offset. Returns the first span if the offset lies before all spans. */
     public Span spanOf(long position) {
         for (int i = spans.size() - 1; i > 0; i--) {
             if (spans.get(i).begin() <= position) {

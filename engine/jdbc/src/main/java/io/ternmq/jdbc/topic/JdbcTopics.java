@@ -113,7 +113,10 @@ public final class JdbcTopics {
                 "loading topic '" + name + "'", connection -> Optional.ofNullable(load(connection, name)));
     }
 
-    /** Creates a topic or changes its partition count. Removed partitions remain readable. */
+    /**
+     * Creates a topic or changes its partition count. If the count is reduced, the surplus partitions accept no more
+     * sends but remain readable.
+     */
     public CompletableFuture<JdbcTopic> put(String name, int count) {
         try {
             JdbcNames.checkTopic(name);
@@ -129,7 +132,8 @@ public final class JdbcTopics {
     private JdbcTopic put(Connection connection, String name, int count) throws SQLException {
         JdbcTopic existing = load(connection, name);
         if (existing == null
-                || existing.parts().size() < count) { // an ignored INSERT still uses up ids, which have 31 bits
+                // insert only if needed: even an ignored INSERT uses up ids, and they have only 31 bits
+                || existing.parts().size() < count) {
             insert(connection, name, count);
         }
         update(connection, dialect.sql("UPDATE tern_topic SET partitions = ? WHERE name = ?"), count, name);
@@ -146,7 +150,8 @@ public final class JdbcTopics {
                 dialect.insertIgnore("INSERT INTO tern_topic (name, partitions) VALUES (?, ?)"),
                 name,
                 count);
-        // One statement: a process that saw only some of the partitions would route keys differently from the others.
+        // Insert all partitions in one statement. A process that saw only some of them would route keys differently
+        // from other processes.
         String part = dialect.family().equals("mysql")
                 ? "INSERT INTO tern_part (topic, no, log, first, earlier, next) SELECT t.id, n.no, l.number, 0, '', 0"
                 : "INSERT INTO tern_part (topic, no, log, first, earlier) SELECT t.id, n.no, l.number, 0, ''";

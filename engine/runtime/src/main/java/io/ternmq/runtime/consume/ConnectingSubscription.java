@@ -77,7 +77,7 @@ final class ConnectingSubscription implements Subscription {
             return false;
         }
         if (!adopt(subscription)) {
-            subscription.close(); // closed in the meantime
+            subscription.close(); // the application closed this subscription while the join was in progress
         }
         return true;
     }

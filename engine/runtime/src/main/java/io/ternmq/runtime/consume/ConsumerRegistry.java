@@ -50,7 +50,8 @@ public final class ConsumerRegistry {
     }
 
     /**
-     * Closes all consumers. All stop receiving first; then each waits for its handlers up to its own close timeout.
+     * Closes all consumers. First, every consumer stops receiving. Then each consumer waits for its running handlers,
+     * up to its own close timeout.
      */
     public void close() {
         connecting.forEach(ConnectingSubscription::stopRetrying);

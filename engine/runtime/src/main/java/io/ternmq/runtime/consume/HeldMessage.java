@@ -22,7 +22,7 @@ final class HeldMessage {
 
     private static final Logger LOG = LoggerFactory.getLogger(HeldMessage.class);
 
-    /** The delay between attempts to settle a lease, which continue until it expires. */
+    /** The delay between attempts to settle a lease. Attempts continue until the lease expires. */
     private static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
     private final Engine engine;
@@ -55,7 +55,7 @@ final class HeldMessage {
 
     /**
      * Returns whether the lease has expired, for example after a process pause. Another member may then have consumed
-     * this message and later ones.
+     * this message and the messages that follow it.
      */
     synchronized boolean isExpired() {
         return engine.clock().instant().isAfter(lease.deadline());
@@ -69,8 +69,8 @@ final class HeldMessage {
     }
 
     /**
-     * Called when renewal stops. Shortens a lease that is longer than {@code invisible}, as happens under a manual
-     * test clock.
+     * Called when the lease will no longer be renewed. If the lease lasts longer than {@code invisible} from now,
+     * shortens it to that time. Leases can be that long under a manual test clock.
      */
     synchronized void abandon(Duration invisible, Instant now) {
         if (lease.deadline().isAfter(now.plus(invisible))) {

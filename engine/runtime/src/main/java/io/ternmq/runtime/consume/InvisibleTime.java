@@ -6,8 +6,8 @@ import java.time.Duration;
 final class InvisibleTime {
 
     /**
-     * The lease extension requested before dead-lettering. It fails if another member has leased or acknowledged the
-     * message, which then must not be dead-lettered.
+     * The lease extension that is requested before a message is dead-lettered. The extension fails if another member
+     * has leased or acknowledged the message. In that case the message must not be dead-lettered.
      */
     static final Duration DEAD_LETTERING = Duration.ofSeconds(10);
 

@@ -30,8 +30,8 @@ final class LeaseProcessor {
     }
 
     /**
-     * Handles one worker's messages and settles all their leases. In an ordered group they share an ordering key, so
-     * messages after a failed one are released unhandled.
+     * Handles one worker's messages and settles all their leases. In an ordered group these messages share an ordering
+     * key, so once a message fails, the messages after it are released unhandled.
      */
     void handle(List<HeldMessage> messages) {
         int next = 0;

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Logs a repeatedly failing operation, such as during a server restart: only the first failure, a change of cause and
- * the recovery, not every attempt. Thread-safe.
+ * Logs the failures of an operation that is retried repeatedly, for example during a server restart. Logs only the
+ * first failure, each change of cause and the recovery, not every attempt. Thread-safe.
  */
 final class OutageLog {
 

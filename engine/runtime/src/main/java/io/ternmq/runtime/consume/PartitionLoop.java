@@ -141,7 +141,10 @@ final class PartitionLoop {
         }
     }
 
-    /** Runs under the lock, so that the final commit after a stop sees every earlier offset and no later one. */
+    /**
+     * Updates the offset and reports it to the listener. Runs under the lock, so that the final commit after a stop
+     * sees every offset reported before the stop, and no offset is reported after that commit.
+     */
     private void advance(long nextOffset) {
         if (nextOffset != offset) {
             offset = nextOffset;

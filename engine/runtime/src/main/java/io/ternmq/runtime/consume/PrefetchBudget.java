@@ -5,16 +5,16 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The prefetch limit: twice what the handlers can process at once, plus the number of messages they recently processed
- * per {@link #AHEAD}. Fast handlers thus never wait for messages, and slow ones withhold few from other members.
- * Thread-safe.
+ * Limits how many messages a consumer holds. The limit is twice the number of messages that the handlers can process
+ * at once, plus the number that they process in the time {@link #AHEAD} at their recent rate. Fast handlers thus never
+ * wait for messages, and slow handlers withhold only a few messages from other members. Thread-safe.
  */
 final class PrefetchBudget {
 
     /** The processing time that prefetched messages should cover. */
     static final Duration AHEAD = Duration.ofMillis(100);
 
-    /** The cap on the fixed prefetch beyond the handlers' capacity. */
+    /** The fixed part of the limit exceeds the handlers' capacity by at most this many messages. */
     static final int SPARE_MAX = 512;
 
     /** The cap on the throughput-based prefetch. */

@@ -156,7 +156,7 @@ final class ReadBatch {
     private void sendBackAgain(int index, Supplier<CompletableFuture<Void>> sendingBack) {
         synchronized (this) {
             if (pendingRetries.remove(index) == null) {
-                return; // stopped in the meantime
+                return; // the batch was stopped while this retry was waiting
             }
         }
         sendBack(index, sendingBack);
@@ -200,7 +200,8 @@ final class ReadBatch {
     /**
      * Returns the offset below which all messages are done.
      *
-     * @param partition the partition that was read, which for a retry differs from the message's original one
+     * @param partition the partition that was read; for a retried message, this differs from the original partition
+     *     that the message reports
      * @param offset the offset at which the read started
      */
     synchronized long completedOffset(Partition partition, long offset) {

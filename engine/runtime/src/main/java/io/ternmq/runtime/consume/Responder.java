@@ -35,7 +35,9 @@ final class Responder implements BatchHandler {
     }
 
     /**
-     * Wraps the interceptors, so that they observe a failure and their own failures reach the caller too.
+     * Runs the interceptor chain for a request and returns any failure to the caller. This method runs outside the
+     * interceptors, so that they see a handler's failure, and so that a failure of an interceptor reaches the caller
+     * too.
      *
      * @param chain the interceptors, ending in {@link #handle}
      */
@@ -75,7 +77,10 @@ final class Responder implements BatchHandler {
         }
     }
 
-    /** The handler's work is done, so a response that cannot be delivered is no reason to repeat it. */
+    /**
+     * Waits until the response is sent. A failed delivery is only logged: the handler's work is done, so the handler
+     * must not run again.
+     */
     private static void await(StoredMessage request, CompletableFuture<Void> response) {
         try {
             Awaiting.get(response);

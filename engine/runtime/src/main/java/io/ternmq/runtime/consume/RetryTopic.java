@@ -29,7 +29,10 @@ final class RetryTopic {
                         origin(messages.get(0).topic(), plan.topics()).handler().handle(messages));
     }
 
-    /** A retried dead letter still names its original topic, so fall back to the handler of the dead-letter topic. */
+    /**
+     * Finds the subscription whose handler gets a retried message. If the message's topic is not subscribed, falls
+     * back to a subscribed dead-letter topic, because a retried dead letter still names its original topic.
+     */
     private static TopicPlan origin(String name, List<TopicPlan> topics) {
         return topics.stream()
                 .filter(topic -> topic.topic().equals(name))

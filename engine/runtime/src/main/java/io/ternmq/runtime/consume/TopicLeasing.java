@@ -37,8 +37,8 @@ final class TopicLeasing implements TopicConsumption {
     private static final Duration BACKOFF = Duration.ofSeconds(1);
 
     /**
-     * The maximum renewal interval in a lane. Renewals also show that the lane member is alive while its handlers are
-     * slow.
+     * The maximum renewal interval for a member of a canary lane. Renewals also show that the member is alive while
+     * its handlers are slow.
      */
     private static final Duration LANE_RENEWAL_MAX = Duration.ofSeconds(15);
 
@@ -150,7 +150,7 @@ final class TopicLeasing implements TopicConsumption {
             receiving = null;
         } else {
             workers.add(pieces(hold(leases).messages()));
-            if (stopping) { // arrived while stop() was releasing the queued messages
+            if (stopping) { // these messages arrived while stop() was releasing the queued messages
                 release(workers.drain());
             }
         }
@@ -168,8 +168,8 @@ final class TopicLeasing implements TopicConsumption {
     }
 
     /**
-     * Splits messages into handler calls. Ordered messages stay in one piece, which a single worker handles
-     * sequentially.
+     * Splits messages into pieces, the work items of the workers. Normally a piece is one handler call. Ordered
+     * messages all stay in one piece, which a single worker handles sequentially.
      */
     private List<List<HeldMessage>> pieces(List<HeldMessage> messages) {
         if (plan.ordered()) {

@@ -145,8 +145,8 @@ final class TopicReading implements TopicConsumption {
     }
 
     /**
-     * Stops a loop. Its partition can be restarted once its handlers and those of earlier loops have finished and the
-     * offset is committed.
+     * Stops a partition's loop. The partition can be restarted once the handlers of this loop and of all previous
+     * loops of the partition have finished, and the offset is committed.
      *
      * @param committer commits the offset
      */
@@ -158,7 +158,8 @@ final class TopicReading implements TopicConsumption {
     }
 
     /**
-     * Returns a future that completes when earlier loops of the partition have stopped, even if their commit failed.
+     * Returns a future that completes when all previous loops of the partition have stopped, even if their commit
+     * failed.
      */
     private CompletableFuture<Boolean> previousStopped(Partition partition) {
         return ending.getOrDefault(partition, CompletableFuture.completedFuture(null))
@@ -181,7 +182,10 @@ final class TopicReading implements TopicConsumption {
         });
     }
 
-    /** Commits the reset offset after the old loop's last one, overriding anything committed in the meantime. */
+    /**
+     * Commits the offset set by the reset. Runs after the stopped loop has reported its last offset, so it overrides
+     * any offset committed since the reset.
+     */
     private CompletableFuture<Void> commit(Partition partition, long offset) {
         options.positions().moved(partition, offset);
         return options.positions().commit();
@@ -236,14 +240,16 @@ final class TopicReading implements TopicConsumption {
             all.addAll(ending.values());
             loops.forEach((partition, loop) -> {
                 options.positions()
-                        .revoke(partition); // may be reassigned as soon as we leave the group, even while a handler is
-                // still running
+                        // the partition may be reassigned as soon as we leave the group, even while a handler is still
+                        // running
+                        .revoke(partition);
                 all.add(loop.stop());
             });
         }
         workers.drain().forEach(ReadBatch.Piece::release);
         return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new))
-                .handle((nothing, failure) -> true) // also retries earlier failed commits
+                // the final commit also retries the offsets of commits that failed
+                .handle((nothing, failure) -> true)
                 .thenCompose(any -> options.positions().commit());
     }
 

@@ -13,10 +13,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 
 /**
- * Runs work items in FIFO order with bounded concurrency. A worker runs until the queue is empty, and starts another
- * worker if it finds several items queued. Fast items thus share one thread wake-up, while slow ones soon occupy all
- * workers. A worker periodically yields by resubmitting itself, to be fair to other users of the executor. It yields
- * immediately after an interrupt, which must not affect the next item. Thread-safe.
+ * Runs work items in FIFO order with bounded concurrency. Thread-safe.
+ *
+ * <p>A worker runs until the queue is empty, and starts another worker if it finds several items queued. Fast items
+ * thus share one thread wake-up, while slow items soon occupy all workers.
+ *
+ * <p>To be fair to other users of the executor, a worker periodically yields: it ends its turn and resubmits itself to
+ * the executor. A worker also yields immediately after an interrupt, so that the interrupt does not affect the next
+ * item.
  *
  * @param <P> the item type
  */
@@ -28,7 +32,10 @@ final class Workers<P> {
     /** A worker yields after this time. */
     static final Duration TURN = Duration.ofMillis(20);
 
-    /** The clock is read after each of a turn's first items, then once per this many. */
+    /**
+     * In each turn, the clock is read after every item until this many have run. After that it is read once per this
+     * many items.
+     */
     private static final int CLOCK_EVERY = 8;
 
     private final Executor executor;
@@ -112,7 +119,7 @@ final class Workers<P> {
         return false;
     }
 
-    /** Ends this worker. Queued items are left to the other workers, or rejected if none remains. */
+    /** Ends this worker. Queued items are left to the other workers, or rejected if no worker remains. */
     private void exit(RejectedExecutionException cause) {
         if (count.decrementAndGet() == 0 || isShutdown()) {
             List<P> left = drain();
@@ -123,7 +130,7 @@ final class Workers<P> {
     }
 
     private void runWorker() {
-        // Before taking the first item, so that items also start in order on a direct executor.
+        // Start another worker before taking the first item, so that items start in order on a direct executor too.
         if (hasSeveralQueued()) {
             wakeOne();
         }
@@ -160,7 +167,7 @@ final class Workers<P> {
         return done >= TURN_MAX || (checksClock && nanoClock.getAsLong() - startNs >= TURN.toNanos());
     }
 
-    /** Runs one item, and replaces the worker if it throws nevertheless. */
+    /** Runs one item. An item must not throw; if it does, a new worker replaces this worker. */
     private void runItem(P piece) {
         try {
             work.run(piece);
@@ -171,7 +178,10 @@ final class Workers<P> {
         }
     }
 
-    /** Yields. Returns false if this worker must continue instead, for example because the executor is merely full. */
+    /**
+     * Yields by resubmitting this worker to the executor. Returns false if this worker must continue instead, for
+     * example because the executor is full but not shut down.
+     */
     private boolean tryYield(boolean interrupted) {
         NextTurn next = new NextTurn();
         try {
@@ -196,8 +206,8 @@ final class Workers<P> {
     }
 
     /**
-     * A worker's resubmission. On a direct executor the worker continues instead, because turns would otherwise nest
-     * on the stack.
+     * The task with which a worker resubmits itself. If the executor runs the task directly on the submitting thread,
+     * the task returns at once and the worker continues. Otherwise the turns would nest on the stack.
      */
     private final class NextTurn implements Runnable {
 

@@ -8,8 +8,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Propagates the lane and the trace context from the messages being handled to messages sent on the handler's thread.
- * A value is propagated only if all handled messages share it and the new message has none.
+ * Propagates the canary lane and the trace context from the messages being handled to messages sent on the handler's
+ * thread. A value is propagated only if all handled messages have the same value and the new message does not set its
+ * own.
  */
 public final class ContextPropagation {
 
@@ -18,7 +19,7 @@ public final class ContextPropagation {
 
     private static final String TRACE_STATE = "tracestate";
 
-    // per instance, so that context neither leaks between instances nor outlives one
+    // Not static, so that context neither leaks between TernMQ instances nor outlives its instance.
     @SuppressWarnings("ThreadLocalUsage")
     private final ThreadLocal<@Nullable List<ReceivedMessage>> handled = new ThreadLocal<>();
 

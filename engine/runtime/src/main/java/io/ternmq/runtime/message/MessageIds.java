@@ -36,7 +36,7 @@ public final class MessageIds {
         long nowMs = clock.millis();
         Month current = month;
         if (nowMs < current.startMs || nowMs >= current.endMs) {
-            // A race is harmless: each instance has its own random prefix.
+            // A race is harmless: each Month object has its own random prefix.
             current = new Month(Instant.ofEpochMilli(nowMs));
             month = current;
         }

@@ -134,7 +134,8 @@ final class EngineReader implements Reader, OpenReceivers.Entry {
     }
 
     /**
-     * Suppresses a failure if messages have already been read, so that they are not lost; the next call hits it again.
+     * Reads from one partition without waiting. If this read fails after other messages have been collected, the
+     * failure is suppressed so that those messages are not lost. The next read meets the failure again.
      */
     private boolean readNow(Partition partition, int countMax, List<ReceivedMessage> messages) {
         try {
@@ -168,8 +169,8 @@ final class EngineReader implements Reader, OpenReceivers.Entry {
     }
 
     /**
-     * Reuses a partition's pending long poll across reads. A poll cannot be cancelled on the server, so new ones for
-     * idle partitions would pile up.
+     * Long-polls a partition, reusing a poll that is still pending from a previous read. A poll cannot be cancelled on
+     * the server, so starting a new poll for each read would pile up polls on idle partitions.
      */
     private CompletableFuture<ReadResponse> longPoll(Partition partition, int countMax, Duration wait) {
         PendingPoll known = pendingPolls.get(partition);

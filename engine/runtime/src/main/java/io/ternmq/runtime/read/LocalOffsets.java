@@ -37,7 +37,11 @@ final class LocalOffsets implements ConsumerOffsetStore {
         }
     }
 
-    /** An offset beyond the end belongs to a deleted topic of the same name; readers are not notified of deletions. */
+    /**
+     * Returns the stored offset. If that offset is beyond the partition's end, it belongs to a deleted topic of the
+     * same name, and the partition's first offset is returned instead. The check is needed because readers are not
+     * notified when a topic is deleted.
+     */
     @Override
     public CompletableFuture<OptionalLong> find(Partition partition) {
         Long offset = offsets.get(partition.toString());

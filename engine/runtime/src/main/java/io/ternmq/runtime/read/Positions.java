@@ -15,9 +15,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Resolves start offsets and commits progress. When starting at the latest offset, it commits an initial offset for
- * every partition of a topic on first sight, so that no later message is missed, whichever member reads it.
- * Thread-safe.
+ * Resolves start offsets and commits progress. Thread-safe.
+ *
+ * <p>When consumption starts at the latest offset, an initial offset is committed for every partition of a topic as
+ * soon as the partition is first seen. No message sent after that is missed, whichever member reads the partition.
  */
 public final class Positions {
 
@@ -92,7 +93,8 @@ public final class Positions {
     }
 
     private CompletableFuture<Void> commitInitial(List<Partition> added, boolean isInitial) {
-        // Fetch the end offsets first, so that ours are not later than those another member commits concurrently.
+        // Fetch the end offsets before checking for committed offsets. The offsets that we commit are then not higher
+        // than those that another member commits concurrently.
         return offsets(added, isInitial ? start : sinceNow)
                 .thenCompose(latest -> withoutOffset(added).thenCompose(without -> {
                     if (isInitial && !without.isEmpty() && without.size() < added.size()) {
@@ -104,8 +106,8 @@ public final class Positions {
     }
 
     /**
-     * Some partitions have no offset: either they were added while no member ran, or another member is committing them
-     * right now.
+     * Commits initial offsets when only some partitions of a topic lack a committed offset. Either those partitions
+     * were added while no member ran, or another member is committing their offsets right now.
      */
     private CompletableFuture<Void> commitInitialOfAdded(List<Partition> added) {
         CompletableFuture<List<Partition>> delayed = new CompletableFuture<>();
@@ -141,7 +143,8 @@ public final class Positions {
     }
 
     /**
-     * Drops an uncommitted offset of a reassigned partition, because another member may have committed a later one.
+     * Drops the uncommitted offset of a partition that was revoked and is now assigned again. Another member may have
+     * committed a higher offset since the revocation.
      */
     private synchronized void onReassigned(Partition partition) {
         if (revoked.remove(partition)) {
@@ -150,8 +153,8 @@ public final class Positions {
     }
 
     /**
-     * Marks a partition as revoked, although its handlers may still run. Until {@link #startOffset} is called for it again,
-     * its offset is committed only if no later one exists.
+     * Marks a partition as revoked, although its handlers may still be running. Until {@link #startOffset} is called
+     * for the partition again, its offset is committed only if no higher offset is already committed.
      */
     public synchronized void revoke(Partition partition) {
         if (isShared) {

@@ -10,8 +10,8 @@ import java.util.concurrent.CompletableFuture;
 /**
  * The start position for a partition without a committed offset.
  *
- * @param end used if there is no time
- * @param time start at the first message stored at or after it
+ * @param end which end of the partition to start at; used if no time is given
+ * @param time if present, start at the first message stored at or after this time
  */
 public record Start(StartAt end, Optional<Instant> time) {
 

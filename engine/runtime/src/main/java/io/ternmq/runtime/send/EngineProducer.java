@@ -75,7 +75,8 @@ public final class EngineProducer implements Producer {
     }
 
     /**
-     * Sends on the calling thread, which owns the resource. A missing topic is created first, and survives a rollback.
+     * Sends within the caller's transaction, on the calling thread, which owns the resource. A missing topic is
+     * created first. The topic remains even if the transaction rolls back.
      */
     private SendReceipt sendInTransaction(OutgoingMessage out, Object joined) {
         try {

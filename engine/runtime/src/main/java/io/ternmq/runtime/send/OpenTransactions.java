@@ -8,10 +8,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 
 /**
- * The transactions that are open in this process, by message id. A transaction check for one of them returns "unknown"
- * without calling the application's checker, which would report unfinished work as not done. The map is process-wide
- * because several instances may share a producer group and any of them may get the check. A transaction that the
- * application leaks is removed once it is garbage-collected. Thread-safe.
+ * The transactions that are open in this process, by message id. Thread-safe.
+ *
+ * <p>A transaction check for an open transaction returns "unknown" without calling the application's checker, because
+ * the checker would mistake work in progress for work that was never done. The map is process-wide because several
+ * instances may share a producer group, and any of them may get the check. A transaction that the application leaks is
+ * removed once it is garbage-collected.
  */
 public final class OpenTransactions {
 
@@ -47,8 +49,8 @@ public final class OpenTransactions {
     }
 
     /**
-     * Registers a transaction before its message is sent. The caller must hold the result while the transaction is
-     * open.
+     * Registers a transaction before its message is sent. The caller must keep a reference to the returned handle
+     * while the transaction is open.
      */
     static Work begin(String messageId, Engine engine) {
         for (Reference<? extends Work> collected = COLLECTED.poll(); collected != null; collected = COLLECTED.poll()) {

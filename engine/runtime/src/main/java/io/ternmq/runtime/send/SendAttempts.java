@@ -18,9 +18,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One send with its retries. A failed attempt moves to another partition unless the message is bound to its partition.
- * Application code (the selector and the future's callbacks) runs on the engine's callback executor, or on the
- * caller's thread for a blocking send. The object is its own listener and task, to minimise allocation per send.
+ * One send with its retries. After a failed attempt, the next attempt goes to another partition, unless the message is
+ * bound to its partition. Application code (the selector and the future's callbacks) runs on the engine's callback
+ * executor, or on the caller's thread for a blocking send. To minimise allocation per send, this object also serves as
+ * the completion listener of each attempt and as the task for the executor.
  *
  * @param <T> the result type
  */
@@ -64,7 +65,10 @@ public final class SendAttempts<T> implements BiConsumer<T, Throwable>, Runnable
         this.dispatch = dispatch;
     }
 
-    /** Makes close not wait for this send; for requests, which complete only on a reply. */
+    /**
+     * Tells the instance not to wait for this send when it closes. Used for requests, which complete only when a reply
+     * arrives.
+     */
     SendAttempts<T> notBlockingClose() {
         blocksClose = false;
         return this;
@@ -205,7 +209,10 @@ public final class SendAttempts<T> implements BiConsumer<T, Throwable>, Runnable
         result.completeExceptionally(cause);
     }
 
-    /** Retrying an asynchronous send that is bound to a partition would reorder it behind later sends. */
+    /**
+     * Returns whether a retry would break the order of messages. Retrying an asynchronous send that is bound to a
+     * partition would store its message after messages that were sent later.
+     */
     private boolean wouldReorder() {
         try {
             return !isBlocking && plan.selector().isBound(message);
@@ -238,7 +245,10 @@ public final class SendAttempts<T> implements BiConsumer<T, Throwable>, Runnable
         }
     }
 
-    /** A failed route lookup is not an attempt: during a server restart only the timeout applies. */
+    /**
+     * Returns whether another attempt is allowed. A failed route lookup does not count as an attempt, so during a
+     * server restart only the timeout limits the retries.
+     */
     private boolean hasAttemptsLeft() {
         return attempt < plan.attempts() && plan.attempts() > 1;
     }

@@ -21,8 +21,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Admits sends and tracks them until close. While a topic's partitions are being looked up, its sends are queued so
- * that later ones cannot overtake them. Thread-safe.
+ * Admits sends and tracks them, so that closing the instance can wait for them. While a topic's partitions are being
+ * looked up, all sends to that topic are queued, so that a new send cannot overtake a waiting send. Thread-safe.
  */
 public final class SendGate {
 

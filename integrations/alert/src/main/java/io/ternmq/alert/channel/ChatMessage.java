@@ -51,7 +51,8 @@ final class ChatMessage {
                     String timestamp = Signature.feishuTimestamp(nowMs);
                     body.put("timestamp", timestamp).put("sign", Signature.feishu(channel.secret(), timestamp));
                 }
-                // escape '<', or the text could mention everyone with a tag
+                // Replace the less-than sign; otherwise the text could contain a tag that mentions everyone in the
+                // chat.
                 body.put("msg_type", "text")
                         .putObject("content")
                         .put("text", text(channel, alertNotification).replace('<', '‹'));

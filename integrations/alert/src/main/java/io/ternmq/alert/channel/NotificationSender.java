@@ -40,7 +40,10 @@ public final class NotificationSender {
         }
     }
 
-    /** Redacts exception messages that contain the full URL, and with it the bot's key. */
+    /**
+     * Returns the exception's message, or the redacted URL if the message contains a URL, because the full URL
+     * includes the bot's key.
+     */
     private static String redactedMessage(Channel channel, IOException unreachable) {
         String message = String.valueOf(unreachable.getMessage());
         return channel.url() != null && message.contains("://") ? String.valueOf(channel.shownUrl()) : message;

@@ -8,8 +8,8 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Request signatures for chat bots. Both services sign the timestamp and secret, but DingTalk uses them as the HMAC
- * message and Feishu as the HMAC key.
+ * Request signatures for DingTalk and Feishu chat bots. Both services sign a string of the timestamp and the secret.
+ * DingTalk uses that string as the HMAC message, and Feishu uses it as the HMAC key.
  */
 final class Signature {
     private static final long SECOND_MS = 1_000;

@@ -14,7 +14,7 @@ public final class ActiveAlerts {
     /** Maximum number of tracked alerts; more would not be useful. */
     public static final int COUNT_MAX = 1_000;
 
-    /** An alert resolves only after being clear for this long, to avoid flapping. */
+    /** An alert is resolved only after its rule has not been violated for this long, to avoid flapping. */
     static final long CLEAR_MS = 60_000;
 
     private final Map<Alert.Key, State> states = new HashMap<>();
@@ -62,7 +62,7 @@ public final class ActiveAlerts {
                         && (!entry.getValue().active || nowMs - entry.getValue().seenMs >= CLEAR_MS));
     }
 
-    /** Removes the alerts of all other rules. */
+    /** Removes the alerts of all rules except the given ones. */
     public void retainRules(Set<String> rules) {
         states.keySet().removeIf(key -> !rules.contains(key.rule()));
     }

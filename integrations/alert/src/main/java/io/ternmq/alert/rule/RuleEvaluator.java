@@ -21,13 +21,16 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Evaluates rules against the samples of one server, or of all shards of a cluster. One admin thread at a time. */
+/**
+ * Evaluates rules against the metric samples of one server, or of all shards of a cluster. Must be used by one admin
+ * thread at a time.
+ */
 public final class RuleEvaluator {
     /** The window in which new dead letters are counted. */
     private static final long DEAD_LETTER_WINDOW_MS = TimeUnit.MINUTES.toMillis(15);
     /**
-     * A group without consumers whose backlog is older than this counts as abandoned: it raises no new alert, but an
-     * existing one continues.
+     * A group without consumers counts as abandoned if its backlog is older than this. An abandoned group raises no
+     * new alert, but its existing alerts keep firing.
      */
     private static final long ABANDONED_MS = TimeUnit.DAYS.toMillis(1);
     /** Topics with fewer messages per hour are ignored by rate-drop rules. */
@@ -81,7 +84,10 @@ public final class RuleEvaluator {
         return violations(rule, failed(schedules));
     }
 
-    /** Returns the violations of any other rule; rejects the call if the metric is unknown. */
+    /**
+     * Returns the violations of any rule other than a failed-schedule rule. Rejects the call if the current value of
+     * the rule's metric is not known.
+     */
     public List<RuleViolation> evaluate(AlertRule rule) {
         List<RuleViolation> found = switch (rule.watch()) {
             case LAG_MESSAGES, LAG_SECONDS -> lagging(rule);
@@ -173,8 +179,8 @@ public final class RuleEvaluator {
     }
 
     /**
-     * The baseline is frozen while the rate is too low; otherwise the low rate would become the baseline within an
-     * hour.
+     * Returns how far each topic's send rate has dropped below its baseline. The baseline is frozen while the rate is
+     * too low, because otherwise the low rate would become the baseline within an hour.
      */
     private List<RuleViolation> rateDrops(AlertRule rule) {
         Map<String, Sent> topics = new HashMap<>();

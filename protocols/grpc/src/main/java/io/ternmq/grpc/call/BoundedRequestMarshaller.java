@@ -27,7 +27,8 @@ public final class BoundedRequestMarshaller<Q> implements MethodDescriptor.Marsh
     private BoundedRequestMarshaller(MethodDescriptor.PrototypeMarshaller<Q> marshaller) {
         this.marshaller = marshaller;
         this.prototype = (Message) marshaller.getMessagePrototype();
-        @SuppressWarnings("unchecked") // The builder creates an empty message of the same type.
+        // The cast is safe because the builder creates a message of the prototype's type.
+        @SuppressWarnings("unchecked")
         Q empty = (Q) prototype.newBuilderForType().build();
         this.rejected = empty;
     }
@@ -41,7 +42,10 @@ public final class BoundedRequestMarshaller<Q> implements MethodDescriptor.Marsh
                 .build();
     }
 
-    /** Returns whether the request is the sentinel for one with too many fields. */
+    /**
+     * Returns whether the request is the placeholder that the marshaller returns instead of a request with too many
+     * fields.
+     */
     static <Q> boolean isRejected(MethodDescriptor<Q, ?> method, Q request) {
         return method.getRequestMarshaller() instanceof BoundedRequestMarshaller<Q> bounded
                 && bounded.rejected == request;

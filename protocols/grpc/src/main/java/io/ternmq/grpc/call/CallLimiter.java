@@ -45,7 +45,10 @@ public final class CallLimiter extends ServerStreamTracer.Factory implements Ser
         };
     }
 
-    /** Calls that stay open are charged apart from short ones, so that they cannot keep sends and acknowledgements out. */
+    /**
+     * Returns the memory category to charge a call to. Long-lived calls have other categories than short calls, so
+     * that they cannot use up the memory for sends and acknowledgements.
+     */
     private static MemoryUse useOf(String fullMethodName) {
         if (fullMethodName.endsWith("/Telemetry")) {
             return MemoryUse.CONNECTIONS;

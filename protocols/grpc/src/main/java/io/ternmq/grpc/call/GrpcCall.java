@@ -19,8 +19,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One gRPC call and its response of one or more messages. Confined to the event loop; other threads get there through
- * {@link CallLoop#callerLoop}.
+ * One gRPC call and its response of one or more messages. Confined to the event loop; other threads submit tasks to
+ * that loop through {@link CallLoop#callerLoop}.
  *
  * @param <R> the response type
  */

@@ -84,7 +84,8 @@ public final class GrpcConnection {
         channel.eventLoop().execute(this::closeNow);
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // The close surfaces as the cancellation of the calls.
+    // The future is not needed, because the close is observed when the connection's calls are cancelled.
+    @SuppressWarnings("FutureReturnValueIgnored")
     private void closeNow() {
         ChannelHandlerContext first = channel.pipeline().firstContext();
         if (first == null) {

@@ -13,7 +13,8 @@ import java.util.regex.Pattern;
  * @param signature the HMAC-SHA1; empty if malformed
  * @param dateTime the signed timestamp
  */
-@SuppressWarnings("ArrayRecordComponent") // Only the authenticator compares signatures.
+// The record's equals method is not used; only the authenticator compares signatures.
+@SuppressWarnings("ArrayRecordComponent")
 record HeaderSignature(String user, byte[] signature, String dateTime) {
     /** Some clients append a region and a service to the user name. */
     private static final Pattern FORM =

@@ -24,7 +24,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class UnaryMethod<Q, R> implements ServerCallHandler<Q, R> {
     private static final Logger LOG = LoggerFactory.getLogger(UnaryMethod.class);
-    /** One more than expected, to detect a second request. */
+    /**
+     * The number of request messages to ask gRPC for. Only one is expected; asking for two detects a client that sends
+     * a second.
+     */
     private static final int REQUESTS = 2;
 
     private final Function<Status, R> ofStatus;

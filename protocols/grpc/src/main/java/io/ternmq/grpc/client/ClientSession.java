@@ -72,8 +72,8 @@ public final class ClientSession implements DuplexConnection {
     }
 
     /**
-     * Records a transactional send to a topic, which may be undeclared. Returns the least recently used topic if one
-     * was evicted.
+     * Records that the client sent a transactional message to the topic, which the client need not have declared in
+     * its settings. If too many topics are now tracked, evicts the least recently used topic and returns it.
      */
     Optional<String> addTransactionTopic(String topic) {
         synchronized (transactionTopics) {

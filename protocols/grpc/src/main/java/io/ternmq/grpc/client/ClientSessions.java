@@ -39,7 +39,7 @@ public final class ClientSessions {
         return hasSlot && roleChars.get() + moreChars <= roleCharsMax;
     }
 
-    /** Adjusts the total length of names and filters. The argument may be negative. */
+    /** Adds to the total length of the names and filters of all sessions. The argument may be negative. */
     void addRoleChars(long moreChars) {
         roleChars.addAndGet(moreChars);
     }

@@ -16,7 +16,10 @@ final class GroupRegistrar {
         this.memory = messaging.memory();
     }
 
-    /** Joins or renews all of the client's groups, because a heartbeat timeout in one group removes it from all. */
+    /**
+     * Joins or renews all of the client's groups, because a heartbeat timeout in one group removes the client from
+     * every group.
+     */
     void join(ClientSession session) {
         ClientRole role = session.role();
 
@@ -60,7 +63,10 @@ final class GroupRegistrar {
         }
     }
 
-    /** The stream may have ended concurrently, and a membership added after that would leak. */
+    /**
+     * Removes the session from its groups if it is closed. The stream may have ended while a membership was being
+     * added, and that membership would otherwise never be removed.
+     */
     private void leaveIfClosed(ClientSession session) {
         if (!session.isOpen()) {
             leave(session);

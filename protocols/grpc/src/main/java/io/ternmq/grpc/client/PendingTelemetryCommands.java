@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The commands sent to one client that await a response. Confined to the event loop. */
 final class PendingTelemetryCommands {
-    /** Further commands fail immediately. */
+    /** The maximum number of pending commands. Further commands fail immediately. */
     static final int COUNT_MAX = 64;
 
     static final long RESPONSE_TIMEOUT_MS = 10_000;

@@ -25,9 +25,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts log records to protobuf messages. Bodies compressed by the producer are decompressed, because clients
- * variously support zlib, gzip or neither, and the protocol has one encoding value for both. A body that cannot be
- * decompressed, or would exceed the size limit, is sent as stored. Not thread-safe.
+ * Converts log records to protobuf messages. Bodies compressed by the producer are decompressed, because some clients
+ * support zlib, some gzip and some neither, and the protocol uses the same encoding value for zlib and gzip. A body
+ * that cannot be decompressed, or would exceed the size limit, is sent as stored. Not thread-safe.
  */
 public final class MessageConverter {
     private static final HexFormat HEX = HexFormat.of().withUpperCase();
@@ -180,7 +180,10 @@ public final class MessageConverter {
         }
     }
 
-    /** Returns the producer's message id, or else the offset message id. */
+    /**
+     * Returns the message id assigned by the producer. If there is none, returns an id built from the store host and
+     * the log position.
+     */
     private static String messageId(MessageRecord record, Map<String, String> properties) {
         String uniqueKey = properties.get(PropertyNames.UNIQUE_KEY);
         return uniqueKey == null ? new OffsetMessageId(record.storeHost(), record.position()).encode() : uniqueKey;

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Converts the properties of a sent gRPC message to the protocol-independent stored form. */
 public final class PropertyConverter {
-    /** The longest delay of the first transaction check that a producer may request. */
+    /** The longest time that a producer may ask the server to wait before the first transaction check. */
     private static final long RECOVERY_SECONDS_MAX = TimeUnit.HOURS.toSeconds(1);
 
     private PropertyConverter() {}
@@ -28,7 +28,8 @@ public final class PropertyConverter {
         SystemProperties system = message.getSystemProperties();
         int bytes = PropertyRules.checkUserProperties(message.getUserPropertiesMap());
         Map<String, String> properties = new LinkedHashMap<>(message.getUserPropertiesMap());
-        properties.values().removeIf(String::isEmpty); // Empty values cannot be read back.
+        // Properties with empty values are dropped, because they cannot be read back from the stored form.
+        properties.values().removeIf(String::isEmpty);
         properties.keySet().removeIf(PropertyRules::isReceiveOnly);
         bytes += putTagAndKeys(system, properties);
         if (bytes > PropertyRules.BYTES_MAX) {

@@ -21,8 +21,8 @@ public final class PropertyRules {
     private PropertyRules() {}
 
     /**
-     * Returns whether this is a user property. The lane counts as one, because gRPC clients have no other way to set
-     * it.
+     * Returns whether the name is that of a user property. The property that selects the canary lane counts as a user
+     * property, because gRPC clients have no other way to set it.
      */
     public static boolean isUserProperty(String name) {
         return name.equals(PropertyNames.LANE) || !ReservedProperties.contains(name);

@@ -11,7 +11,9 @@ import org.jspecify.annotations.Nullable;
  *     sufficient
  */
 public record TransactionId(long position, long offset) {
-    /** The offset of ids in the current format, which holds only the position. */
+    /**
+     * Stands in for the offset when a transaction id contains only a log position, as ids in the current format do.
+     */
     public static final long ANY_OFFSET = -1;
 
     private static final char SEPARATOR = '-';

@@ -49,8 +49,9 @@ public final class ReceiveHandler {
     }
 
     /**
-     * The C++ push consumer and the Go simple consumer send no long-poll timeout; their deadline is that timeout plus
-     * the request timeout.
+     * Returns the long-poll timeout that the client wants. The C++ push consumer and the Go simple consumer do not
+     * send one. They set the call's deadline to their long-poll timeout plus their request timeout, so the wait is
+     * derived from the deadline.
      */
     private static long requestedWaitMs(ReceiveMessageRequest request, long remainingMs) {
         return request.hasLongPollingTimeout()

@@ -4,7 +4,7 @@ import apache.rocketmq.v2.Code;
 import io.ternmq.grpc.call.CallRejectedException;
 import io.ternmq.node.messaging.Receive;
 
-/** The limits of receive requests: those that the gRPC profile does not cap. */
+/** Limits for receive requests, in addition to the limits that the broker's gRPC profile enforces. */
 public final class ReceiveLimits {
 
     /** Maximum decompressed bytes per response, unless the first message alone is larger. */
@@ -15,8 +15,8 @@ public final class ReceiveLimits {
     /** A long poll ends this long before the call's deadline. */
     static final long DEADLINE_MARGIN_MS = 200;
     /**
-     * The deadline margin for a request without a long-poll timeout: half the official clients' request timeout, as in
-     * RocketMQ's proxy.
+     * How long before the call's deadline a long poll ends if the request has no long-poll timeout. This is half of
+     * the official clients' request timeout, as in RocketMQ's proxy.
      */
     static final long DEFAULT_WAIT_DEADLINE_MARGIN_MS = 1_500;
     /** Minimum invisible time, as in RocketMQ's proxy. Gives the client time to acknowledge. */
@@ -29,8 +29,8 @@ public final class ReceiveLimits {
     /** Maximum messages per acknowledgement request. */
     static final int ACKNOWLEDGED_COUNT_MAX = 1_024;
     /**
-     * Maximum length of the attempt id, which identifies a request's messages for a while so that a retry gets the
-     * same ones.
+     * Maximum length of a request's attempt id. The server remembers for a while which messages it delivered for that
+     * id, so that a retried request gets the same messages.
      */
     static final int ATTEMPT_ID_CHARS_MAX = 256;
 

@@ -6,11 +6,14 @@ import io.ternmq.grpc.client.ClientSessions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Renews a client's leases while it is online. That means its telemetry stream at delivery time is still open, or a
- * later stream on the receiving connection is (C++ clients open a new one every hour). A stream on another connection
- * does not count, because the client may have restarted and lost the messages. A client that had no stream, like Go
- * and Python clients for minutes after a server restart, is online while the receiving connection is open.
- * Thread-safe.
+ * Keeps a client's leases renewed while the client is online. Thread-safe.
+ *
+ * <p>A client is online if the telemetry stream that it had when the messages were delivered is still open. It is also
+ * online if it has a newer stream on the connection that received the messages (C++ clients open a new stream every
+ * hour). A stream on another connection does not count, because the client may have restarted and lost the messages.
+ *
+ * <p>A client that had no stream at delivery is online while the connection that received the messages is open. Go and
+ * Python clients have no stream for minutes after a server restart.
  */
 final class SessionLeaseRenewal {
     private final ClientSessions sessions;

@@ -84,7 +84,10 @@ public final class RouteHandlers {
                 .toList();
     }
 
-    /** Every node serves every shard, each on its own ports. */
+    /**
+     * Returns the broker entry for a shard. Every node serves every shard, and each shard has its own ports, so only
+     * the ports differ from this shard's endpoints.
+     */
     private static Broker broker(Endpoints ofThisShard, TopicRoutes.ShardRoute shard) {
         Endpoints.Builder endpoints = ofThisShard.toBuilder();
         endpoints.getAddressesBuilderList().forEach(address -> address.setPort(address.getPort() + shard.portOffset()));

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Responds to a send with each message's offset. Retains only the ids from the request, because it lives until the
- * write is durable.
+ * Responds to a send with each message's offset. The responder lives until the write is durable, so it retains only
+ * the message ids and not the whole request.
  *
  * @param ids the producer's message ids
  * @param isHalf whether the request is a single transactional (half) message

@@ -59,7 +59,9 @@ public final class SendHandler {
         var produce = new GrpcProduceRequest(topic, messages, request.getSerializedSize(), messaging.timeMs());
         var responder = new GrpcSendResponder(grpcCall, rateLimiter, brokerName, ids, isHalf);
         String orderingKey = messages.get(0).getSystemProperties().getMessageGroup();
-        if (orderingKey.isEmpty() || isHalf) { // a transaction is ended at the shard that its client sent it to
+        // A half message is not routed by key, because the client ends the transaction at the shard that it sent the
+        // message to.
+        if (orderingKey.isEmpty() || isHalf) {
             messaging.session(grpcCall).send(produce, responder);
         } else {
             messaging.sendByKey(grpcCall, Profile.GRPC, produce, orderingKey, responder);

@@ -6,8 +6,8 @@ import io.ternmq.grpc.call.GrpcCall;
 import org.agrona.concurrent.EpochClock;
 
 /**
- * Enforces the send rate of a connection by delaying responses, and rejects sends from clients that do not wait for
- * them. Called on the call's event loop.
+ * Enforces the send rate of a connection by delaying responses. If a client keeps sending without waiting for the
+ * responses, its sends are rejected. Called on the call's event loop.
  */
 final class SendRateLimiter {
     /** How far a connection may run ahead of its rate before sends are rejected. */

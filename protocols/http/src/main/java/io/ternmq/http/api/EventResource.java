@@ -56,7 +56,8 @@ public final class EventResource {
 
     private void listen(HttpCall httpCall) {
         Stream stream = new Stream(httpCall);
-        String unusedBroker = httpCall.get(HttpCall.BROKER); // each event reads it again
+        // Reading the parameter here marks it as used. Each event reads it again to select the shard.
+        String unusedBroker = httpCall.get(HttpCall.BROKER);
         httpCall.requireParametersRead();
         if (httpCall.isHead()) {
             httpCall.text(200, EVENT_STREAM, "");
@@ -150,7 +151,11 @@ public final class EventResource {
                     .toList());
         }
 
-        /** A line break in raw JSON would end the event, so each message is checked before it is written as JSON. */
+        /**
+         * Returns the encoding in which new messages are first converted, which is never JSON. A line break in
+         * embedded JSON would end the server-sent event, so a body is embedded as JSON only later, after a check that
+         * it is a single line.
+         */
         private BodyText.Encoding transferEncoding() {
             return encoding == BodyText.Encoding.BASE64 ? BodyText.Encoding.BASE64 : BodyText.Encoding.TEXT;
         }

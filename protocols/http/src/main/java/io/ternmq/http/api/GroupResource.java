@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** REST resource for consumer groups: settings, offsets, members, lanes and offset resets. */
+/** REST resource for consumer groups: settings, offsets, members, canary lanes and offset resets. */
 public final class GroupResource {
     private static final String GROUPS = HttpCall.BASE + "/groups";
     private static final String GROUP = GROUPS + "/{group}";

@@ -29,11 +29,11 @@ public final class HistoryResource {
 
     /** The time range. */
     public enum Span {
-        /** Every 10 s. */
+        /** The last hour, with a point every 10 seconds. */
         HOUR(Duration.ofHours(1)),
-        /** Every 5 min. */
+        /** The last day, with a point every 5 minutes. */
         DAY(Duration.ofDays(1)),
-        /** Every 5 min. */
+        /** The last month, with a point every 5 minutes. */
         MONTH(Duration.ofDays(31));
 
         private final Duration time;

@@ -36,7 +36,10 @@ final class MessageExport {
     /** Makes spreadsheets read the file as UTF-8. */
     private static final String BYTE_ORDER_MARK = "\ufeff";
 
-    /** Includes the full-width forms, which start a formula in Chinese and Japanese spreadsheets. */
+    /**
+     * The characters that make a spreadsheet treat a cell as a formula. Includes the full-width forms, which start a
+     * formula in Chinese and Japanese spreadsheets.
+     */
     private static final String FORMULA_STARTS = "=+-@\t\r\n\uff1d\uff0b\uff0d\uff20";
 
     private final HttpCall httpCall;
@@ -81,7 +84,10 @@ final class MessageExport {
         });
     }
 
-    /** Fails if a shard is missing, because the file would otherwise look complete. */
+    /**
+     * Reads the next page. Fails if a shard is unreachable, because the file would otherwise look complete without
+     * that shard's messages.
+     */
     private void next(String cursor, Consumer<Page<MessageJson>> then) {
         int limit = (int) Math.max(1, Math.min(PAGE, remaining));
         httpCall.execute(
@@ -107,7 +113,9 @@ final class MessageExport {
         Buffer part = Buffer.buffer(head);
         page.items().stream().limit(remaining).forEach(message -> append(part, message));
         Future<Void> flushed = httpCall.tryWrite(part);
-        if (flushed == null) { // the page is dropped and read again, so that a waiting export holds no memory
+        // No memory is available for the write. The page is dropped and read again later, so that a waiting export
+        // holds no memory.
+        if (flushed == null) {
             httpCall.loop().owner().setTimer(RETRY_MS, fired -> next(cursor, again -> write(cursor, again, head)));
             return;
         }

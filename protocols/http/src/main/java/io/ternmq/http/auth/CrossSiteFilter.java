@@ -12,9 +12,10 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Protects against cross-site request forgery and DNS rebinding. Browsers reveal a cross-site request in
- * {@code Origin} and {@code Sec-Fetch-Site}, and DNS rebinding shows in {@code Host}. Tools such as curl send neither
- * of the first two headers, and the server's address as the host. Thread-safe.
+ * Protects against cross-site request forgery and DNS rebinding. A cross-site request is detected by the
+ * {@code Origin} and {@code Sec-Fetch-Site} headers that browsers send. DNS rebinding is detected by the {@code Host}
+ * header. Tools such as curl pass both checks, because they send neither browser header and use the server's address
+ * as the host. Thread-safe.
  */
 public final class CrossSiteFilter {
     private static final Set<HttpMethod> SAFE_METHODS = Set.of(HttpMethod.GET, HttpMethod.HEAD, HttpMethod.OPTIONS);
@@ -70,7 +71,9 @@ public final class CrossSiteFilter {
             return rejection("Sec-Fetch-Site", site, "same-origin: cross-site requests may not change anything");
         }
         if ("same-origin".equals(site)) {
-            return null; // the browser has compared the origins itself, and a proxy may have rewritten Host since
+            // The browser has already compared the origins. Comparing Origin with Host here could fail, because a
+            // proxy may have rewritten Host.
+            return null;
         }
         String origin = request.getHeader("Origin");
         int scheme = origin == null ? -1 : origin.indexOf("://");

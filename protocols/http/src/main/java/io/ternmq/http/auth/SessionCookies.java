@@ -71,7 +71,8 @@ public final class SessionCookies {
 
     /** Sets the cookie, marked Secure if the client uses TLS. */
     private static void set(String value, long ageS, HttpCall httpCall) {
-        // The page's own origin shows TLS even behind a proxy that is not trusted.
+        // The browser's Origin header shows whether the page uses TLS, even behind a proxy whose forwarding headers
+        // are not trusted.
         boolean isSecure = httpCall.origin().isSecure()
                 || Objects.requireNonNullElse(httpCall.request().getHeader("Origin"), "")
                         .startsWith("https://");

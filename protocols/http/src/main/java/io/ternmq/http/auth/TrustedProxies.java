@@ -78,7 +78,10 @@ public final class TrustedProxies {
                 prefix.matches() && !prefix.group(1).equals("/") ? prefix.group(1) : "");
     }
 
-    /** Each proxy appends its peer, so everything before the last untrusted address was written by the client. */
+    /**
+     * Returns the client's address, which is the last untrusted address in X-Forwarded-For. Each proxy appends the
+     * address of its peer, so any entries before that address came from the client and may be forged.
+     */
     HostAddress client(HostAddress trustedPeer, List<String> forwardedFor) {
         HostAddress client = trustedPeer;
         String[] hops = String.join(",", forwardedFor).split(",", -1);

@@ -12,8 +12,9 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
- * Runs requests on the admin threads. Reads start no faster than the event loop consumes their results: reading a page
- * of messages is quicker than encoding it, so unconsumed pages would otherwise fill the heap. Thread-safe.
+ * Runs requests on the admin threads. Read requests are paced, so that they start no faster than the event loop
+ * consumes their results. Reading a page of messages is quicker than encoding it, so unconsumed pages would otherwise
+ * fill the heap. Thread-safe.
  */
 public final class AdminRequests {
     private static final int READS_MAX = 2;
@@ -34,8 +35,9 @@ public final class AdminRequests {
     }
 
     /**
-     * @param isPaced whether the request waits for earlier results to be consumed
-     * @param consumer receives the future at once; must schedule what consumes the result on {@code loop}
+     * @param isPaced whether the request waits until the results of earlier requests are consumed
+     * @param consumer is called immediately with the future of the result; it must arrange for the result to be
+     *     processed on {@code loop}
      */
     <T> void submit(
             AdminCaller caller,

@@ -67,7 +67,7 @@ public final class HttpCall {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     public record Incoming(RequestOrigin origin, byte[] body, HttpMemory.Reservation memory) {}
 
-    /** @param client its memory share is closed once the response is flushed */
+    /** @param client the caller, whose memory share is closed once the response is flushed */
     public HttpCall(
             RoutingContext context,
             Operation operation,
@@ -100,7 +100,10 @@ public final class HttpCall {
         }
     }
 
-    /** A caller without the role is told that, rather than what else is wrong. */
+    /**
+     * Returns a permission error if the caller lacks the required role, and otherwise the given failure. A caller
+     * without the role thus does not learn what else is wrong with the request.
+     */
     private RuntimeException deniedOr(RuntimeException failure) {
         try {
             operation.requiredRole().check(client.principal());
@@ -111,8 +114,8 @@ public final class HttpCall {
     }
 
     /**
-     * Rejects a body if the operation takes none, since its options would be silently ignored. An empty object is
-     * allowed, because some clients always send one.
+     * Rejects a request body if the operation takes none, because options in that body would be silently ignored. An
+     * empty object is allowed, because some clients always send one.
      */
     private void rejectUnexpectedBody() {
         byte[] body = incoming.body();
@@ -128,8 +131,8 @@ public final class HttpCall {
     }
 
     /**
-     * Rejects the request if it has a parameter that the handler has not read. A handler that acts without {@link #execute}
-     * or {@code then} calls this first.
+     * Rejects the request if it has a parameter that the handler has not read. {@link #execute} and {@code then} make
+     * this check automatically; a handler that uses neither must call this method before it acts.
      */
     public void requireParametersRead() {
         query.requireAllRead();
@@ -323,7 +326,7 @@ public final class HttpCall {
         return operation.parameters().contains(BROKER);
     }
 
-    /** Returns the unreachable shards that the latest admin result leaves out. */
+    /** Returns the shards that were unreachable, and whose data is therefore missing from the latest admin result. */
     public List<String> missingShards() {
         return missing;
     }

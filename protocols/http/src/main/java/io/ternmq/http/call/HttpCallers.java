@@ -34,7 +34,8 @@ public final class HttpCallers {
     }
 
     /**
-     * Returns a client for all requests of a connection, which must not overlap. Call on the connection's event loop.
+     * Returns one caller for all requests of a connection. The requests must not run concurrently. Call on the
+     * connection's event loop.
      */
     public Caller of(Channel connection, Supplier<Principal> identity) {
         HostAddress address =
@@ -60,7 +61,8 @@ public final class HttpCallers {
     }
 
     /**
-     * Returns the client for one request; the caller must close its memory share. Call on the request's event loop.
+     * Returns the caller for one request. The code that calls this method must close the memory share of the result.
+     * Call on the request's event loop.
      */
     public Caller of(RoutingContext context, CallerIdentity identity, HostAddress address) {
         EventLoop loop = ((ContextInternal) context.vertx().getOrCreateContext()).nettyEventLoop();

@@ -7,12 +7,16 @@ import io.ternmq.shard.memory.MemoryBudget;
 import io.ternmq.shard.memory.MemoryUse;
 
 /**
- * Charges requests to the memory budget, from their first byte until their response. Two bounded overdrafts keep the
- * server usable when the budget is spent: a few small requests are always admitted, so uploads cannot lock out
- * operators, and so is one large request at a time. Thread-safe.
+ * Charges each request to the memory budget, from its first byte until its response. Thread-safe.
+ *
+ * <p>Two bounded exceptions keep the server usable when the budget is exhausted. A few small requests are always
+ * admitted, so that uploads cannot lock out operators. One large request at a time is also always admitted.
  */
 public final class HttpMemory {
-    /** The number of copies of a body: the request, the messages extracted from it, and their records. */
+    /**
+     * How many copies of a body are in memory at once: the request, the messages extracted from it, and the log
+     * records of those messages.
+     */
     public static final int BODY_COPIES = 3;
 
     /** A request that holds more than this is large. */
@@ -25,7 +29,10 @@ public final class HttpMemory {
     private final MemoryAccount account;
     private final long requestBytesMax;
 
-    /** Left free when a large request is admitted, for the values that admitted requests will parse. */
+    /**
+     * The memory that must remain free when a large request is admitted, so that already admitted requests can still
+     * parse their bodies.
+     */
     private final long parsingMarginBytes;
 
     private long smallBytes;

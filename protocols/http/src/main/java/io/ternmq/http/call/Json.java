@@ -89,7 +89,10 @@ public final class Json {
         return BufferInternal.buffer(json.writeByte('\n'));
     }
 
-    /** Adds the names of the shards that an object leaves out, if there are any. */
+    /**
+     * Adds a "missing" property to the object's JSON, listing the shards whose data the object lacks. Returns the
+     * object unchanged if no shard is missing.
+     */
     public static Object withMissing(Object object, List<String> shards) {
         if (shards.isEmpty()) {
             return object;
@@ -104,7 +107,10 @@ public final class Json {
         return MAPPER;
     }
 
-    /** Each parser has its own factory: a shared one would retain the member names of all requests. */
+    /**
+     * Creates a parser with its own factory, because a shared factory would retain the JSON property names of all
+     * requests.
+     */
     private static JsonParser parser(byte[] utf8, int textCharsMax) throws IOException {
         return JsonFactory.builder()
                 .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)

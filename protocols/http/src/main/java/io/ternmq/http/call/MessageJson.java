@@ -40,7 +40,8 @@ public record MessageJson(
     /** Converts a message, using the preferred body encoding if possible. */
     public static MessageJson of(MessageView message, BodyText.@Nullable Encoding preferred) {
         boolean isTruncated = message.body().length < message.bodyBytes();
-        // A truncated number is still valid JSON, but a different number.
+        // A truncated body is never embedded as JSON, because a truncated number would still be valid JSON but have a
+        // different value.
         BodyText body =
                 BodyText.of(message.body(), isTruncated && preferred == BodyText.Encoding.JSON ? null : preferred);
         return new MessageJson(

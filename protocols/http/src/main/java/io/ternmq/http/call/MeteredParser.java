@@ -7,9 +7,12 @@ import java.io.IOException;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Reports an estimate of the heap that data binding allocates, while it reads. Skipped values cost nothing. */
+/**
+ * A JSON parser that estimates how much heap data binding allocates for the parsed tokens, and reports the estimate as
+ * parsing proceeds. Skipped values are not counted.
+ */
 final class MeteredParser extends JsonParserDelegate {
-    /** A short string with its share of two hash map entries. */
+    /** The estimated heap size of a short string, including its share of two hash map entries. */
     private static final int STRING_BYTES = 96;
 
     private static final int OTHER_TOKEN_BYTES = 32;

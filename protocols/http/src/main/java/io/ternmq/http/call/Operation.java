@@ -125,7 +125,7 @@ public record Operation(
             return this;
         }
 
-        /** Also accepts a body of any other media type. */
+        /** Makes the operation also accept a request body that is not JSON. */
         public Builder orRawBody() {
             acceptsRawBody = true;
             return this;

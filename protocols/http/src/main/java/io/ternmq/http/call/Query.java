@@ -9,8 +9,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The query parameters of one request. No operation can ignore a parameter: one that is unknown, repeated or invalid is
- * rejected before the handler runs, and one that the handler has not read is rejected before it acts. Thread-safe.
+ * The query parameters of one request. A parameter is never silently ignored. Unknown, repeated and invalid parameters
+ * are rejected before the handler runs. A parameter that the handler has not read is rejected before the handler acts.
+ * Thread-safe.
  */
 final class Query {
     private final MultiMap actual;

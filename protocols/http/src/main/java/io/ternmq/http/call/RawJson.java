@@ -56,9 +56,9 @@ public final class RawJson implements JsonSerializable {
     }
 
     /**
-     * Skips the parser's current value.
+     * Skips the parser's current value and returns it unparsed.
      *
-     * @param source the parser's input, from index 0
+     * @param source the parser's whole input, which starts at index 0
      * @return a view of the value; a string is validated only when the parser advances
      */
     static RawJson capture(JsonParser in, byte[] source) throws IOException {
@@ -70,7 +70,9 @@ public final class RawJson implements JsonSerializable {
         return new RawJson(source, start, (int) in.currentLocation().getByteOffset());
     }
 
-    /** Finds the end of a string without the parser, which would decode all of it to UTF-16. */
+    /**
+     * Finds the end of a string without using the parser, because the parser would decode the whole string to UTF-16.
+     */
     private static int stringEnd(byte[] source, int start) {
         int at = start + 1;
         while (at < source.length && source[at] != '"') {

@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
  * do not read cannot exhaust the server. Runs in the event loop of the connection.
  */
 final class ResponseWriter {
-    /** Smaller bodies fit into the socket's buffer. */
+    /** Bodies up to this size are not charged to the client's memory, because they fit into the socket's buffer. */
     private static final int UNCHARGED_BYTES_MAX = 16 * 1024;
 
-    /** A client that takes longer to read one body or part is disconnected. */
+    /** How long a client may take to read one body, or one part of a streamed body, before it is disconnected. */
     private static final long FLUSH_MS_MAX = 120_000;
 
     private final RoutingContext context;

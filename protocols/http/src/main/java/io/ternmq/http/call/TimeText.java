@@ -16,7 +16,10 @@ public final class TimeText {
     private static final Pattern SHORT = Pattern.compile("(\\d{1,12})(ms|s|m|h|d)?");
     private static final Pattern DIGITS = Pattern.compile("\\d{1,15}");
 
-    /** Far beyond any use, and far below where milliseconds overflow. */
+    /**
+     * The limit for years and durations. It is far beyond any practical use, and far below the point where a count of
+     * milliseconds overflows.
+     */
     private static final int YEARS_MAX = 100_000;
 
     private static final Duration DURATION_MAX = ChronoUnit.YEARS.getDuration().multipliedBy(YEARS_MAX);

@@ -16,8 +16,8 @@ import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The dependencies of the send fast path. Simple sends are most of a busy server's HTTP traffic, and cost a third as
- * much without Vert.x. Thread-safe.
+ * The dependencies of the send fast path, which handles simple sends without Vert.x. Simple sends are most of a busy
+ * server's HTTP traffic, and bypassing Vert.x cuts their cost to a third. Thread-safe.
  */
 public final class FastPathContext {
     private final Messaging messaging;
@@ -56,7 +56,10 @@ public final class FastPathContext {
         return messaging.directSender(client, Profile.HTTP);
     }
 
-    /** Returns the sender; null if the request must take the regular path, which reports any rejection. */
+    /**
+     * Returns the principal of the client that sends. Returns null if the request must take the regular path, which
+     * reports any rejection.
+     */
     @Nullable
     Principal authenticate(Caller client, FastPathHeaders headers) {
         if (!crossSiteFilter.allowsHost(headers.host())) {

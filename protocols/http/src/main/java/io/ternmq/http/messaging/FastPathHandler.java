@@ -35,7 +35,10 @@ public final class FastPathHandler extends ChannelDuplexHandler {
     private static final int UNCHARGED_BYTES_MAX = 8 * 1024;
 
     private final Supplier<@Nullable FastPathContext> sends;
-    /** Input decoded while a send is in flight; at most the rest of one buffer, because reading is paused. */
+    /**
+     * Input that was decoded while a send was in flight. Reading is paused during that time, so this holds at most the
+     * rest of one read buffer.
+     */
     private final ArrayDeque<Object> held = new ArrayDeque<>();
 
     private @Nullable IdleStateHandler idle;
@@ -48,7 +51,10 @@ public final class FastPathHandler extends ChannelDuplexHandler {
     private @Nullable FastPathSend reading;
     private HttpMemory.@Nullable Reservation memory;
     private boolean isSending;
-    /** A close that waits for the response to the send in flight, of which Vert.x knows nothing. */
+    /**
+     * A close request that is postponed until the send in flight has its response. Vert.x does not know about that
+     * send, so it would close the connection too early.
+     */
     private @Nullable ChannelPromise deferredClose;
     /**
      * Requests that Vert.x has not responded to yet. Starts at 1 for the request from which Vert.x detected HTTP/1.

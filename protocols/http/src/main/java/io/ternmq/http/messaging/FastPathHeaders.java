@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
  * @param authorization null if absent
  */
 record FastPathHeaders(String host, @Nullable String authorization, int contentBytes) {
-    /** Larger bodies arrive in many parts, and the Vert.x overhead is small by comparison. */
+    /**
+     * The largest body that takes the fast path. Larger bodies arrive in many parts, and the Vert.x overhead is small
+     * compared with the cost of reading them.
+     */
     static final int CONTENT_BYTES_MAX = 64 * 1024;
 
     /** Headers that do not affect a send. */

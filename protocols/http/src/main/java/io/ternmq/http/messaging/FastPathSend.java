@@ -150,7 +150,10 @@ final class FastPathSend implements ProduceCallback {
         return new MessageRecord().wrap(new UnsafeBuffer(ByteBufUtil.getBytes(encoded)), 0, encoded.readableBytes());
     }
 
-    /** Responds to a send that a local shard did not complete. */
+    /**
+     * Writes the response for a send that no local shard completed and that was handed back to the sender for
+     * forwarding.
+     */
     private final class Forwarded implements Callback<Sent> {
         @Override
         public void onSuccess(Sent sent) {

@@ -7,8 +7,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
 /**
- * Encodes a lease for clients: the fields {@code v1 group topic partition offset time} in URL-safe Base64, after the
- * shard number and a dot unless that is 0.
+ * Encodes a lease as text for clients. The text is the fields {@code v1 group topic partition offset time} in URL-safe
+ * Base64. For shards other than 0, it is prefixed with the shard number and a dot.
  */
 final class LeaseText {
     private static final String VERSION = "v1";

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param encoding by default text for a string and JSON for anything else
  * @param id generated if absent
  * @param key one or more keys, separated by spaces
- * @param delay such as 90s
- * @param lane the consumer lane that the message is for
+ * @param delay the delivery delay, such as 90s
+ * @param lane the canary lane whose consumers should receive the message
  */
 record MessageBody(
         @Nullable RawJson body,

@@ -187,7 +187,7 @@ public final class ReceiveResource {
                         LeaseText.of(extended), Instant.ofEpochMilli(extended.popTimeMs() + leaseMs))));
     }
 
-    /** @param next gets the lease as the settlement left it */
+    /** @param next receives the updated lease after the settlement has succeeded */
     private void settle(HttpCall httpCall, Settlement settlement, Consumer<Lease> next) {
         Lease lease =
                 LeaseText.read(httpCall.path("lease"), shards.selected(httpCall).orElse(0));

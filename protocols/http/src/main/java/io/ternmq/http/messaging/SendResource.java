@@ -146,7 +146,8 @@ public final class SendResource {
                         .map(MessageBody::orderingKey)
                         .filter(Objects::nonNull)
                         .anyMatch(key -> !key.equals(messages.get(0).orderingKey()))) {
-            // The first message chooses the partition, so the other keys would lose their order.
+            // The first message's ordering key selects the partition for the whole batch, so messages with other keys
+            // would lose their order.
             throw new ProblemException(Problem.invalidValue(
                     "orderingKey",
                     "differs within the batch",

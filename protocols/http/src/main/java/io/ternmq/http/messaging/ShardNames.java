@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** How messaging requests and responses name shards: with a single shard, not at all. */
+/** Handles the shard names in messaging requests and responses. A server with a single shard omits the shard name. */
 final class ShardNames {
 
     private final Messaging messaging;
@@ -46,7 +46,10 @@ final class ShardNames {
                 areSeveral() ? 503 : 500, "unknown-outcome", "The message may or may not have been stored", detail);
     }
 
-    /** Like {@link HttpCall#then(Consumer)}, with the problem for an unknown outcome. */
+    /**
+     * Like {@link HttpCall#then(Consumer)}, but the given function creates the problem to respond with if the outcome
+     * is unknown.
+     */
     <T> Callback<T> then(HttpCall httpCall, Consumer<T> next, Function<String, Problem> unknown) {
         Callback<T> succeeded = httpCall.then(next);
         return new Callback<>() {

@@ -45,7 +45,7 @@ public final class Metrics {
      */
     public record Exposition(String type, boolean isCompressed, ByteBuf text) {}
 
-    /** A family's series from one shard. */
+    /** The series that one shard contributes to a metric family. */
     private record Part(String broker, Family family) {}
 
     /**
@@ -58,15 +58,17 @@ public final class Metrics {
     }
 
     /**
-     * Call on an admin thread, because compressing megabytes would block an event loop.
+     * Formats the snapshots as the response to a scrape. Call on an admin thread, because compressing megabytes would
+     * block an event loop.
      *
-     * @param isOfAllShards whether a shard without a snapshot is down
+     * @param isOfAllShards whether all shards were queried, in which case a shard without a snapshot is reported as
+     *     down
      * @param accept the Accept header; null for the Prometheus text format
      */
     public Exposition scrape(
             List<MetricsSnapshot> snapshots, boolean isOfAllShards, @Nullable String accept, boolean acceptsGzip) {
-        // Not findWriter: it prefers protobuf, whose writer is not shipped. Scrapers that request protobuf accept text
-        // too.
+        // findWriter is not used because it prefers the protobuf format, whose writer is not shipped. Scrapers that
+        // request protobuf accept text too.
         ExpositionFormats formats = ExpositionFormats.init();
         String type = formats.getOpenMetricsTextFormatWriter().accepts(accept)
                 ? formats.getOpenMetricsTextFormatWriter().getContentType()
@@ -86,7 +88,10 @@ public final class Metrics {
         return new Exposition(type, acceptsGzip, text);
     }
 
-    /** The series of a family must be contiguous. A family without series is omitted. */
+    /**
+     * Groups the series of all shards by metric family, because a family's series must be contiguous in the output. A
+     * family without series is omitted.
+     */
     private Collection<List<Part>> families(List<MetricsSnapshot> snapshots, boolean isOfAllShards) {
         List<Part> parts = new ArrayList<>();
         for (String shard : isOfAllShards && shards.size() > 1 ? shards : List.<String>of()) {
@@ -137,7 +142,10 @@ public final class Metrics {
         return Double.toString(value).replace("Infinity", value > 0 ? "+Inf" : "Inf");
     }
 
-    /** Takes a third of the default level's time, for slightly larger output. */
+    /**
+     * A gzip stream at the fastest compression level, which takes a third of the default level's time and produces
+     * slightly larger output.
+     */
     private static final class FastGzip extends GZIPOutputStream {
         FastGzip(OutputStream out) throws IOException {
             super(out);

@@ -51,7 +51,7 @@ public final class ProcessMetrics implements Supplier<List<Family>> {
                 metric.getDataPoints().stream().map(ProcessMetrics::sample).toList());
     }
 
-    /** The bound meters are all counters and gauges. */
+    /** Converts a data point. It is always a counter or a gauge, because no other kind of meter is registered. */
     private static Sample sample(DataPointSnapshot point) {
         String labels = point.getLabels().stream()
                 .map(label -> MetricsSnapshot.labels(label.getName(), label.getValue()))

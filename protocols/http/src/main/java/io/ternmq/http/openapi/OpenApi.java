@@ -30,7 +30,9 @@ public final class OpenApi {
     private static final Pattern PATH_PARAMETER = Pattern.compile("\\{(\\w+)}");
     private static final String JSON = "application/json";
 
-    /** Generated clients have classes of these names, which differ from those of the records. */
+    /**
+     * The schema names that differ from their record's name. Generated clients already have classes with these names.
+     */
     private static final Map<Class<?>, String> SCHEMA_NAMES = Map.of(
             AlertAdmin.ActiveAlert.class,
             "AlertJson",
@@ -133,7 +135,10 @@ public final class OpenApi {
         return content;
     }
 
-    /** Returns a unique operation id. On a conflict, the path outside the API prefix gets a suffix. */
+    /**
+     * Returns a unique operation id. If two operations would get the same id, a suffix is added for the operation
+     * whose path is outside the API prefix.
+     */
     private static String id(Operation operation, List<Operation> all) {
         String id = id(operation);
         boolean isTaken = !operation.path().startsWith(HttpCall.BASE)

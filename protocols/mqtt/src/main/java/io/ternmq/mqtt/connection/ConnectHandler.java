@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 /** Handles CONNECT: accepts the client or rejects it with a reason code. */
 final class ConnectHandler {
     /**
-     * The cap on in-flight messages, and the default if the client sets no Receive Maximum (MQTT 3.1.1 clients
-     * cannot).
+     * The upper limit on in-flight messages to a client. It is also the default if the client sets no Receive Maximum,
+     * which MQTT 3.1.1 clients cannot set.
      */
     private static final int IN_FLIGHT_DEFAULT = 1_000;
 
@@ -156,7 +156,8 @@ final class ConnectHandler {
             public void onSuccess(MqttSessions.ConnectResult connectResult) {
                 client.attach(connectResult.session());
                 if (!client.isOpen()) {
-                    client.closed(); // The client disconnected in the meantime, so detach it from the session.
+                    // The client disconnected while the session was being opened, so detach it from the session.
+                    client.closed();
                     return;
                 }
                 client.reply(Packets.connAck(
@@ -206,8 +207,8 @@ final class ConnectHandler {
 
     private void reject(RejectedException rejection) {
         if (rejection.errorCode() == ErrorCode.STOPPED) {
-            // Close without a reason code: clients then reconnect and find the leader, whereas some stop permanently
-            // if rejected.
+            // Close without a reason code, so that the client reconnects and finds the leader. Some clients stop
+            // permanently if they get a rejection.
             client.close();
             return;
         }

@@ -61,7 +61,10 @@ final class LastWill implements PendingWill, Callback<Boolean> {
         }
     }
 
-    /** Checks the user's current permissions, not those at connect or disconnect time. */
+    /**
+     * Publishes the will if the user may send to its topic. The check uses the user's current permissions, not those
+     * at connect or disconnect time.
+     */
     @Override
     public void publish() {
         Will due = will;

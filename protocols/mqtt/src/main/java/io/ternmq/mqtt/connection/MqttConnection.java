@@ -26,13 +26,18 @@ import org.jspecify.annotations.Nullable;
 /** An MQTT client's connection. Confined to the MQTT event loop, except for {@link #close}. */
 @SuppressWarnings("FutureReturnValueIgnored") // A failed write or close surfaces as a closed connection.
 final class MqttConnection implements SessionConnection {
-    /** The heap estimate of an idle connection with its session, and what TLS adds. */
+    /**
+     * The estimated heap size of an idle connection and its session. The next constant is the additional size for TLS.
+     */
     static final int HEAP_BYTES = 4 * 1024;
 
     private static final int TLS_HEAP_BYTES = 16 * 1024;
     private static final int REASON_CHARS_MAX = 512;
 
-    /** A packet's fixed header, packet id, reason code, and the lengths that go with a reason string. */
+    /**
+     * The maximum size of a reply without its reason string: the fixed header, the packet id, the reason code, and the
+     * length fields that a reason string needs.
+     */
     private static final int REPLY_BYTES_MAX = 14;
 
     private final Channel channel;
@@ -99,7 +104,10 @@ final class MqttConnection implements SessionConnection {
         return address.toString();
     }
 
-    /** Stays true after the client closes the socket, until the packets received before that are handled. */
+    /**
+     * Returns whether the connection is open. After the client closes the socket, this stays true until the packets
+     * already received are handled.
+     */
     boolean isOpen() {
         return !isEnded;
     }
@@ -200,7 +208,7 @@ final class MqttConnection implements SessionConnection {
     /**
      * Suspends packet processing until {@link #resume}.
      *
-     * @param bytes the request's estimated heap size, charged until then
+     * @param bytes the request's estimated heap size, which stays charged while processing is suspended
      */
     void suspend(long bytes) {
         isSuspended = true;
@@ -278,7 +286,7 @@ final class MqttConnection implements SessionConnection {
      * Returns the reason string for an acknowledgement, or an empty string if the client wants none or the packet
      * would be too large.
      *
-     * @param otherBytes the size of the reason codes after the first
+     * @param otherBytes the size of the additional reason codes, if the packet has more than one
      */
     String reason(String text, int otherBytes) {
         return wantsReasons ? connectionReason(text, otherBytes) : "";
@@ -338,7 +346,7 @@ final class MqttConnection implements SessionConnection {
         }
         if (reader.isPaused() && channel.isWritable()) {
             lastPacketMs = nowMs;
-        } // Reading is paused, so its pings go unseen.
+        } // The server has paused reading and cannot see the client's pings, so the keep-alive timeout must not run.
         if (mqttSession == null && nowMs - openedMs > mqttConnections.limits().connectMs()) {
             close();
         } else if (nowMs - lastPacketMs > keepAliveTimeoutMs) {
@@ -360,7 +368,11 @@ final class MqttConnection implements SessionConnection {
         }
     }
 
-    /** Under memory pressure, a client above its fair share first loses old QoS 0 messages and then its connection. */
+    /**
+     * Returns whether the client must be disconnected for lagging. Under memory pressure, a client that holds more
+     * than its fair share first has its old QoS 0 messages dropped. It counts as lagging if it is still behind and
+     * above its share after that.
+     */
     private boolean isLagging(long beforeMs) {
         DeliveryMemory deliveries = mqttConnections.sessions().memory();
         long unreadBytes = writer.heldBytes();
@@ -444,8 +456,8 @@ final class MqttConnection implements SessionConnection {
     }
 
     /**
-     * Closes the connection without a reason code. Clients then reconnect, whereas some, such as mosquitto's, stop
-     * permanently if given one.
+     * Closes the connection without a reason code, so that the client reconnects. Some clients, such as mosquitto's,
+     * stop permanently if they get a reason code.
      */
     void close() {
         if (channel.eventLoop().inEventLoop()) {

@@ -17,10 +17,16 @@ import org.slf4j.LoggerFactory;
 /** All MQTT connections and their shared state. Confined to the MQTT event loop. */
 public final class MqttConnections {
     private static final Logger LOG = LoggerFactory.getLogger(MqttConnections.class);
-    /** Memberships expire after a minute, but MQTT clients may be idle for longer, so the server renews them. */
+    /**
+     * Group memberships expire after a minute, but MQTT clients may be idle for longer, so the server renews the
+     * memberships itself.
+     */
     private static final int SWEEPS_PER_MEMBERSHIP_RENEWAL = 20;
 
-    /** Caps the subscribers listed as group members, to leave most of that list to other groups' consumers. */
+    /**
+     * The maximum number of subscribers that are listed as group members. The member list is shared by all groups, and
+     * the cap leaves most of it to other groups' consumers.
+     */
     private static final int LISTED_SUBSCRIBERS_MAX = 1_000;
 
     private final PubSub pubSub;
@@ -70,7 +76,8 @@ public final class MqttConnections {
     }
 
     /**
-     * Returns whether another subscriber may be listed as a member. If so, it counts until {@link #unlistSubscriber}.
+     * Returns whether another subscriber may be listed as a group member. If so, the subscriber counts toward the
+     * limit until {@link #unlistSubscriber} is called.
      */
     boolean listSubscriber() {
         boolean hasRoom = listedSubscribers < LISTED_SUBSCRIBERS_MAX;
@@ -95,7 +102,8 @@ public final class MqttConnections {
                             + limits.connectionsMax() + ")");
             return false;
         }
-        // The headroom keeps the connection open long enough to report the exhausted budget in a CONNACK.
+        // A connection may use the headroom beyond the memory budget, so that it stays open long enough to get a
+        // CONNACK that reports the exhausted budget.
         if (!memory.hasHeadroom(MemoryUse.CONNECTIONS, MqttConnection.HEAP_BYTES)) {
             String unused = memory.reportRejection(MemoryUse.CONNECTIONS);
             return false;
@@ -119,7 +127,10 @@ public final class MqttConnections {
         }
     }
 
-    /** Returns whether the in-flight requests plus one of this size use at most half of their reserved memory. */
+    /**
+     * Returns whether the in-flight requests, together with a new request of the given size, use at most half of the
+     * memory reserved for requests.
+     */
     boolean hasFewRequests(long moreBytes) {
         return requests.bytes() + moreBytes <= memory.budget().reservedBytes(MemoryUse.REQUESTS) / 2;
     }

@@ -6,8 +6,8 @@ import io.ternmq.node.pubsub.LogTailers;
 import io.ternmq.node.pubsub.Presence;
 
 /**
- * Registers a connection as a group member for admin views and alerts: as a consumer if it subscribes, and as a
- * producer unless it only subscribes.
+ * Registers a connection as a group member, for admin views and alerts. It is listed as a consumer if it subscribes.
+ * It is listed as a producer if it has published or has no subscription.
  */
 final class MqttMembership {
     private final MqttConnections mqttConnections;

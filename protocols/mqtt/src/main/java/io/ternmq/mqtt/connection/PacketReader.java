@@ -37,15 +37,21 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
     /** The size limit of non-PUBLISH packets and of a PUBLISH packet's properties. */
     private static final int STRUCTURED_BYTES_MAX = 256 * 1024;
 
-    /** A packet that needs more memory than this must be admitted before its bytes are read. */
+    /**
+     * For a packet that needs more memory than this, the memory must be reserved before the rest of the packet is
+     * read.
+     */
     private static final int SMALL_REQUEST_BYTES = 32 * 1024;
 
-    /** What a connection may keep buffered even when the budget is overdrawn. */
+    /** The bytes that a connection may keep buffered even when the memory budget is exceeded. */
     private static final int FREE_BUFFER_BYTES = 2 * 1024;
 
     private static final long RETRY_MS = 50;
 
-    /** Netty's decoder learns the protocol version from a CONNECT packet only. */
+    /**
+     * Dummy CONNECT packets for initializing a new decoder, because Netty's decoder learns the protocol version only
+     * from a CONNECT packet.
+     */
     private static final byte[] CONNECT_3 = {0x10, 13, 0, 4, 'M', 'Q', 'T', 'T', 4, 2, 0, 0, 0, 1, 'x'};
 
     private static final byte[] CONNECT_5 = {0x10, 14, 0, 4, 'M', 'Q', 'T', 'T', 5, 2, 0, 0, 0, 0, 1, 'x'};
@@ -161,7 +167,10 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Returns true if it stopped because of back-pressure, false if it needs more bytes. */
+    /**
+     * Handles the buffered packets. Returns true if handling stopped because of back-pressure, and false if more bytes
+     * are needed.
+     */
     private boolean handleBuffered() {
         while (client.isOpen() && !client.isPaused()) {
             if (!buffer.isReadable()) {
@@ -210,8 +219,8 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
         if (bytes <= admittedBytes || (isSmall && !isComplete)) {
             return true;
         }
-        // The buffers of paused connections count against the budget too, so waiting only for free memory could
-        // deadlock.
+        // A complete packet is admitted even without free memory if few requests are in flight. The buffers of paused
+        // connections also count against the budget, so waiting only for free memory could deadlock.
         boolean fits = isComplete && mqttConnections.hasFewRequests(bytes);
         if (fits || memory.hasCapacity(MemoryUse.REQUESTS, bytes - charge.bytes())) {
             if (!isComplete) {
@@ -284,8 +293,8 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Closes a connection that has waited too long for memory, or that holds memory for a stalled packet while others
-     * wait. Call once per second.
+     * Closes the connection if it has waited too long for memory. Also closes it if it holds memory for a packet that
+     * has stopped arriving while other connections wait for memory. Call once per second.
      */
     void sweep(long nowMs, boolean othersWait) {
         long stalledMs = mqttConnections.limits().stalledMs();

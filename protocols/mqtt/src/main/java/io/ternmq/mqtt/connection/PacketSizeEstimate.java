@@ -6,14 +6,15 @@ import io.netty.buffer.ByteBuf;
  * A packet's size and memory need, estimated from its first bytes.
  *
  * @param packetBytes the total size, or {@link #INCOMPLETE} or {@link #MALFORMED} if unknown
- * @param structuredBytes the bytes known so far to decode into objects rather than payload
+ * @param structuredBytes the number of bytes that are decoded into objects rather than kept as payload, as far as the
+ *     received bytes show
  * @param copyCount the number of heap copies held until the response; 0 for a packet that is handled immediately
  */
 record PacketSizeEstimate(int packetBytes, int structuredBytes, int copyCount) {
     static final int INCOMPLETE = -1;
     static final int MALFORMED = -2;
 
-    /** A filter or property of four bytes decodes into more than a hundred. */
+    /** A filter or property of four bytes on the wire takes more than a hundred bytes of heap once it is decoded. */
     private static final int HEAP_BYTES_PER_STRUCTURED_BYTE = 32;
 
     private static final int REQUEST_BYTES = 1_024;

@@ -13,8 +13,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the packets of one connection and charges unread bytes to the memory budget. A large payload is copied in
- * chunks, as the client reads, from the single copy that all subscribers share. Event loop only.
+ * Writes the packets of one connection, and charges the bytes that the client has not read yet to the memory budget.
+ * All subscribers share one copy of a payload. A large payload is written from that copy in chunks, as fast as the
+ * client reads them. Event loop only.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // A failed write surfaces as a closed connection.
 final class PacketWriter {
@@ -22,7 +23,10 @@ final class PacketWriter {
     private static final WriteBufferWaterMark TIGHT = new WriteBufferWaterMark(512, 1_024);
     private static final int CONTROL_PACKET_BYTES = 256;
 
-    /** A full window of acknowledgements in each direction. */
+    /**
+     * The number of unread replies above which reading pauses. It leaves room to acknowledge a full window of
+     * in-flight messages in each direction.
+     */
     private static final int UNREAD_REPLIES_MAX = 2_048;
 
     private static final int UNREAD_REPLIES_MAX_WHILE_TIGHT = 8;
@@ -32,7 +36,10 @@ final class PacketWriter {
     private final ApplicationMessageCache cache;
     private final WriteBufferWaterMark usual;
 
-    /** Control packets that must not be written into the middle of {@link #partial}. */
+    /**
+     * Control packets that wait until the payload of {@link #partial} is completely written, because they must not
+     * land in the middle of it.
+     */
     private List<MqttMessage> deferred = List.of();
 
     private @Nullable ApplicationMessage partial;
@@ -115,13 +122,16 @@ final class PacketWriter {
         charge();
     }
 
-    /** Returns the unread bytes, including a payload that this connection alone may be pinning. */
+    /**
+     * Returns the bytes that the client has not read yet. Includes the whole of a partly written payload, because this
+     * connection may be the only one that keeps it in memory.
+     */
     long heldBytes() {
         charge();
         return chargedBytes + (partial == null ? 0 : partial.heldBytes());
     }
 
-    /** Returns whether a payload started before the given time is still being written. */
+    /** Returns whether the write of a payload began before the given time and is still unfinished. */
     boolean isWritingSince(long timeMs) {
         return partial != null && partialSinceMs < timeMs;
     }

@@ -31,7 +31,10 @@ final class PublishHandler {
     private final MqttConnection client;
 
     private final Map<Integer, String> aliases = new HashMap<>();
-    /** QoS 2 packet ids that are being processed. A retransmission needs no separate response. */
+    /**
+     * The QoS 2 packet ids that are being processed. A retransmitted packet with one of these ids is ignored, because
+     * the response to the original also answers it.
+     */
     private final Set<Integer> inFlightIds = new HashSet<>();
 
     /** Keeps acknowledgements in PUBLISH order, even if a later packet is rejected immediately. */
@@ -84,7 +87,8 @@ final class PublishHandler {
     /**
      * Completes an acknowledgement.
      *
-     * @param send writes it, once all earlier ones are written
+     * @param send writes the acknowledgement; it runs once the acknowledgements of all earlier PUBLISH packets are
+     *     written
      */
     private void complete(Acknowledgement acknowledgement, Runnable send, long heapBytes) {
         acknowledgement.send = () -> {
@@ -139,7 +143,8 @@ final class PublishHandler {
                 qos,
                 packet.fixedHeader().isRetain(),
                 packet.variableHeader().properties());
-        // The topic is created before its first message is stored, and later messages must not overtake that one.
+        // If this message creates its topic, packet processing is suspended until the message is stored, so that later
+        // messages cannot overtake it.
         boolean isFirst = mqttConnections.pubSub().publisher().mayCreate(target.topic(), topic);
         client.publishStarted(heapBytes);
         Acknowledgement acknowledgement = enqueueAcknowledgement();
@@ -212,8 +217,8 @@ final class PublishHandler {
     }
 
     /**
-     * Handles PUBREL. An unknown packet id also gets a success code: it was released earlier and the PUBCOMP was lost,
-     * and clients would treat 'Packet Identifier not found' as a failed publish.
+     * Handles PUBREL. An unknown packet id also gets a success code, because it means that the id was already released
+     * and the PUBCOMP was lost. Clients would treat 'Packet Identifier not found' as a failed publish.
      */
     void release(MqttSession mqttSession, int packetId) {
         if (!inFlightIds.add(packetId)) {

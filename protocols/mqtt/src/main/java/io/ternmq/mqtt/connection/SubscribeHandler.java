@@ -84,8 +84,8 @@ final class SubscribeHandler {
     }
 
     /**
-     * Caps shared subscriptions at QoS 1. With QoS 2, a member that never reconnects would withhold its message from
-     * the group.
+     * Returns the QoS to grant. Shared subscriptions are capped at QoS 1, because with QoS 2 a message in flight to a
+     * member that never reconnects could not be given to another member.
      */
     private static int grantedQos(MqttTopicSubscription each) {
         int qos = each.qualityOfService().value();

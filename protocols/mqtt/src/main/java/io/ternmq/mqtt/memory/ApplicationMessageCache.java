@@ -19,15 +19,18 @@ import org.agrona.collections.Long2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches one copy of each message being delivered, keyed by {@linkplain io.ternmq.node.pubsub.MessageLocation location}, and
- * loads misses from the log. Evicts the oldest messages first, except those being written to a connection. Event loop
- * only.
+ * Caches one copy of each message being delivered, keyed by
+ * {@linkplain io.ternmq.node.pubsub.MessageLocation location}. Messages that are not cached are loaded from the log.
+ * Evicts the oldest messages first, except those being written to a connection. Event loop only.
  */
 public final class ApplicationMessageCache {
     private static final int LOADS_MAX = 2;
     private static final long LOAD_BYTES_MAX = 256 * 1024;
 
-    /** Short, because the usual cause is a replica that is about to learn of the commit. */
+    /**
+     * The delay before a failed load is retried. It is short, because the usual cause is a replica that has not yet
+     * learned that the message is committed, and soon will.
+     */
     private static final long RETRY_MS = 50;
 
     private final PubSub pubSub;
@@ -159,7 +162,10 @@ public final class ApplicationMessageCache {
         }
     }
 
-    /** Pinned messages are released as clients read or are dropped, so waiting for them cannot deadlock. */
+    /**
+     * Returns whether a load may start. While memory is tight, loads wait until no message is pinned. This cannot
+     * deadlock, because a message is unpinned once its clients have read it or are disconnected.
+     */
     private boolean mayLoad() {
         boolean mayLoad = pinned.isEmpty() || !memory.isTight();
         if (!mayLoad && !isRetryScheduled) {

@@ -36,7 +36,9 @@ public final class DeliveryMemory {
         return held.bytes() > reservedBytes / 2 && !account.hasCapacity(MemoryUse.DELIVERIES, reservedBytes / 8);
     }
 
-    /** Returns the bytes that each connection may keep while memory is tight, however slow it is. */
+    /**
+     * Returns the bytes that each connection may keep while memory is tight, no matter how slowly its client reads.
+     */
     public long fairShareBytes(int connectionCount) {
         return reservedBytes / 4 / Math.max(1, connectionCount);
     }

@@ -52,7 +52,10 @@ public final class ApplicationMessage implements TailedMessage {
         this.properties = PropertyEncoder.encode(MqttRecordProperties.restore(recordProperties));
     }
 
-    /** Copies a record, keeping the location it was looked up by even if compaction has moved it. */
+    /**
+     * Creates a message from a copy of the record. The message keeps the given location, by which the record was
+     * looked up, even if compaction has since relocated the record.
+     */
     public static ApplicationMessage at(MessageRecord record, long location) {
         return new ApplicationMessage(
                 record,
@@ -94,8 +97,8 @@ public final class ApplicationMessage implements TailedMessage {
     }
 
     /**
-     * Returns the broker topic that it was sent to, even for a retained copy. Subscribers need permission on this
-     * topic.
+     * Returns the broker topic that the message was originally sent to, even if this is a retained copy. Subscribers
+     * need permission on this topic.
      */
     public String brokerTopic() {
         return brokerTopic;

@@ -19,9 +19,9 @@ import java.util.Map;
 @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
 public record PublishContent(String topic, byte[] payload, int qos, boolean isRetained, MqttProperties properties) {
     /**
-     * Returns the properties of its log record.
+     * Returns the properties of the message's log record.
      *
-     * @param target the topic name, mapped to the broker's
+     * @param target the broker topic and tag that the MQTT topic name maps to
      * @param clientId the publisher
      */
     public Map<String, String> recordProperties(TopicName target, String clientId) {

@@ -15,13 +15,13 @@ import java.util.stream.Collectors;
  * @param received the QoS 2 offsets with a PUBREC but no PUBCOMP yet
  */
 record InFlightState(long low, long sentTo, SortedSet<Long> done, SortedSet<Long> received) {
-    /** Means that any queued message may have been sent. */
+    /** The value of {@code sentTo} which means that any queued message may have been sent. */
     static final long ANY = Long.MAX_VALUE;
 
     private static final int FIELDS = 4;
     private static final int OFFSET_HEAP_BYTES = 64;
 
-    /** Shared by all idle sessions; a set is created when the first offset is added. */
+    /** The empty set that all idle sessions share. A session gets its own set when it adds its first offset. */
     private static final SortedSet<Long> NONE = Collections.emptySortedSet();
 
     /** Returns the state of a new session. Each session needs its own, because the sets are mutated. */
@@ -79,7 +79,10 @@ record InFlightState(long low, long sentTo, SortedSet<Long> done, SortedSet<Long
         return received.contains(offset);
     }
 
-    /** Mutates the sets in place, because they may hold thousands of offsets. */
+    /**
+     * Returns the state after a PUBREC for the offset. The sets are mutated in place rather than copied, because they
+     * may hold thousands of offsets.
+     */
     InFlightState received(long offset) {
         return isDone(offset) ? this : new InFlightState(low, sentTo, done, with(received, offset));
     }

@@ -77,14 +77,17 @@ public final class MqttDelivery {
         return of(entry.location(), entry.topicId(), options.qos(), true, identifiers(options));
     }
 
-    /** Creates a placeholder that holds the position of retained messages in an outbox and is never sent. */
+    /**
+     * Creates a placeholder that stands in an outbox for the retained messages of a new subscription, and keeps their
+     * place in the order. The placeholder itself is never sent.
+     */
     static MqttDelivery placeholder(RetainedMatches matches) {
         MqttDelivery placeholder = of(NO_LOCATION, 0, matches.qos(), true);
         placeholder.matches = matches;
         return placeholder;
     }
 
-    /** Returns the matches of a {@link #placeholder}, or null for other deliveries. */
+    /** Returns the retained messages that a {@link #placeholder} stands for, or null for other deliveries. */
     @Nullable
     RetainedMatches matches() {
         return matches;
@@ -191,7 +194,9 @@ public final class MqttDelivery {
         return HEAP_BYTES + Integer.BYTES * identifiers.length + (matches == null ? 0 : matches.heapBytes());
     }
 
-    /** Returns when it was queued or, once sent, when it was sent, in epoch milliseconds. */
+    /**
+     * Returns when the delivery was sent, or when it was queued if it has not been sent yet, in epoch milliseconds.
+     */
     long sinceMs() {
         return sinceMs;
     }

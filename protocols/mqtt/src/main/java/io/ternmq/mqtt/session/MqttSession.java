@@ -40,7 +40,7 @@ public final class MqttSession {
             SessionContext context, String clientId, String owner, long expiryS, @Nullable SessionQueue sessionQueue) {
         this.context = context;
         this.clientId = clientId;
-        this.owner = owner.intern(); // A fleet of devices often shares one user.
+        this.owner = owner.intern(); // The owner is interned because a fleet of devices often shares one user.
         this.expiryS = expiryS;
         this.queue = sessionQueue;
     }
@@ -59,7 +59,8 @@ public final class MqttSession {
     }
 
     /**
-     * Binds the session to the user that resumes it, if it had no owner or only a bare name from an earlier version.
+     * Makes the user that resumes the session its owner. This matters if the session had no owner, or if an earlier
+     * version stored only the owner's name instead of the full identity.
      */
     void bindTo(Principal user) {
         if (!user.identity().isEmpty()) {
@@ -159,7 +160,10 @@ public final class MqttSession {
         return expiryS;
     }
 
-    /** Returns the connected client or, while it is offline, the owner, with current permissions. */
+    /**
+     * Returns the principal of the connected client, or that of the session's owner while the client is offline. The
+     * principal has its current permissions.
+     */
     Principal principal() {
         return outbox == null
                 ? context.pubSub().access().restore(owner)
@@ -181,8 +185,8 @@ public final class MqttSession {
     }
 
     /**
-     * Joins a shared subscription's group while the client is connected. When it is offline, the other members get all
-     * messages.
+     * Joins the group of a shared subscription if the client is connected. While the client is offline, the other
+     * members get all messages.
      */
     void joinShared(Subscriber subscriber) {
         leaveShared(subscriber.options().filter());
@@ -213,7 +217,10 @@ public final class MqttSession {
         return new MqttSessionStore.Row(rowExpiryS, owner, queue == null ? "" : queue.topic(), options);
     }
 
-    /** Returns the shards of the stored QoS 2 messages that await PUBREL, by packet id. Must not be modified. */
+    /**
+     * Returns the packet ids of the stored QoS 2 messages that await PUBREL, each mapped to the shard that stores the
+     * message. The map must not be modified.
+     */
     Map<Integer, Integer> received() {
         return received;
     }
@@ -283,7 +290,7 @@ public final class MqttSession {
     }
 
     /**
-     * Drops QoS 0 messages that were queued before that time.
+     * Drops the QoS 0 messages that were queued before the given time.
      *
      * @return whether other messages from before that time remain queued or unacknowledged
      */

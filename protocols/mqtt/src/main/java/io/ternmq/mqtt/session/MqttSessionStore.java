@@ -66,7 +66,10 @@ final class MqttSessionStore {
         }
     }
 
-    /** Returns an upper bound of the memory that the shard charges for this text, as a new row or added to one. */
+    /**
+     * Returns an upper bound of the memory that the shard charges for storing this text, either as a new key-value
+     * entry or appended to an existing entry.
+     */
     static long heapBytesMax(String text) {
         return ROW_HEAP_BYTES + (long) HEAP_BYTES_PER_STORED_BYTE * ByteBufUtil.utf8Bytes(text);
     }
@@ -108,8 +111,8 @@ final class MqttSessionStore {
     }
 
     /**
-     * Returns the highest topic id that data without an id can belong to, and adds it to the batch if it is not stored
-     * yet.
+     * Returns the highest topic id that existed at the upgrade from a version that stored no topic ids. Data from that
+     * version can only belong to topics up to this id. If the value is not stored yet, adds it to the batch.
      */
     int legacyTopicIdMax(TopicDirectory topics, AtomicBatch atomicBatch) {
         String stored = state.get(LEGACY_TOPIC_ID);

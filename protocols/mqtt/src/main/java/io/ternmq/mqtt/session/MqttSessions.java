@@ -27,15 +27,24 @@ public final class MqttSessions {
     private static final String QUEUE_PREFIX = "TERN_MQTT_SESSION_";
     private static final int HEX = 16;
 
-    /** Ending a session takes one command, and after a restart all sessions expire in the same second. */
+    /**
+     * Limits how many sessions one sweep ends. Ending a session takes one shard command, and after a restart all
+     * sessions expire in the same second.
+     */
     private static final int ENDED_PER_SWEEP_MAX = 1_000;
 
     private static final long WAIT_FOR_DRAIN_MS = 5;
 
-    /** The heap estimate of an offline persistent session, excluding its subscriptions and stored rows. */
+    /**
+     * The estimated heap size of an offline persistent session, excluding its subscriptions and its entries in the
+     * state store.
+     */
     private static final int SESSION_HEAP_BYTES = 500;
 
-    /** The heap estimate of a session's queue and progress row, which the shard charges once they are stored. */
+    /**
+     * The estimated heap size of a session's queue and of the stored entry with its progress. The shard charges both
+     * once they are stored.
+     */
     private static final int QUEUE_HEAP_BYTES = 1_000;
 
     private final PubSub pubSub;
@@ -255,7 +264,10 @@ public final class MqttSessions {
         }));
     }
 
-    /** Ownership is not enforced if either side has no login. */
+    /**
+     * Returns whether the user may take over the session. Ownership is not enforced if the session has no owner or the
+     * user is not logged in.
+     */
     private static boolean isOwner(Principal user, MqttSession mqttSession) {
         return mqttSession.owner().isEmpty() || user.identity().isEmpty() || user.hasIdentity(mqttSession.owner());
     }
@@ -275,15 +287,17 @@ public final class MqttSessions {
         if (previous != null) {
             previous.end(
                     SessionConnection.CloseReason
-                            .TAKEN_OVER); // Only after attaching the new connection, or the session might end with the
-            // old one.
+                            // Close the old connection only after attaching the new one; otherwise the session might
+                            // end together with the old connection.
+                            .TAKEN_OVER);
         }
         mqttSession.discardWill();
         callback.onSuccess(new ConnectResult(mqttSession, sessionPresent));
     }
 
     /**
-     * Records the packet id of a stored QoS 2 message, or removes it if the session has ended and no PUBREL will come.
+     * Records the packet id of a stored QoS 2 message. If the session has ended, no PUBREL will come, so the stored
+     * packet id is removed instead.
      */
     void received(MqttSession mqttSession, int packetId, int shard) {
         SessionQueue sessionQueue = mqttSession.queue();
@@ -307,7 +321,10 @@ public final class MqttSessions {
         return reserved.tryAdd(bytes) ? null : RejectedException.overBudget(context.account(), MemoryUse.METADATA);
     }
 
-    /** Returns a never-used queue name, so that late writes for an earlier session have no effect. */
+    /**
+     * Returns a queue name that has never been used, so that late writes for an earlier session of the same client
+     * have no effect.
+     */
     private String newQueue() {
         lastQueue = Math.max(lastQueue + 1, pubSub.nowMs() * HEX);
         return QUEUE_PREFIX + Long.toString(lastQueue, Character.MAX_RADIX);
@@ -383,7 +400,10 @@ public final class MqttSessions {
                 new LoggingCallback<Boolean>("the end of a session").after(stored -> discardReceipts(mqttSession)));
     }
 
-    /** Call once the session's end is stored; until then a restart would bring it back without them. */
+    /**
+     * Removes the stored QoS 2 packet ids of an ended session. Call only after the end of the session is stored;
+     * otherwise a restart could restore the session without its packet ids.
+     */
     private void discardReceipts(MqttSession ended) {
         SessionQueue sessionQueue = ended.queue();
         if (sessionQueue != null) {

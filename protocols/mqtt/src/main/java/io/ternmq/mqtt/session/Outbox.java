@@ -13,8 +13,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The queued and unacknowledged messages of a connected client, from its session queue and from memory. Every message
- * to an MQTT client passes {@link #send}, which authorizes it. Lives as long as the connection. Event loop only.
+ * The messages of a connected client that are waiting to be sent or acknowledged. They come from the client's session
+ * queue or directly from memory. Every message to an MQTT client goes through {@link #send}, which checks the client's
+ * permissions. An outbox lives as long as its connection. Event loop only.
  */
 final class Outbox implements ApplicationMessageCache.Loader {
     /** Maximum in-memory messages queued per client. */
@@ -24,7 +25,10 @@ final class Outbox implements ApplicationMessageCache.Loader {
     private static final int LOAD_BATCH_SIZE = 32;
     private static final int IN_FLIGHT_MAX_WHILE_TIGHT = 4;
 
-    /** Java's collections never shrink, so those that held more than this are replaced once they are empty. */
+    /**
+     * Java's collections never shrink, so a collection that has held more elements than this is replaced once it is
+     * empty.
+     */
     private static final int RETAINED_CAPACITY = 32;
 
     private final SessionContext context;
@@ -141,7 +145,10 @@ final class Outbox implements ApplicationMessageCache.Loader {
                 && (sent.size() < IN_FLIGHT_MAX_WHILE_TIGHT || !context.memory().isTight());
     }
 
-    /** Expands some of the retained matches at the head of the queue into deliveries. */
+    /**
+     * If the head of the queue is a placeholder for retained messages, turns the next batch of those messages into
+     * deliveries.
+     */
     private void expandRetained() {
         MqttDelivery first = waiting.peek();
         RetainedMatches matches = first == null ? null : first.matches();
@@ -207,8 +214,8 @@ final class Outbox implements ApplicationMessageCache.Loader {
     }
 
     /**
-     * The single delivery point. Live, retained, queued, resent, shared and will messages are all checked against
-     * current permissions.
+     * Sends a message after checking the client's current permissions. Every delivery goes through this method,
+     * including live, retained, queued, resent, shared and will messages.
      */
     private Outcome send(MqttDelivery mqttDelivery, ApplicationMessage message, int packetId, boolean isDuplicate) {
         if (context.topicIds().isDeleted(message.brokerTopic(), mqttDelivery.topicId(), mqttDelivery.location())) {
@@ -330,8 +337,9 @@ final class Outbox implements ApplicationMessageCache.Loader {
     }
 
     /**
-     * Sends PUBREL once the QoS 2 receipt is persisted, possibly by an earlier connection. If it were sent earlier,
-     * the client would treat a message resent after a crash as new.
+     * Sends PUBREL after the client's PUBREC has been persisted. The PUBREC may have arrived on a previous connection.
+     * If PUBREL were sent before the PUBREC is persisted, a crash could make the server resend the message, and the
+     * client would treat it as new.
      */
     void receiptStored(long offset) {
         int packetId = SessionQueue.packetId(offset);
@@ -354,7 +362,7 @@ final class Outbox implements ApplicationMessageCache.Loader {
     }
 
     /**
-     * Drops queued QoS 0 messages from before that time.
+     * Drops the QoS 0 messages that were queued before the given time.
      *
      * @return whether messages from before that time remain queued or unacknowledged
      */

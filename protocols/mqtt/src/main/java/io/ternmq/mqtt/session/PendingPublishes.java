@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One client's QoS 2 messages that are being stored. If the client reconnects and resends one in the meantime, it is
- * stored once and both connections get the result. Confined to the MQTT event loop.
+ * One client's QoS 2 messages that are being stored. If the client reconnects and resends a message that is still
+ * being stored, the message is stored only once and both connections get the result. Confined to the MQTT event loop.
  */
 final class PendingPublishes {
     private final Map<Integer, List<Callback<Boolean>>> waiting = new HashMap<>();

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 public final class PublishService {
     private static final Logger LOG = LoggerFactory.getLogger(PublishService.class);
 
-    /** The unreleased QoS 2 packet ids that a session may have while the memory budget is exhausted. */
+    /** How many QoS 2 packet ids that await PUBREL a session may have while the memory budget is exhausted. */
     private static final int UNRELEASED_MAX_WHILE_FULL = 32;
 
     private static final long LOAD_WAIT_MS = 20;
@@ -130,8 +130,9 @@ public final class PublishService {
     }
 
     /**
-     * An id is unknown only once all shards' ids are loaded. If it stayed in a shard, the client's next message with
-     * that id would be dropped as a duplicate.
+     * Releases a packet id. An id is treated as unknown only after the stored ids of all shards have been loaded;
+     * until then the release waits. Otherwise the id could remain stored in a shard, and the client's next message
+     * with that id would be dropped as a duplicate.
      */
     private void release(MqttSession mqttSession, int packetId, Callback<Boolean> callback, int waitsLeft) {
         SessionQueue sessionQueue = mqttSession.queue();
@@ -151,7 +152,7 @@ public final class PublishService {
             pubSub.later(LOAD_WAIT_MS, () -> {
                 if (mqttSession.connection() == asking) {
                     release(mqttSession, packetId, callback, waitsLeft - 1);
-                } else { // By now the id may belong to a new message.
+                } else { // The client's connection has changed, so the packet id may by now belong to a new message.
                     callback.onUnknown("the connection has ended");
                 }
             });

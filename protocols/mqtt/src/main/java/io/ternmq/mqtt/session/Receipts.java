@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The packet ids of stored QoS 2 messages that await PUBREL. For a persistent session each is the row
- * {@code received/ID/QUEUE} in its message's shard. The name of a session's queue is never reused, so a row of an ended
- * session is harmless until it is removed. Event loop only.
+ * The packet ids of stored QoS 2 messages that await PUBREL. For a persistent session, each id is stored under the key
+ * {@code received/ID/QUEUE} in the shard that stores the message. The name of a session's queue is never reused, so a
+ * leftover key of an ended session does no harm. Event loop only.
  */
 final class Receipts {
     static final String PREFIX = "received/";
@@ -28,7 +28,7 @@ final class Receipts {
         return PREFIX + packetId + "/" + queue.topic();
     }
 
-    /** Replaces the sessions' packet ids of one shard by its rows. */
+    /** Replaces the packet ids that the sessions hold for one shard with the ids in that shard's stored keys. */
     void load(int shard, Collection<String> keys, Collection<MqttSession> sessions) {
         Map<String, MqttSession> byQueue = new HashMap<>();
         for (MqttSession session : sessions) {
@@ -53,7 +53,7 @@ final class Receipts {
         discard(shard, orphans);
     }
 
-    /** Removes the rows of an ended session. */
+    /** Removes the stored packet ids of an ended session. */
     void discard(SessionQueue queue, Map<Integer, Integer> shardsById) {
         Map<Integer, List<String>> keys = new HashMap<>();
         shardsById.forEach((packetId, shard) ->

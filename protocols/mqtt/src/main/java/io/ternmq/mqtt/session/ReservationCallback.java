@@ -5,8 +5,8 @@ import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.memory.Charge;
 
 /**
- * Releases a memory reservation when its request completes. The reservation covers the time until the shard has stored
- * and charged the new data.
+ * Releases a memory reservation when its request completes. The reservation accounts for the request's new data until
+ * the shard has stored that data and charged it.
  *
  * @param charge the reservation
  * @param callback receives the outcome

@@ -25,7 +25,7 @@ final class RetainedIndex {
         return ENTRY_BYTES + (long) Character.BYTES * topic.length();
     }
 
-    /** Returns the entry that it replaces, or null. */
+    /** Sets the topic's entry. Returns the previous entry, or null if there was none. */
     @Nullable
     RetainedRef put(String topic, RetainedRef entry) {
         RetainedRef previous = entries.put(topic, entry);

@@ -12,8 +12,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the index of retained messages in step with the shards, and frees the retained messages of deleted topics.
- * Delivery does not depend on that. Event loop only.
+ * Keeps the index of retained messages in sync with the shards, and frees the retained messages of deleted topics.
+ * This cleanup only saves space: messages of deleted topics are not delivered even before it runs. Event loop only.
  */
 final class RetainedMessages {
     /** Limits one removal to about 256 KB of records. */
@@ -24,7 +24,10 @@ final class RetainedMessages {
     private final SessionContext context;
     private final RetainedIndex index;
 
-    /** Also set on the shard thread. A topic may have been deleted while MQTT was not running. */
+    /**
+     * Whether the next sweep must look for retained messages of deleted topics. Volatile because the shard thread also
+     * sets it. Initially true, because a topic may have been deleted while MQTT was not running.
+     */
     private volatile boolean isDue = true;
 
     /** The shards with a removal in progress. */
@@ -47,7 +50,10 @@ final class RetainedMessages {
         return index;
     }
 
-    /** Replaces what is known of a shard other than the metadata shard. */
+    /**
+     * Replaces the indexed retained messages of one shard with those in the shard's stored entries. Not used for the
+     * metadata shard.
+     */
     void load(int shard, Map<String, String> rows) {
         index.removeShard(shard);
         rows.forEach((key, text) -> {
@@ -60,7 +66,8 @@ final class RetainedMessages {
     /** @param entry the topic's new retained message; null if the shard has removed it */
     void stored(int shard, String topic, @Nullable RetainedRef entry) {
         RetainedRef previous = entry == null ? index.remove(topic) : index.put(topic, entry);
-        if (previous != null && previous.shard() != shard) { // Stored before the topic was spread over the shards.
+        // The replaced message is in another shard, because it was stored before the topic was spread over the shards.
+        if (previous != null && previous.shard() != shard) {
             context.pubSub()
                     .publisher()
                     .removeRetained(
@@ -68,7 +75,8 @@ final class RetainedMessages {
                             Map.of(topic, previous),
                             new LoggingCallback<>("the removal of a replaced retained message"));
         }
-        if (entry != null && isDeleted(topic, entry)) { // The deletion may have overtaken the response.
+        // The topic may have been deleted after the message was stored but before the shard's response arrived here.
+        if (entry != null && isDeleted(topic, entry)) {
             isDue = true;
         }
     }

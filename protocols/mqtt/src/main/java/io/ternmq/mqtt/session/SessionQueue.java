@@ -40,7 +40,10 @@ final class SessionQueue implements Callback<StateStore.QueuePage> {
     private final String clientId;
     private final String topic;
 
-    /** Null while the client is offline, like {@link #readAhead}, because there may be very many offline sessions. */
+    /**
+     * Null while the client is offline, as is {@link #readAhead}. This saves memory, because there may be very many
+     * offline sessions.
+     */
     private @Nullable Outbox outbox;
 
     private @Nullable Queue<MqttDelivery> readAhead;
@@ -60,7 +63,7 @@ final class SessionQueue implements Callback<StateStore.QueuePage> {
     private boolean isStoring;
     private boolean isEnded;
 
-    /** Offsets of QoS 2 receipts that are not persisted yet. */
+    /** The offsets of QoS 2 messages whose PUBREC has arrived but is not persisted yet. */
     private Set<Long> unpersistedReceipts = Set.of();
 
     /**
@@ -90,8 +93,8 @@ final class SessionQueue implements Callback<StateStore.QueuePage> {
     }
 
     /**
-     * Persists that the client is connecting, instead of recording each send. After a crash, any queued message counts
-     * as possibly sent.
+     * Adds to the batch that the client is connecting. Individual sends are not persisted, so after a crash every
+     * queued message counts as possibly sent.
      */
     void connecting(AtomicBatch atomicBatch) {
         isSending = true;
@@ -107,7 +110,9 @@ final class SessionQueue implements Callback<StateStore.QueuePage> {
         disconnected();
         outbox = newOutbox;
         isSending = true;
-        isDirty = true; // An earlier connection may have ended since this one was persisted.
+        // Persist the state again, because a previous connection may have ended and overwritten what this connection's
+        // CONNECT persisted.
+        isDirty = true;
     }
 
     /** Drops all read-ahead state, so that an offline client holds no memory. */
@@ -294,7 +299,8 @@ final class SessionQueue implements Callback<StateStore.QueuePage> {
     @Override
     public void onSuccess(StateStore.QueuePage read) {
         isReading = false;
-        if (outbox != null && readingFrom == readTo) { // Otherwise the client reconnected in the meantime.
+        // The result is ignored if the client disconnected or reconnected during the read.
+        if (outbox != null && readingFrom == readTo) {
             read.entries().forEach((offset, entry) -> add(MqttDelivery.decode(entry, offset)));
             if (read.isTruncated()) {
                 inFlightState = inFlightState.skipTo(read.nextOffset()); // Retention deleted the earlier entries.

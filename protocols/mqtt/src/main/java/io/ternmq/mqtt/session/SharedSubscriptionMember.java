@@ -30,7 +30,7 @@ final class SharedSubscriptionMember implements Callback<Received> {
 
     private static final long WAIT_MS = TimeUnit.MINUTES.toMillis(1);
 
-    /** How often it looks whether the group has been started in all shards. */
+    /** The interval between checks of whether the group's start offsets have been stored in all shards. */
     private static final long STARTING_CHECK_MS = 50;
 
     private static final long RETRY_MS = 1_000;
@@ -44,7 +44,7 @@ final class SharedSubscriptionMember implements Callback<Received> {
     private final String topic;
     private final ReceivingCaller caller;
 
-    /** The shards in which the group has not been started yet. */
+    /** The shards in which the group's start offsets have not been stored yet. */
     private BitSet pending = new BitSet();
 
     /** Cancels the receive that is waiting; null if there is none. */
@@ -71,8 +71,8 @@ final class SharedSubscriptionMember implements Callback<Received> {
     }
 
     /**
-     * The group's start was stored with its first subscription. Partitions created since then are read from the
-     * beginning.
+     * Starts receiving. The group's start offsets were stored when its first subscription was made. Partitions created
+     * since then are read from the beginning.
      */
     void begin() {
         renewMembership();
@@ -132,7 +132,8 @@ final class SharedSubscriptionMember implements Callback<Received> {
                 .renewWhileOpen();
         long number = receiveCount;
         Runnable cancel = context.messaging().receive(caller, request, this);
-        if (number == receiveCount) { // Otherwise it has completed already.
+        // If the count has changed, the receive has already completed and there is nothing to cancel.
+        if (number == receiveCount) {
             cancelReceive = cancel;
         }
     }
@@ -192,7 +193,10 @@ final class SharedSubscriptionMember implements Callback<Received> {
         }
     }
 
-    /** A lease is renewed until it is settled, so a settlement that may not have arrived is repeated. */
+    /**
+     * The lease of one message held by this member. The lease keeps being renewed until it is settled, so the
+     * settlement is sent again if it may not have arrived.
+     */
     private final class HeldLease implements MqttDelivery.SharedLease, Callback<ChangedLease> {
         private final Lease lease;
         private Settlement settlement = Settlement.ACKNOWLEDGED;

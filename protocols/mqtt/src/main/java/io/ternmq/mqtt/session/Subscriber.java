@@ -26,7 +26,10 @@ final class Subscriber {
         return mqttSession;
     }
 
-    /** Parsed on demand: keeping it would double the size of a subscription. */
+    /**
+     * Returns the topic filter. It is parsed on each call, because keeping the parsed form would double the size of a
+     * subscription.
+     */
     TopicFilter filter() {
         return isShared() ? SharedFilter.of(options.filter()).filter() : TopicFilter.of(options.filter());
     }

@@ -19,9 +19,10 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
- * Routes messages to matching sessions. QoS 0 messages and those for non-persistent sessions are delivered directly;
- * the others are first appended as references to the session queues. References are stored atomically with the read
- * position, so a crash does not queue a message twice.
+ * Routes messages to the sessions whose subscriptions match. QoS 0 messages, and all messages for non-persistent
+ * sessions, are delivered directly. For the other messages, a reference is first appended to the session's queue.
+ * References are stored atomically with the router's read position in the topic, so a crash does not queue a message
+ * twice.
  */
 final class SubscriptionRouter implements TailListener<ApplicationMessage> {
     /** After routing this many bytes of deliveries and payloads, the router yields to client I/O. */
@@ -75,7 +76,8 @@ final class SubscriptionRouter implements TailListener<ApplicationMessage> {
 
     @Override
     public void onMessages(TailSource from, List<ApplicationMessage> messages, Runnable next) {
-        // Routing may pause, and a topic may be deleted and recreated meanwhile.
+        // Look up the topic ids now, because routing may pause, and a topic may be deleted and recreated during the
+        // pause.
         int[] topicIds = messages.stream().mapToInt(context.topicIds()::of).toArray();
         route(from, messages, topicIds, 0, next);
     }
@@ -153,16 +155,18 @@ final class SubscriptionRouter implements TailListener<ApplicationMessage> {
     }
 
     /**
-     * Keeps out of the queues messages that {@link Outbox} would not deliver, and those sent before a permission was
-     * granted.
+     * Returns whether the session's user may receive from the topic. Checking here keeps two kinds of messages out of
+     * the queues: those that {@link Outbox} would refuse to deliver, and those that were sent before the user was
+     * granted permission.
      */
     private boolean isPermitted(MqttSession mqttSession, String topic) {
         return mqttSession.principal().mayReceiveWithoutGroup(topic);
     }
 
     /**
-     * One message can have more references than fit in a command. They are then stored in parts, with the offset in
-     * the last one. A crash in between queues that message twice for some sessions but loses nothing.
+     * Stores references in the session queues. One message can have more references than fit in one shard command. The
+     * references are then stored in several batches, and the router's read position is stored with the last batch. A
+     * crash between batches queues that message twice for some sessions, but loses nothing.
      */
     private void store(TailSource from, ApplicationMessage last, List<QueuedReference> all, int begin, Runnable next) {
         AtomicBatch atomicBatch = pubSub.state().newBatch();
@@ -184,7 +188,8 @@ final class SubscriptionRouter implements TailListener<ApplicationMessage> {
                 for (int i = 0; i < references.size(); i++) {
                     QueuedReference reference = references.get(i);
                     long offset = stored.get(i).getAsLong();
-                    if (offset >= 0) { // Otherwise the session ended in the meantime.
+                    // A negative offset means that the session ended before the reference was stored.
+                    if (offset >= 0) {
                         reference.session.stored(reference.delivery.at(offset));
                         touched.add(reference.session);
                         cache(reference);

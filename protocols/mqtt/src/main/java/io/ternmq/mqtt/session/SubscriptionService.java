@@ -30,7 +30,10 @@ public final class SubscriptionService {
     private static final long TAIL_WAIT_MS = 2;
     private static final int TAIL_WAITS_MAX = 250;
 
-    /** The filters of a persistent session are stored as one record. */
+    /**
+     * The total length of a session's filters is limited, because all filters of a persistent session are stored as
+     * one record.
+     */
     private static final int FILTER_CHARS_PER_SESSION_MAX = 512 * 1024;
 
     private static final int REFERENCES_PER_BATCH = 512;
@@ -63,7 +66,10 @@ public final class SubscriptionService {
                 () -> subscribe(mqttSession, all, callback, WAITS_MAX));
     }
 
-    /** Keeps messages that were acknowledged before the SUBSCRIBE from reaching it, unless routing lags anyway. */
+    /**
+     * Waits until routing has caught up with the log, so that a new subscription does not get messages that were
+     * acknowledged before the SUBSCRIBE. The wait is limited, so such messages can still arrive if routing lags badly.
+     */
     private void awaitTail(BooleanSupplier isCaughtUp, int waitsLeft, Runnable next) {
         if (waitsLeft == 0 || isCaughtUp.getAsBoolean()) {
             next.run();
@@ -87,7 +93,11 @@ public final class SubscriptionService {
         }
     }
 
-    /** When many clients subscribe at once, those whose retained messages do not fit wait for the others' to drain. */
+    /**
+     * Returns whether there is memory for the retained messages that these filters may match. When many clients
+     * subscribe at once, a client whose retained messages do not fit waits until those of other clients have been
+     * delivered.
+     */
     private boolean hasMemoryForRetained(List<SubscriptionRequest> all) {
         long count = all.stream()
                         .anyMatch(requested -> requested.filter().contains("#")
@@ -223,8 +233,8 @@ public final class SubscriptionService {
         }
 
         /**
-         * Starts the group at the end only if it has no members. Otherwise a partition without an offset is newer than
-         * the members and must be read from the beginning.
+         * Starts the group at the end of the topic, but only if the group has no members. If it has members, a
+         * partition without an offset was created after they subscribed, and must be read from the beginning.
          */
         private void startGroup(Subscriber subscriber) {
             SharedFilter filter = SharedFilter.of(subscriber.options().filter());
@@ -248,7 +258,8 @@ public final class SubscriptionService {
             boolean isQueued = isQueued(subscriber.options());
             long bytes = (long) RetainedMatches.MATCH_BYTES * topics.size()
                     + (isQueued ? (long) REFERENCE_HEAP_BYTES * Math.min(topics.size(), REFERENCES_PER_BATCH) : 0);
-            // With the headroom, a server that is full of retained messages can still deliver all of them.
+            // The headroom beyond the budget may be used here, so that a server whose budget is filled by retained
+            // messages can still deliver all of them.
             if (!context.account().hasHeadroom(MemoryUse.DELIVERIES, bytes)) {
                 throw RejectedException.overBudget(context.account(), MemoryUse.DELIVERIES);
             }
@@ -293,7 +304,8 @@ public final class SubscriptionService {
         }
 
         /**
-         * Looks up the positions again, so that a later batch never queues a retained message that has been replaced.
+         * Adds references to the next retained messages to the batch. Each message is looked up again at this point,
+         * so that a retained message that was replaced since the SUBSCRIBE is never queued.
          */
         private void addReferences(AtomicBatch atomicBatch, Map<MqttDelivery, LongSupplier> references) {
             String queue = Objects.requireNonNull(mqttSession.queue()).topic();

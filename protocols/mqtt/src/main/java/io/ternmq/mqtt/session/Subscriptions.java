@@ -19,7 +19,7 @@ final class Subscriptions {
     /** The heap estimate of a shared subscription's group member and its waiting receive. */
     private static final int SHARED_BYTES = 1_500;
 
-    /** The heap estimate of the entries that count the filters of one first level. */
+    /** The estimated heap size of the entries that count how many filters have the same first level. */
     private static final int FIRST_LEVEL_BYTES = 100;
 
     private final Kind persistent;

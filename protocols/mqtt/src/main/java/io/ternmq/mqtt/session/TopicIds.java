@@ -5,9 +5,14 @@ import io.ternmq.node.pubsub.MessageLocation;
 import io.ternmq.node.pubsub.RetainedRef;
 import io.ternmq.node.pubsub.TopicDirectory;
 
-/** Detects messages of deleted topics. Deliveries and retained messages carry their {@linkplain TopicDirectory topic's id}. */
+/**
+ * Detects messages of deleted topics. Each delivery and retained message carries its
+ * {@linkplain TopicDirectory topic's id}, which is compared with the current id of the topic with that name.
+ */
 final class TopicIds {
-    /** The topic exists only in another shard, so its deletion cannot be seen here. */
+    /**
+     * The id used for a topic that exists only in another shard. The deletion of such a topic cannot be detected here.
+     */
     private static final int UNTRACKED = Integer.MAX_VALUE;
 
     private final TopicDirectory topics;
@@ -16,7 +21,7 @@ final class TopicIds {
     /**
      * Creates the lookup.
      *
-     * @param legacyMax the highest id that data without an id can belong to
+     * @param legacyMax the highest topic id that existed at the upgrade from a version that stored no topic ids
      */
     TopicIds(TopicDirectory topics, int legacyMax) {
         this.topics = topics;
@@ -35,7 +40,8 @@ final class TopicIds {
         if (current == TopicDirectory.NO_ID) {
             return id != UNTRACKED && (id != RetainedRef.LEGACY_ID || MessageLocation.shard(location) == 0);
         }
-        // A peer shard's topic can reach the metadata shard after the upgrade without having been deleted.
+        // Data without a topic id is compared with legacyMax only for the metadata shard. A topic of another shard can
+        // be added to the metadata shard after the upgrade, which gives it a higher id although it was never deleted.
         return id == RetainedRef.LEGACY_ID ? MessageLocation.shard(location) == 0 && current > legacyMax : current > id;
     }
 }

@@ -6,11 +6,11 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A shared subscription filter, {@code $share/NAME/FILTER}. Its subscribers form a consumer group named after both
- * parts, because the same name with another filter is a different subscription.
+ * A shared subscription filter, {@code $share/NAME/FILTER}. Its subscribers form a consumer group whose name contains
+ * both NAME and FILTER, because the same NAME with another filter is a different subscription.
  *
- * @param group the consumer group: {@code NAME|FILTER}, with {@code |} for each slash and other illegal characters
- *     percent-encoded
+ * @param group the consumer group, {@code NAME|FILTER}; each slash is replaced by {@code |}, and other illegal
+ *     characters are percent-encoded
  * @param filter the topic filter
  */
 public record SharedFilter(String group, TopicFilter filter) {

@@ -11,7 +11,10 @@ import java.util.Set;
 
 /** Handles the TernMQ-specific request that carries any operation of the admin interface, for the command line. */
 public final class AdminCallHandler implements RemotingHandler {
-    /** What RocketMQ's requests open to anyone as long as there are no users. The other areas need HTTP's token. */
+    /**
+     * The admin areas that anyone may use while the server has no users, because RocketMQ's own requests expose them
+     * anyway. If other machines can reach the server, the remaining areas require the HTTP API and its token.
+     */
     private static final Set<String> OPEN_AREAS = Set.of(
             "topics",
             "groups",
@@ -53,7 +56,8 @@ public final class AdminCallHandler implements RemotingHandler {
                 exchange,
                 call.who(),
                 server -> {
-                    // a small request may have a response of megabytes, which the client need not read
+                    // A small request may have a response of several megabytes, and the client might never read it, so
+                    // check the connection's memory first.
                     if (!memory.hasCapacity()) {
                         throw RejectedException.busy();
                     }

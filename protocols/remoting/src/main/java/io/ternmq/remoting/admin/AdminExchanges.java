@@ -34,7 +34,7 @@ public final class AdminExchanges {
         onServer(exchange, "", request, next);
     }
 
-    /** @param who names the caller if the server has no users; may be empty */
+    /** @param who the caller's name for the audit log, used only if the server has no users; may be empty */
     <T> void onServer(Exchange exchange, String who, Function<ServerAdmin, T> request, Consumer<T> next) {
         then(
                 exchange,
@@ -43,7 +43,7 @@ public final class AdminExchanges {
                 next);
     }
 
-    /** Runs a request on this shard alone, since RocketMQ's tools address each broker themselves. */
+    /** Runs a request on this shard only, because RocketMQ's tools send a separate request to each broker. */
     <T> void onShard(Exchange exchange, Function<AdminAreas, T> request, Consumer<T> next) {
         onServer(exchange, server -> request.apply(server.shard(admin.brokerName())), next);
     }
@@ -80,7 +80,7 @@ public final class AdminExchanges {
                 done -> exchange.succeed());
     }
 
-    /** Returns null if the subject of the call does not exist. */
+    /** Returns the result of the call, or null if the topic, group or other entity that it asks for does not exist. */
     static <T> @Nullable T find(Supplier<T> call) {
         try {
             return call.get();

@@ -31,7 +31,7 @@ final class AttributeChanges {
         return changes;
     }
 
-    /** Returns the attributes with the changes applied. A name without a sign is set. */
+    /** Returns the attributes with the changes applied. A name without a sign is treated like one with a plus sign. */
     static Map<String, String> apply(Map<String, String> current, Map<String, String> changes) {
         Map<String, String> changed = new TreeMap<>(current);
         changes.forEach((name, value) -> {

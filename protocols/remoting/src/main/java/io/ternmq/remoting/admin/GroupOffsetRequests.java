@@ -91,7 +91,10 @@ public final class GroupOffsetRequests {
                 .with("offsetTable", rows);
     }
 
-    /** Returns the time range of each queue of a topic and the group's lag in time. */
+    /**
+     * Returns, for each queue of a topic, the time range of its messages and how long the group's oldest unconsumed
+     * message has waited.
+     */
     public void timeSpans(Exchange exchange, RemotingFrame request) {
         String topic = request.getRequired("topic");
         String group = request.getRequired("group");
@@ -130,8 +133,9 @@ public final class GroupOffsetRequests {
     }
 
     /**
-     * Returns the minimum committed offset of all groups for each queue of a topic, or Long.MAX_VALUE where that is
-     * ahead of the comparison group.
+     * Returns, for each queue of a topic, the smallest committed offset among all groups. If the request names a
+     * comparison group and the smallest offset is ahead of that group's offset, returns Long.MAX_VALUE for the queue
+     * instead.
      */
     public void smallestOffsets(Exchange exchange, RemotingFrame request) {
         String topic = request.getRequired("topic");
@@ -168,8 +172,8 @@ public final class GroupOffsetRequests {
     }
 
     /**
-     * Resets a group's offsets to a timestamp, or one queue to an exact offset. Persists the offsets first, then
-     * notifies online members, which would otherwise keep their current positions.
+     * Resets a group's offsets to a timestamp, or one queue to an exact offset. The offsets are persisted first. The
+     * online members are then notified, because they would otherwise keep consuming from their current positions.
      */
     public void reset(Exchange exchange, RemotingFrame request) {
         String topic = request.getRequired("topic");

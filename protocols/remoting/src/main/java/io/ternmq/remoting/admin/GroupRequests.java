@@ -49,7 +49,7 @@ public final class GroupRequests {
         put(exchange, GroupRow.parseList(request.body()));
     }
 
-    /** Applies the rows in order; the first rejection becomes the response. */
+    /** Applies the settings of each group in order. The first rejection becomes the response. */
     private void put(Exchange exchange, List<GroupRow> rows) {
         admin.update(
                 exchange,

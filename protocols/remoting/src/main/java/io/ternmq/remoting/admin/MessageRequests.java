@@ -105,7 +105,10 @@ public final class MessageRequests {
                 });
     }
 
-    /** The records read, plus a request-specific number. */
+    /**
+     * The records that were read, and a number whose meaning depends on the request, such as a log position or a count
+     * of remaining messages.
+     */
     private record RecordsRead(ByteBuf records, long number) {}
 
     /** Reads records on an admin thread. {@code next} must release them. */

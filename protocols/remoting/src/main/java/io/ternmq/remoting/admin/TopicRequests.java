@@ -52,7 +52,7 @@ public final class TopicRequests {
         put(exchange, TopicRow.parseList(request.body()));
     }
 
-    /** Applies the rows in order; the first rejection becomes the response. */
+    /** Applies the settings of each topic in order. The first rejection becomes the response. */
     private void put(Exchange exchange, List<TopicRow> rows) {
         admin.update(
                 exchange,
@@ -124,7 +124,8 @@ public final class TopicRequests {
     }
 
     /**
-     * Returns a queue's index entries without reading the messages, and whether each may match a group's subscription.
+     * Returns a queue's index entries without reading the messages. For each entry, also reports whether its message
+     * may match the given group's subscription.
      */
     public void index(Exchange exchange, RemotingFrame request) {
         String topic = request.getRequired("topic");

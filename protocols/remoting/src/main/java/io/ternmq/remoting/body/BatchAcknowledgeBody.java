@@ -16,8 +16,8 @@ public final class BatchAcknowledgeBody {
      *
      * @param group the consumer group
      * @param topic the topic name used by the client
-     * @param mark distinguishes a queue of the topic from a queue of the group's retry topic
-     * @param startOffset the offset of bit 0
+     * @param mark a digit that tells whether the queue belongs to the topic or to the group's retry topic
+     * @param startOffset the message offset that bit 0 of {@code offsets} stands for
      * @param queueId the queue
      * @param popTimeMs when the messages were delivered
      * @param offsets one bit per acknowledged message; must not be modified

@@ -44,7 +44,10 @@ public record HeartbeatRequestBody(
         return found[0];
     }
 
-    /** Stops parsing at the per-connection group limit, because a body can hold hundreds of thousands of groups. */
+    /**
+     * Reads an array of groups. Fails as soon as the per-connection group limit is exceeded, because a body can hold
+     * hundreds of thousands of groups.
+     */
     private static <T> List<T> readGroups(JsonParser json, JsonStreams.ElementReader<T> reader) throws IOException {
         return JsonStreams.readArray(json, GroupMembers.GROUPS_PER_CONNECTION_MAX, reader);
     }

@@ -61,8 +61,8 @@ public final class JsonObjectBody implements JsonBody {
     }
 
     /**
-     * Writes RocketMQ's non-standard form {@code {{"brokerName":…}:…,…}}, the only one that clients accept for maps
-     * keyed by queue.
+     * Writes a map whose keys are objects, in RocketMQ's non-standard form {@code {{"brokerName":…}:…,…}}. Clients
+     * accept no other form for maps keyed by queue.
      */
     private static void writeWithObjectsAsKeys(JsonGenerator json, Map<?, ?> map) throws IOException {
         StringJoiner text = new StringJoiner(",", "{", "}");

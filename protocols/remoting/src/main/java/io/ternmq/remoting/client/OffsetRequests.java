@@ -29,9 +29,11 @@ public final class OffsetRequests {
     }
 
     /**
-     * Returns a group's committed offset. A group without one starts at offset 0 if the first message is recent;
-     * otherwise the consumer decides. If the shard rejects the query, no response is sent: older clients treat any
-     * error as 'no offset' and would skip messages, whereas they retry after a timeout.
+     * Returns a group's committed offset. If the group has none and the queue's first message is recent, returns 0. If
+     * that message is not recent, the consumer decides where to start.
+     *
+     * <p>If the shard rejects the query, no response is sent. Older clients treat any error as 'no offset' and would
+     * skip messages, whereas they retry after a timeout.
      */
     public static void committed(Exchange exchange, RemotingFrame request) {
         String group = request.getRequired("consumerGroup");
@@ -72,8 +74,8 @@ public final class OffsetRequests {
     }
 
     /**
-     * Looks up an offset by timestamp: the last message at or before it (upper boundary), or the first at or after it
-     * (lower boundary).
+     * Looks up an offset by timestamp. For the upper boundary, returns the last message stored at or before the
+     * timestamp. For the lower boundary, returns the first message stored at or after the timestamp.
      */
     public static void offsetForTime(Exchange exchange, RemotingFrame request) {
         boolean isUpper = UPPER.equalsIgnoreCase(request.get("boundaryType"));

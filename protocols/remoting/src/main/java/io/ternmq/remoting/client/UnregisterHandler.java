@@ -7,7 +7,10 @@ import io.ternmq.remoting.connection.Exchange;
 import io.ternmq.remoting.connection.RemotingHandler;
 import io.ternmq.remoting.lease.LaneFields;
 
-/** Removes a client from its groups or, if the request names a lane, from that lane of a group and topic. */
+/**
+ * Removes a client from its groups. If the request names a canary lane, removes the consumer only from that lane of
+ * the given group and topic.
+ */
 public final class UnregisterHandler implements RemotingHandler {
     private final GroupMembers members;
 

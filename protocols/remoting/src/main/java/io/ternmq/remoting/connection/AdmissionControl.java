@@ -89,7 +89,9 @@ public final class AdmissionControl {
         return unparsedBytes.addAndGet(byBytes) <= limits.unparsedBytesMax();
     }
 
-    /** Returns the limit on records that clients have not read yet. */
+    /**
+     * Returns the memory limit for records that have been fetched for clients but that the clients have not read yet.
+     */
     public MemoryLimit outbound() {
         return outbound;
     }

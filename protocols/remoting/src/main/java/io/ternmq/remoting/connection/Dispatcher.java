@@ -41,8 +41,8 @@ public final class Dispatcher {
 
     /**
      * Authenticates a request. An unauthenticated client may only look up a route, which reveals just the server's
-     * address. Clients do not report a rejected route lookup to the user, but they do report the rejection of the next
-     * request.
+     * address. Route lookups are allowed because clients hide a rejected route lookup from the user, but do report the
+     * rejection of the request that follows it.
      */
     private Principal authenticate(RemotingConnection connection, RemotingFrame request) {
         boolean isRoute = request.code() == RequestCode.GET_ROUTEINFO_BY_TOPIC;

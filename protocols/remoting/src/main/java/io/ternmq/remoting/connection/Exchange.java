@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One request and its response. Counts against the connection's limits until completed. The response must be written
- * on the connection's event loop; other threads get there through {@link #resume}.
+ * on the connection's event loop; other threads submit work to that loop through {@link #resume}.
  *
  * <p>To respond with header fields, call {@code exchange.begin(SUCCESS, null).field(…)} and then {@link #end()}.
  * One-way requests are completed in the same way, but nothing is written.

@@ -110,8 +110,8 @@ public final class LoopContext {
     }
 
     /**
-     * Schedules {@link #drain} for after the loop has read all ready connections, so that their commands form one
-     * batch.
+     * Schedules {@link #drain} to run after the loop has read from all ready connections, so that the commands of all
+     * those connections form one batch.
      */
     void scheduleDrain() {
         shard.scheduleWork(callerLoop);

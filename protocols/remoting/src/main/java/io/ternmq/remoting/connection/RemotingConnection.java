@@ -118,7 +118,10 @@ public final class RemotingConnection implements Caller {
         return channel.alloc().directBuffer(bytes);
     }
 
-    /** A long poll does not count as an in-flight request. */
+    /**
+     * Starts a long poll, which does not count as an in-flight request while it waits. Returns false if the connection
+     * has too many long polls.
+     */
     @Override
     public boolean beginWaiting() {
         if (waitingPulls >= loop.admission().limits().waitingPullsMax()) {
@@ -381,8 +384,8 @@ public final class RemotingConnection implements Caller {
     }
 
     /**
-     * Releases the memory of all in-flight requests here, because some never complete, such as those waiting for
-     * writability.
+     * Cleans up after the connection has closed. The memory of all in-flight requests is released here, because some
+     * requests never complete, such as those waiting for the channel to become writable.
      */
     void closed() {
         disconnected = true;
@@ -431,7 +434,8 @@ public final class RemotingConnection implements Caller {
     private void run(Runnable step) {
         try {
             step.run();
-        } catch (Throwable e) { // Top of the task: the event loop would swallow the exception.
+        // This is the outermost level of the task, and the event loop would swallow the exception.
+        } catch (Throwable e) {
             channel.pipeline().fireExceptionCaught(e);
         } finally {
             loop.drain();
@@ -483,7 +487,10 @@ public final class RemotingConnection implements Caller {
         }
     }
 
-    /** Waits until half of the limit is free, so that reading does not toggle on every request. */
+    /**
+     * Resumes reading once the in-flight requests are down to half of their limit, so that reading does not pause and
+     * resume on every request.
+     */
     private void resumeReading() {
         if (readPaused
                 && sendPause == null

@@ -35,8 +35,8 @@ public record RemotingLimits(
         long idleMs,
         Rate sends) {
     /**
-     * A frame that exceeds {@link WireLimits} gets a 'too large' response up to this size. A larger one closes the
-     * connection.
+     * The largest frame that is read at all. A frame that exceeds {@link WireLimits} but not this size gets a 'too
+     * large' response. A frame above this size closes the connection.
      */
     public static final int FRAME_BYTES_READ_MAX = 16 * 1024 * 1024;
 

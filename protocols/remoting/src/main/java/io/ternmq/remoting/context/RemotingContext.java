@@ -6,7 +6,7 @@ import io.ternmq.node.messaging.ShardMessaging;
 import io.ternmq.remoting.body.QueueName;
 import org.agrona.concurrent.EpochClock;
 
-/** What remoting handlers use of their shard. Thread-safe. */
+/** The parts of a shard that remoting handlers use. Thread-safe. */
 public record RemotingContext(ShardIdentity identity, ShardMessaging messaging) {
     public GroupMembers members() {
         return messaging.members();

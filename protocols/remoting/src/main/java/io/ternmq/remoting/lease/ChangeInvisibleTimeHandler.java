@@ -11,12 +11,14 @@ import io.ternmq.shard.lease.ChangedLease;
 import io.ternmq.shard.lease.LeaseStatus;
 
 /**
- * Changes a lease's deadline, either to extend processing or to schedule a retry. TernMQ's client specifies which,
- * plus the retry limit, and marks messages that it returns unprocessed. RocketMQ's clients, recognized by the broker
- * name field, use this request only for retries.
+ * Changes a lease's deadline, either to extend the processing time or to schedule a retry.
+ *
+ * <p>TernMQ's client states which of the two it wants, sends its retry limit, and flags messages that it returns
+ * unprocessed. RocketMQ's clients use this request only for retries, and are recognized by the broker name field that
+ * they send.
  */
 public final class ChangeInvisibleTimeHandler implements RemotingHandler {
-    /** Practically immediate. */
+    /** The shortest invisible time, which makes the message visible again almost immediately. */
     private static final long INVISIBLE_MS_MIN = 1;
 
     private static final String NOT_BEGUN = "notBegun";
@@ -50,8 +52,9 @@ public final class ChangeInvisibleTimeHandler implements RemotingHandler {
     }
 
     /**
-     * Detects a retry by the broker name (RocketMQ's clients) or the retry limit (TernMQ's client). A request with
-     * neither extends the lease.
+     * Returns the kind of settlement that the request asks for. It is a retry if the request has a broker name (sent
+     * by RocketMQ's clients) or a retry limit (sent by TernMQ's client). A request with neither extends the lease,
+     * unless it returns the message unprocessed.
      */
     private static Settlement settlement(RemotingFrame request, long invisibleMs) {
         if (request.getBoolean(NOT_BEGUN, false)) {

@@ -6,8 +6,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a consumer's lane from a request field that only TernMQ's client sends. A lane member is identified by its
- * connection. {@link io.ternmq.remoting.client.UnregisterHandler} ends the membership; a lost connection does not.
+ * Reads a consumer's canary lane from a request field that only TernMQ's client sends. A member of a lane is
+ * identified by its connection. The membership ends only through {@link io.ternmq.remoting.client.UnregisterHandler},
+ * not when the connection is lost.
  */
 public final class LaneFields {
     private static final String LANE = "lane";
@@ -22,7 +23,7 @@ public final class LaneFields {
                 : LANE + ": " + lane.length() + " characters (expected: at most " + Receive.LANE_CHARS_MAX + ")";
     }
 
-    /** Returns the request's lane; empty for the base lane. */
+    /** Returns the request's canary lane, or an empty string for the base lane of ordinary consumers. */
     public static String lane(RemotingFrame request) {
         return Objects.requireNonNullElse(request.get(LANE), "");
     }

@@ -2,7 +2,10 @@ package io.ternmq.remoting.lease;
 
 import org.jspecify.annotations.Nullable;
 
-/** The values that POP requests are rejected for; what is only capped is in the remoting profile. */
+/**
+ * The limits beyond which POP requests are rejected. Limits that merely cap a requested value are in the broker's
+ * remoting profile.
+ */
 final class LeaseLimits {
 
     /** Minimum invisible time, which gives the client time to acknowledge. */

@@ -49,7 +49,8 @@ public final class PopAckHandler implements RemotingHandler {
                     "acks: " + count + " messages (expected: 1.." + LeaseLimits.ACKNOWLEDGED_COUNT_MAX + ")");
             return;
         }
-        // Expand only after the size check: an offset needs 64 times the memory of its bit.
+        // Expand the bit sets into offsets only after the size check, because an offset takes 64 times the memory of a
+        // bit.
         List<LeaseHandle> handles = rows.stream().map(PopAckHandler::leases).toList();
         exchange.session()
                 .settle(

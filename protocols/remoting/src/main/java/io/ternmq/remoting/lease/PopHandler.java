@@ -49,7 +49,9 @@ public final class PopHandler implements RemotingHandler {
                 .partition(queueId)
                 .count(count)
                 .leaseMs(invisibleMs)
-                .waitMs(request.getLong("pollTime", 0)) // not bornTime, which comes from the client's clock
+                // The wait is counted from now rather than from the request's bornTime, which comes from the client's
+                // clock.
+                .waitMs(request.getLong("pollTime", 0))
                 .fromLatest(request.getInt("initMode", 0) == FROM_LATEST)
                 .ordered(request.getBoolean("order", false))
                 .lane(LaneFields.lane(request), exchange.connection().remoteAddress());

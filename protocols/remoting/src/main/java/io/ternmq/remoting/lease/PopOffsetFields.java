@@ -33,7 +33,7 @@ final class PopOffsetFields {
         return counts.toString();
     }
 
-    /** Adds a message of the response. Those of one queue follow one another. */
+    /** Adds a message of the response. Messages of the same queue must be added consecutively. */
     void add(LeasedMessageSink.Entry lease) {
         char newMark = lease.isOfRetryTopic() ? ReceiptHandle.OF_RETRY_TOPIC : ReceiptHandle.OF_TOPIC;
         if (newMark == mark && lease.queueId() == queueId) {

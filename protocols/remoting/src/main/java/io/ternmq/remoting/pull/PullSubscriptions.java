@@ -43,10 +43,12 @@ final class PullSubscriptions {
     }
 
     /**
-     * Handles a pull whose subscription version is newer than the last heartbeat's, after a subscription change or a
-     * rebalance. The heartbeat may take 30 seconds to arrive, because clients skip one while another is in flight.
-     * Clients filter by tag again locally, so tag consumers get all messages; other consumers are queried for their
-     * subscription.
+     * Handles a pull whose subscription version is newer than the version in the last heartbeat. This happens after a
+     * subscription change or a rebalance. The heartbeat with the new subscription may take 30 seconds to arrive,
+     * because clients skip a heartbeat while the previous one is in flight.
+     *
+     * <p>Until then, a consumer that filters by tag gets all messages, because clients filter by tag again locally.
+     * Any other consumer is asked for its subscription.
      */
     private void aheadOfHeartbeat(Exchange exchange, PullRequest pull, Consumer<TopicSubscription> next) {
         String type = orEmpty(pull.expressionType());

@@ -17,8 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Queries consumers for their subscriptions when a pull is ahead of the heartbeat. Concurrent pulls of one client and
- * group share a query; the in-flight request limit bounds their number. Confined to one event loop.
+ * Asks a consumer for its subscriptions when its pull has a newer subscription version than its last heartbeat.
+ * Concurrent pulls of one client and group share a query. The limit on in-flight requests bounds the number of waiting
+ * pulls. Confined to one event loop.
  */
 final class SubscriptionQueries {
     private static final Logger LOG = LoggerFactory.getLogger(SubscriptionQueries.class);

@@ -64,9 +64,12 @@ public final class RouteRequests {
     }
 
     /**
-     * After a failed send RocketMQ's producers try another broker name, but no other address of the same broker. So each shard has a
-     * second, write-only name at a node that forwards to the leader. It is always listed, with all write queues: clients hash keys over
-     * the whole list, and each queue must get an equal share whichever nodes are up.
+     * Adds a shard's queues and broker entries to a route. After a failed send, RocketMQ's producers try another
+     * broker name, but never another address of the same broker. Each shard therefore has a second, write-only broker
+     * name, which points to a node that forwards to the leader.
+     *
+     * <p>The second name is always listed, with all write queues. Clients hash keys over the whole queue list, and
+     * each queue must get an equal share no matter which nodes are up.
      */
     private void addShard(
             TopicRoutes.ShardRoute shard, boolean offersWrites, List<JsonBody> queues, List<JsonBody> brokers) {
@@ -80,8 +83,8 @@ public final class RouteRequests {
     }
 
     /**
-     * Returns whether the route leads to topic creation, which happens on the metadata shard and is replicated to the
-     * others.
+     * Returns whether clients look up this route in order to create a topic. Topics are created on the metadata shard
+     * and then replicated to the other shards.
      */
     private boolean isForTopicCreation(String topic) {
         return isClusterOrBrokerName(topic) || isReplyTopic(topic);
@@ -105,8 +108,8 @@ public final class RouteRequests {
     }
 
     /**
-     * Returns whether the name is the cluster or broker name, whose route clients use to find brokers for topic
-     * creation. That route has no more queues than an auto-created topic.
+     * Returns whether the name is the cluster name or the broker name. Clients look up the route of such a name to
+     * find the brokers on which to create a topic. That route has no more queues than an auto-created topic.
      */
     private boolean isClusterOrBrokerName(String name) {
         return name.equals(identity.clusterName()) || name.equals(identity.brokerName());

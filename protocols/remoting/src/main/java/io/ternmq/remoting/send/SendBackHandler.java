@@ -8,7 +8,7 @@ import io.ternmq.remoting.connection.RemotingHandler;
 
 /** Handles messages that a consumer sends back for retry. */
 public final class SendBackHandler implements RemotingHandler {
-    /** Older clients send a meaningless retry limit. */
+    /** The first client version that sends a valid retry limit. The value from older clients is meaningless. */
     private static final int VERSION_WITH_RETRY_MAX = 121;
 
     @Override

@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Responds to a send. Until then, it holds the records in a buffer allocated from the connection. */
+/** Responds to a send. Until the response, it holds the send's records in a buffer allocated from the connection. */
 final class SendResponder implements ProduceCallback {
     private final Exchange exchange;
     private final MessageIdWriter ids;

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Registers the sender of a half message in its producer group. Heartbeats do this too, but the first one may arrive
- * 30 seconds after the first message, and until then transaction checks would go to other group members.
+ * Registers the sender of a half message in its producer group. Heartbeats do this too, but the first heartbeat may
+ * arrive 30 seconds after the first message, and until then transaction checks would go to other group members.
  */
 final class TransactionalProducerRegistrar {
     private final GroupMembers members;

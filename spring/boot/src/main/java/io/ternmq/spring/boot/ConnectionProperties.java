@@ -83,7 +83,7 @@ public record ConnectionProperties(
      *     default the application's name.
      * @param timeout Timeout of a send, including all attempts.
      * @param attempts Maximum number of attempts per send.
-     * @param lane Default lane for messages that have none.
+     * @param lane Canary lane for messages that do not set one.
      */
     public record Producer(
             @Nullable String group,

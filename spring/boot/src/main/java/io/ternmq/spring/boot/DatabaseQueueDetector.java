@@ -9,8 +9,8 @@ import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitializat
 import org.springframework.core.env.Environment;
 
 /**
- * Opens queues in a database after Flyway, Liquibase and {@code schema.sql} have run. Other queues are left out, so
- * that a migration callback can still send to them.
+ * Makes Spring open database queues only after Flyway, Liquibase and {@code schema.sql} have run. Queues that are not
+ * in a database are not delayed, so that a migration callback can still send to them.
  */
 final class DatabaseQueueDetector implements DependsOnDatabaseInitializationDetector {
 
@@ -34,7 +34,8 @@ final class DatabaseQueueDetector implements DependsOnDatabaseInitializationDete
                 : "ternmq";
         try {
             return environment.getProperty(prefix + ".address", "jdbc:").strip().startsWith("jdbc:");
-        } catch (IllegalArgumentException unresolvedPlaceholder) { // reported when the queue is opened
+        // the unresolved placeholder is reported when the queue is opened
+        } catch (IllegalArgumentException unresolvedPlaceholder) {
             return true;
         }
     }

@@ -8,7 +8,7 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
-/** Matches unless only named connections are configured. */
+/** Decides whether to open the default queue. Matches unless the application configures only named connections. */
 final class DefaultQueueCondition extends SpringBootCondition {
 
     @Override

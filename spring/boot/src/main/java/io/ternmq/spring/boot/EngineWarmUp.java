@@ -43,7 +43,7 @@ final class EngineWarmUp implements ApplicationListener<ApplicationEnvironmentPr
             String address = environment.getProperty("ternmq.address", "").strip();
             return address.startsWith("file:") || address.startsWith("mem:");
         } catch (IllegalArgumentException unresolved) {
-            return false; // reported when the queue is opened
+            return false; // the unresolved placeholder is reported when the queue is opened
         }
     }
 

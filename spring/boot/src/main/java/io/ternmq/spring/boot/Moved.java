@@ -1,8 +1,8 @@
 package io.ternmq.spring.boot;
 
 /**
- * The class names of the auto-configurations that ours must follow, in Spring Boot 3 and in Spring Boot 4, which
- * relocated them.
+ * The class names of the Spring Boot auto-configurations that must run before TernMQ's. Each is listed for Spring Boot
+ * 3 and for Spring Boot 4, which moved them to other packages.
  */
 public final class Moved {
 

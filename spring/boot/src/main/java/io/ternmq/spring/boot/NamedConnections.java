@@ -14,8 +14,8 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotationMetadata;
 
 /**
- * Registers a queue and a template for each name under {@code ternmq.connections}. They are injected only by
- * qualifier.
+ * Registers a queue bean and a template bean for each name under {@code ternmq.connections}. These beans are injected
+ * only where that name is given as a qualifier.
  */
 final class NamedConnections implements ImportBeanDefinitionRegistrar {
 

@@ -15,7 +15,7 @@ import org.springframework.core.annotation.Order;
 @ConditionalOnProperty(name = "ternmq.observation.enabled", matchIfMissing = true)
 final class ObservationConfiguration {
 
-    /** Runs last, so that it sees messages as they are sent. */
+    /** Runs as the last send interceptor, so that it sees each message in the form in which it is sent. */
     @Bean
     @Order(Ordered.LOWEST_PRECEDENCE)
     ObservedSends ternObservedSends(ObjectProvider<ObservationRegistry> registry) {

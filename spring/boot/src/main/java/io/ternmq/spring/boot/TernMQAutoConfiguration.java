@@ -22,8 +22,8 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.task.VirtualThreadTaskExecutor;
 
 /**
- * Opens the configured queues and runs listeners. Backs off for a {@link TernMQ}, {@link TernTemplate} or
- * {@link ListenerDefaults} bean that the application defines.
+ * Opens the configured queues and runs listeners. If the application defines its own {@link TernMQ},
+ * {@link TernTemplate} or {@link ListenerDefaults} bean, that bean replaces the auto-configured one.
  */
 @AutoConfiguration(TernMQAutoConfiguration.NAME)
 @AutoConfigureAfter(name = {Moved.DATA_SOURCE_3, Moved.DATA_SOURCE_4})
@@ -104,7 +104,10 @@ public final class TernMQAutoConfiguration {
                 virtualThreads(environment));
     }
 
-    /** Checked directly, because Boot's condition for virtual threads moved between versions 3 and 4. */
+    /**
+     * Reads the virtual threads property directly instead of using Spring Boot's condition for it, whose classes moved
+     * between Boot 3 and 4.
+     */
     private static Optional<Executor> virtualThreads(Environment environment) {
         return environment.getProperty("spring.threads.virtual.enabled", Boolean.class, false)
                         && Runtime.version().feature() >= VIRTUAL_THREADS_SINCE

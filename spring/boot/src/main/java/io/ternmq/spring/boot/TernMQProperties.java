@@ -30,7 +30,7 @@ public record TernMQProperties(
      * @param group Default consumer group. By default the application's name.
      * @param autoStartup Whether listeners start with the application.
      * @param concurrency Number of concurrent calls per listener and topic, 1 to 1,024. By default 16.
-     * @param lane Lane that listeners join.
+     * @param lane Canary lane that listeners join.
      * @param closeTimeout How long a stopping listener waits for running calls.
      * @param retry Retry policy for failed messages.
      */

@@ -10,8 +10,8 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 
 /**
- * Registers the binder. It uses the application's queue if the application context is its parent, and otherwise opens
- * one.
+ * Registers the binder. If the application context is the parent of the binder's context, the binder uses the
+ * application's queue. Otherwise it opens its own queue.
  */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnMissingBean(Binder.class)

@@ -47,7 +47,10 @@ final class StreamMessageMapper {
         };
     }
 
-    /** Other header values, such as channels, are meaningful only in this process. */
+    /**
+     * Returns whether a header value can be sent as a text property. Other values, such as channels, are meaningful
+     * only in this process.
+     */
     private static boolean isText(Object value) {
         return (value instanceof CharSequence text && !text.isEmpty())
                 || value instanceof Number

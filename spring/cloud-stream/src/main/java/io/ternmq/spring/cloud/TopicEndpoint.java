@@ -10,8 +10,9 @@ import org.springframework.cloud.stream.binder.ConsumerProperties;
 import org.springframework.integration.endpoint.MessageProducerSupport;
 
 /**
- * Feeds a topic to a function. It is registered as a normal listener, so it appears in the actuator and stops first.
- * The queue retries failed messages, so no thread blocks; after {@code max-attempts} a message is dead-lettered.
+ * Feeds the messages of a topic to a Spring Cloud Stream function. The endpoint is registered as a normal listener, so
+ * it appears in the actuator and stops before other beans. Failed messages are retried by the queue, so no thread
+ * blocks between attempts. After {@code max-attempts} a message is dead-lettered.
  */
 final class TopicEndpoint extends MessageProducerSupport {
 

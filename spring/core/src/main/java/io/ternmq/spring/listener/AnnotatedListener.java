@@ -26,7 +26,10 @@ final class AnnotatedListener {
 
     private static final Logger LOG = LoggerFactory.getLogger(AnnotatedListener.class);
 
-    /** These characters are legal in a tag, but usually a mistake for the || separator. */
+    /**
+     * Matches a comma or a single vertical bar. Both are legal in a tag, but usually the author meant the {@code ||}
+     * separator.
+     */
     private static final Pattern OTHER_SEPARATOR = Pattern.compile(",|(?<!\\|)\\|(?!\\|)");
 
     private final TernListener annotation;

@@ -126,7 +126,9 @@ final class BodyReaders {
         };
     }
 
-    /** Spring's converters take a generic type only as a method parameter. */
+    /**
+     * Presents a body type as a method parameter, because Spring's converters accept a generic type only in that form.
+     */
     private static final class BodyParameter extends MethodParameter {
 
         private final ResolvableType type;

@@ -43,8 +43,9 @@ final class DeadLetterRouter {
     }
 
     /**
-     * Skips a dead letter whose listener has no handler. One from a topic that is no longer consumed goes to the only
-     * handler, if there is exactly one.
+     * Passes a dead letter to the handler for its original topic. If a listener consumes that topic but has no
+     * handler, the dead letter is skipped. If no listener consumes the topic any more, the dead letter goes to the
+     * group's handler, provided that the group has exactly one.
      */
     void handle(ReceivedMessage deadLetter) throws Exception {
         for (Route route : routes) {

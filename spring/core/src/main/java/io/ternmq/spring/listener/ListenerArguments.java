@@ -98,7 +98,8 @@ final class ListenerArguments {
     }
 
     /**
-     * Returns the arguments of one call. The last one is left empty for a suspend function's continuation.
+     * Returns the arguments of one call. For a Kotlin suspend function, the last element is left null for the
+     * continuation.
      *
      * @param input the message, or for a batch the list of {@link #batchElement}s
      */

@@ -22,7 +22,10 @@ final class ListenerCalls {
     private final Duration acknowledgeWithin;
     private final List<Class<? extends Throwable>> retriedOnly;
 
-    /** @param retriedOnly other exceptions dead-letter the message; empty to retry all */
+    /**
+     * @param retriedOnly the exception types that cause a retry, while all other exceptions dead-letter the message;
+     *     empty to retry on every exception
+     */
     ListenerCalls(ListenerMethod method, Duration acknowledgeWithin, List<Class<? extends Throwable>> retriedOnly) {
         this.method = method;
         this.acknowledgeWithin = acknowledgeWithin;
@@ -38,7 +41,10 @@ final class ListenerCalls {
         return response == null ? NO_BODY : response;
     }
 
-    /** A message whose body is unreadable or invalid fails alone; the method gets the others. */
+    /**
+     * Handles a batch. If a message's body is unreadable or invalid, only that message fails, and the listener method
+     * is called with the remaining messages.
+     */
     void handle(List<ReceivedMessage> messages) throws Exception {
         List<ReceivedMessage> readable = new ArrayList<>(messages.size());
         List<Object> elements = new ArrayList<>(messages.size());

@@ -12,7 +12,7 @@ import java.util.concurrent.Executor;
  * @param group the consumer group; empty if every listener must set one
  * @param autoStartup whether listeners start with the application
  * @param concurrency the number of concurrent calls per topic
- * @param lane the lane that listeners join
+ * @param lane the canary lane that listeners join
  * @param retry the retry policy
  * @param closeTimeout how long a stopping listener waits for running calls
  * @param executor runs the listeners; empty for TernMQ's handler threads

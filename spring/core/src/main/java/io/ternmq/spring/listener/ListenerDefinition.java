@@ -20,9 +20,10 @@ record ListenerDefinition(
         boolean autoStartup) {
 
     /**
-     * Listeners of one group share the messages of a topic, so two that differ must not have a topic in common.
+     * Checks that two listeners can coexist. Listeners of one group divide a topic's messages between them. So if
+     * their subscriptions differ, they must not have a topic in common.
      *
-     * @throws InvalidListenerException if both cannot run in one application
+     * @throws InvalidListenerException if the two cannot run in one application
      */
     void requireCompatible(ListenerDefinition other) {
         if (id.equals(other.id)) {

@@ -48,7 +48,7 @@ final class ListenerMethod extends InvocableHandlerMethod {
         return arguments;
     }
 
-    /** Whether its result is the response to a request. */
+    /** Whether the method's result is sent as the response to a request. */
     boolean responds() {
         return responds;
     }

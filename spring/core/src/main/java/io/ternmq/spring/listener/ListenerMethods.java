@@ -42,7 +42,10 @@ final class ListenerMethods {
         return new ListenerMethod(bean, method, types, new ListenerArguments(method, types, isBatch, headers, bodies));
     }
 
-    /** A generic class that is instantiated directly has its type arguments only in its bean definition. */
+    /**
+     * Returns the bean's type with its type arguments. If a generic class is instantiated without a subclass, the type
+     * arguments are recorded only in the bean definition.
+     */
     private ResolvableType beanType(Object bean, String beanName, Method method) {
         Class<?> declaring = method.getDeclaringClass();
         ResolvableType type = ResolvableType.forClass(ClassUtils.getUserClass(AopProxyUtils.ultimateTargetClass(bean)));

@@ -22,7 +22,10 @@ final class ListenerResults {
 
     private static final String UNIT = "kotlin.Unit";
 
-    /** Asynchronous library types that cannot be awaited, or for which Spring has no reactive adapter. */
+    /**
+     * Name prefixes of asynchronous library types. A listener must not return such a type unless Spring has a reactive
+     * adapter for it, because its completion cannot be awaited.
+     */
     private static final List<String> UNFINISHED_WORK = List.of(
             "org.reactivestreams.",
             "reactor.core.",
@@ -134,11 +137,12 @@ final class ListenerResults {
         if (adapter != null) {
             return await(get(PublisherResult.subscribe(adapter, returned)));
         }
-        requireFinished(returned.getClass()); // the declared type may be Object
+        // checked again at run time, because the declared return type may be Object
+        requireFinished(returned.getClass());
         return returned;
     }
 
-    /** {@code toCompletableFuture} is an optional operation. */
+    /** Converts a stage without calling {@code toCompletableFuture}, which an implementation need not support. */
     private static Future<?> toFuture(CompletionStage<?> stage) {
         CompletableFuture<@Nullable Object> future = new CompletableFuture<>();
         var unused = stage.whenComplete((value, failure) -> {

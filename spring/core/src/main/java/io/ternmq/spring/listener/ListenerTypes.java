@@ -9,7 +9,10 @@ import org.springframework.core.ResolvableType;
 /** Resolves the types in a listener method's signature against its bean, down to the innermost type argument. */
 final class ListenerTypes {
 
-    /** Ends recursive bounds such as {@code T extends Comparable<T>}. */
+    /**
+     * Limits the nesting depth, so that resolving a recursive bound such as {@code T extends Comparable<T>}
+     * terminates.
+     */
     private static final int DEPTH_MAX = 8;
 
     private final ResolvableType owner;
@@ -52,7 +55,10 @@ final class ListenerTypes {
                 : ResolvableType.forClass(raw);
     }
 
-    /** The variables of a raw {@code List} or {@code Message} are not the listener's; they stand for any value. */
+    /**
+     * Returns whether the listener's class or method declares the type variable. The variables of a raw {@code List}
+     * or {@code Message} are declared elsewhere, and stand for any value.
+     */
     private boolean isOfListener(TypeVariable<?> variable) {
         return !(variable.getGenericDeclaration() instanceof Class<?> declaring) || declaring == owner.toClass();
     }

@@ -17,7 +17,10 @@ final class PendingAcknowledgement implements Acknowledgement {
     /** Completes on an ack, or fails with the exception to report as the handler's failure. */
     private final CompletableFuture<Boolean> outcome = new CompletableFuture<>();
 
-    /** Dead-letters the message; see {@link AnnotatedListener}. */
+    /**
+     * Thrown to dead-letter the message. {@link AnnotatedListener} configures the retry policy never to retry this
+     * exception.
+     */
     static final class DeadLetterRequestedException extends RuntimeException {
 
         DeadLetterRequestedException() {

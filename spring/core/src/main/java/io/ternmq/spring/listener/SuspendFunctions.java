@@ -6,17 +6,17 @@ import kotlin.coroutines.EmptyCoroutineContext;
 import kotlinx.coroutines.BuildersKt;
 import org.jspecify.annotations.Nullable;
 
-/** Calls Kotlin suspend functions. Loaded only if a listener is one. */
+/** Calls Kotlin suspend functions. This class is loaded only if some listener is a suspend function. */
 final class SuspendFunctions {
 
     private SuspendFunctions() {}
 
     /**
-     * Runs the function to its end in {@code runBlocking}. It resumes on the listener's thread, where the trace context
-     * and the inherited lane are.
+     * Runs the function to completion in {@code runBlocking}. After a suspension the function resumes on the
+     * listener's thread, which holds the trace context and the canary lane that sends inherit.
      *
      * @param arguments receives the continuation as its last element
-     * @param call      invokes the function with {@code arguments}
+     * @param call invokes the function with {@code arguments}
      */
     static @Nullable Object call(Object[] arguments, Callable<@Nullable Object> call) throws InterruptedException {
         return BuildersKt.runBlocking(EmptyCoroutineContext.INSTANCE, (scope, continuation) -> {

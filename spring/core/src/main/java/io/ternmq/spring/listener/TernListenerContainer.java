@@ -110,7 +110,8 @@ public final class TernListenerContainer {
     }
 
     /**
-     * Returns the lag of its group on its topics, also while it is stopped. A stopped broadcast listener has none.
+     * Returns the lag of the listener's group on the listener's topics, even while the listener is stopped. A stopped
+     * broadcast listener reports zero lag.
      *
      * @return the sum over its topics
      * @throws io.ternmq.TernMQException if the queue cannot be reached

@@ -170,7 +170,10 @@ public final class TernListenerProcessor implements BeanPostProcessor, BeanFacto
         }
     }
 
-    /** One consumer reads a group's dead letters; it takes the id of the first handler. */
+    /**
+     * Adds a dead-letter handler for a group. All handlers of a group share one consumer, whose listener id is that of
+     * the first handler.
+     */
     private void routeDeadLetters(String id, String connection, String group, Consumer<DeadLetterRouter> addRoute) {
         DeadLetterRouter known = deadLettersByConnectionAndGroup.get(List.of(connection, group));
         if (known != null) {

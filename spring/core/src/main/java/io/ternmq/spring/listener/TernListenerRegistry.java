@@ -38,7 +38,7 @@ import org.springframework.context.SmartLifecycle;
  */
 public final class TernListenerRegistry implements SmartLifecycle, DisposableBean {
 
-    /** After web servers and all lifecycle beans with the default phase. */
+    /** The lifecycle phase. Listeners start after web servers and after all lifecycle beans with the default phase. */
     private static final int PHASE = Integer.MAX_VALUE - 100;
 
     private static final Logger LOG = LoggerFactory.getLogger(TernListenerRegistry.class);
@@ -66,8 +66,8 @@ public final class TernListenerRegistry implements SmartLifecycle, DisposableBea
     }
 
     /**
-     * Registers a listener on the primary queue programmatically. It starts with the application, or immediately if
-     * that is already running.
+     * Registers a listener on the primary queue programmatically. The listener starts with the application, or
+     * immediately if the application is already running.
      *
      * @param id a unique listener id
      * @param group the consumer group, not used by any other listener

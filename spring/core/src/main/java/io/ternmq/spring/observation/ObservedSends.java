@@ -14,8 +14,9 @@ import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Observes sends as {@code ternmq.send} and adds the trace context to messages. It must be the last interceptor,
- * because it matches a send's result by message identity. Thread-safe.
+ * Observes sends as {@code ternmq.send} and adds the trace context to messages. This must be the last interceptor. It
+ * finds a send's observation by the identity of the Message object, which a later interceptor could replace.
+ * Thread-safe.
  */
 public final class ObservedSends implements SendInterceptor {
 

@@ -96,7 +96,10 @@ final class DatabaseEmulation {
         return null;
     }
 
-    /** Like the insert of a unique key: waits for another thread's transaction that has claimed the message. */
+    /**
+     * Claims a message for the current transaction. If another thread's transaction has already claimed it, waits for
+     * that transaction's outcome, as inserting a duplicate unique key would in a database.
+     */
     private boolean once(ReceivedMessage message, Object resource) {
         TransactionOutcome.requireTransaction(resource);
         List<String> key = List.of(groups.getOrDefault(message, ""), message.id());

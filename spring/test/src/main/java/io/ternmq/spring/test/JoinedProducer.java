@@ -48,7 +48,10 @@ record JoinedProducer(TernMQ memory, Object resource, List<BodyConverter> conver
         return message;
     }
 
-    /** The result is not known before the commit; a message that is still pending is the usual case. */
+    /**
+     * Cancels when the transaction commits. The real result is not known until then, so this returns the usual result,
+     * CANCELLED.
+     */
     @Override
     public RecallResult recall(String topic, String handle) {
         TransactionOutcome.requireTransaction(resource);

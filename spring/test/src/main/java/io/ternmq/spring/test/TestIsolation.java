@@ -12,7 +12,7 @@ final class TestIsolation implements BeforeEachCallback, AfterEachCallback {
 
     private static final ExtensionContext.Namespace STORE = ExtensionContext.Namespace.create(TestIsolation.class);
 
-    /** JUnit would close a context that is stored directly. */
+    /** Wraps the application context for JUnit's store. JUnit would close the context if it were stored directly. */
     private record Started(ApplicationContext context) {}
 
     @Override
@@ -23,7 +23,10 @@ final class TestIsolation implements BeforeEachCallback, AfterEachCallback {
         application.getBean(HandledMessages.class).clear();
     }
 
-    /** Asking Spring for the context here would start a new one after {@code @DirtiesContext}. */
+    /**
+     * Uses the context saved before the test. If {@code @DirtiesContext} has closed that context, asking Spring for it
+     * would start a new one.
+     */
     @Override
     public void afterEach(ExtensionContext test) {
         if (test.getStore(STORE).get(Started.class) instanceof Started started

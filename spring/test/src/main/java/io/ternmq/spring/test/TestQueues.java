@@ -29,7 +29,9 @@ final class TestQueues implements QueueLocation {
     /** How long the end of a test waits for running listeners, which may be blocked forever. */
     private static final Duration LISTENER_TIMEOUT = Duration.ofSeconds(2);
 
-    /** Listeners that still run may send more messages. */
+    /**
+     * Discarding is repeated up to this many times, because listeners that are still running may send more messages.
+     */
     private static final int DISCARD_ROUNDS_MAX = 5;
 
     private final BeanFactory beans;
@@ -57,7 +59,10 @@ final class TestQueues implements QueueLocation {
         return new Located(builder, address.equals("jdbc:") ? Optional.of(dataSource(properties)) : Optional.empty());
     }
 
-    /** A test slice may have no database, and then has no transactions on one either. */
+    /**
+     * Returns the DataSource, or a placeholder if there is none. A test slice may have no database, and then no
+     * transaction can match the placeholder.
+     */
     private Object dataSource(ConnectionProperties properties) {
         String name = properties.dataSource();
         Object found = name != null && beans.containsBean(name)
@@ -107,7 +112,10 @@ final class TestQueues implements QueueLocation {
             }
         }
 
-        /** Cancels delayed messages, and moves every group past its backlog and retries; returns how many there were. */
+        /**
+         * Cancels delayed messages, and moves every group past its backlog and retries. Returns the number of messages
+         * discarded.
+         */
         long discardPending() {
             TernMQ queue = memory;
             if (queue == null) {

@@ -12,7 +12,10 @@ import org.springframework.core.Ordered;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
-/** Stands in for a row in the current Spring transaction: reports once whether it would have been committed. */
+/**
+ * Emulates a row written in the current Spring transaction. It tells its listener, once, whether the row would have
+ * been committed.
+ */
 final class TransactionOutcome implements TransactionSynchronization {
 
     private final Object key;
@@ -25,7 +28,10 @@ final class TransactionOutcome implements TransactionSynchronization {
         this.listener = listener;
     }
 
-    /** Rejects what the database engine rejects, and connections whose commit Spring would not report. */
+    /**
+     * Rejects a resource that the database engine would refuse to join. Also rejects a connection outside a Spring
+     * transaction, because its commit could not be observed.
+     */
     static void requireTransaction(Object resource) {
         if (!(resource instanceof DataSource) && !(resource instanceof Connection)) {
             throw new UnsupportedException("joining a " + resource.getClass().getName()

@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Samples the key metrics periodically. Raw samples are retained for an hour; five-minute mean rates and peak backlogs
- * for a month. Idle series are not stored. Admin threads only.
+ * Samples the key metrics periodically. Raw samples are retained for an hour. The mean rates and peak backlogs of each
+ * five-minute period are retained for a month. Idle series are not stored. Admin threads only.
  */
 public final class History {
     /** The interval at which {@link #sample} should be called. */
@@ -36,7 +36,10 @@ public final class History {
     private static final HistoryDirectory.Span HOUR = new HistoryDirectory.Span(EVERY_MS, 60, HOUR_MS, SERIES_MAX);
     private static final HistoryDirectory.Span MONTH = new HistoryDirectory.Span(COARSE_MS, 288, MONTH_MS, SERIES_MAX);
 
-    /** With more backlogs than this, they are sampled once a minute instead of every round. */
+    /**
+     * If more group and topic pairs than this have a lag entry, lags are refreshed once a minute instead of with every
+     * sample.
+     */
     private static final int LAGS_EACH_TIME_MAX = 2_000;
 
     private static final int ROUNDS_BETWEEN_LAGS = 6;

@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The history at one resolution, in files named after the time of their first row. The oldest files are deleted. Not
- * thread-safe.
+ * The metric history at one resolution. Each row holds the values of all series at one time, and each file is named
+ * after the time of its first row. The oldest files are deleted. Not thread-safe.
  */
 final class HistoryDirectory {
     private static final String SUFFIX = ".history";
@@ -67,7 +67,10 @@ final class HistoryDirectory {
         return span.stepMs;
     }
 
-    /** Appends a row. A row older than the newest file is dropped, because the clock was set back. */
+    /**
+     * Appends a row. Drops the row if its time is before the start of the newest file, which happens after the clock
+     * was set back.
+     */
     void append(long timeMs, Map<String, Double> values) throws IOException {
         if (!files.isEmpty() && timeMs < files.lastKey()) {
             return;
@@ -90,7 +93,8 @@ final class HistoryDirectory {
     }
 
     /**
-     * Returns whether the oldest file has expired, which is when the second file starts before the retention period.
+     * Returns whether the oldest file has expired. That is the case once even the second-oldest file starts before the
+     * beginning of the retention period.
      */
     private boolean isOldestExpired(long nowMs) {
         Long second = files.higherKey(files.firstKey());

@@ -140,7 +140,7 @@ final class HistoryFile {
         return (int) crc.getValue();
     }
 
-    /** A partial write is overwritten by the next one. */
+    /** Writes the records after the last complete record, overwriting anything that a failed write left behind. */
     private void write(ByteBuffer records) throws IOException {
         int length = records.remaining();
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.WRITE)) {

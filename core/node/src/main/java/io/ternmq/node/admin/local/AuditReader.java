@@ -28,7 +28,10 @@ public record AuditReader(MessageAdmin messages) implements AuditAdmin {
         }
     }
 
-    /** The topic is created with the first entry. */
+    /**
+     * Returns an empty page if the audit topic does not exist, and rethrows any other rejection. The topic is created
+     * only when the first entry is written.
+     */
     private static Page<Entry> emptyIfNotFound(AdminException rejection) {
         if (rejection.kind() != AdminException.Kind.NOT_FOUND) {
             throw rejection;

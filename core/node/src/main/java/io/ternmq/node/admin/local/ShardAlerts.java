@@ -5,9 +5,9 @@ import io.ternmq.admin.AlertAdmin;
 /** The alerts of the metadata shard. The server {@linkplain io.ternmq.node.Node#provide provides} them. */
 public interface ShardAlerts extends AlertAdmin {
     /**
-     * Validates a channel of a definitions document, which has no secrets.
+     * Validates an alert channel from a definitions document. Such a document contains no secrets.
      *
-     * @return false if the channel cannot be created without its secret address
+     * @return false if the channel cannot be created because its address is a secret
      */
     boolean canImport(String name, ChannelChange channel);
 }

@@ -11,7 +11,10 @@ import org.slf4j.LoggerFactory;
 
 /** The cluster as the leader of one shard sees it. Admin threads only. */
 final class ShardCluster implements ClusterAdmin {
-    /** A transfer closes the leader's connections, so the audit entry and the response go first. */
+    /**
+     * The delay before a leadership transfer starts. A transfer closes the leader's connections, so the audit entry
+     * must be written and the response sent before it.
+     */
     private static final long TRANSFER_DELAY_MS = 500;
 
     private static final Logger LOG = LoggerFactory.getLogger(ShardCluster.class);

@@ -22,8 +22,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The reads that only RocketMQ's tools ask of one broker: stored records, index entries, raw offsets and counters. They
- * need the reader role, and change nothing. Admin threads only.
+ * Read operations on one broker that only RocketMQ's tools use: stored records, index entries, raw offsets and
+ * counters. They need the reader role, and change nothing. Admin threads only.
  */
 public final class ShardDiagnostics {
     private final LocalShard shard;
@@ -50,7 +50,7 @@ public final class ShardDiagnostics {
         return service.consumption().topics(group);
     }
 
-    /** Like {@link #committedTopics}, without those that the group's members no longer subscribe to. */
+    /** Like {@link #committedTopics}, but omits the topics that the group's members no longer subscribe to. */
     public List<String> consumedTopics(String group) {
         return service.consumption().consumed(group);
     }

@@ -85,7 +85,10 @@ record AllDeadLetters(ShardCalls calls, LongSupplier clockMs) implements DeadLet
         return new AllMessages(calls).find(id, admin -> admin.deadLetters().get(group, id), DeadLetter::message);
     }
 
-    /** An unknown id goes to the metadata shard, whose job reports it as a failure. */
+    /**
+     * Returns the shard that has the dead letter. For an unknown id, returns the metadata shard, whose redrive job
+     * then reports the id as a failure.
+     */
     private ShardHandle shardOf(String group, String id) {
         try {
             return find(group, id).shard();

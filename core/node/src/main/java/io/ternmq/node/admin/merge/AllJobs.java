@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The jobs of all shards. The parts of one job have the same id. */
+/** The jobs of all shards. A job that spans shards runs as one part per shard, and all its parts have the same id. */
 record AllJobs(ShardCalls calls) implements JobAdmin {
     @Override
     public List<Job> list() {

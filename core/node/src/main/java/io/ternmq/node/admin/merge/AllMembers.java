@@ -13,7 +13,10 @@ import java.util.stream.Stream;
 
 /** The clients of all shards. Most have a connection to each shard, and are listed once with all their addresses. */
 record AllMembers(ShardCalls calls) implements MemberAdmin {
-    /** Appended to a client's key, it sorts after each of that client's addresses in the shards' cursors. */
+    /**
+     * The suffix that turns a client's key into a page cursor. A shard sorts by key and then address, so this cursor
+     * sorts after every connection of that client.
+     */
     private static final String AFTER_ADDRESSES = " \uffff";
 
     @Override

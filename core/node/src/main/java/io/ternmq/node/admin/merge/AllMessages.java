@@ -17,7 +17,10 @@ import java.util.stream.Stream;
 record AllMessages(ShardCalls calls) implements MessageAdmin {
     private static final Comparator<MessageView> OLDEST_FIRST = Comparator.comparing(MessageView::stored);
 
-    /** An offset id ends with a log position, which is not unique across shards, and starts with the broker's address. */
+    /**
+     * The length of the log position at the end of an offset id. Positions are not unique across shards, so the shard
+     * is identified by the rest of the id, which is the broker's address.
+     */
     private static final int POSITION_CHARS = 16;
 
     @Override
@@ -80,7 +83,10 @@ record AllMessages(ShardCalls calls) implements MessageAdmin {
                 .shard());
     }
 
-    /** Returns the result of the shard that has the message, or throws if none has it or one might. */
+    /**
+     * Returns the result of the shard that has the message. Throws if no shard returned the message; if a shard was
+     * unreachable, and so might have it, that shard's failure is thrown.
+     */
     <T> ShardCalls.Part<T> find(String id, Function<AdminAreas, T> lookup, Function<T, MessageView> message) {
         List<ShardCalls.Part<T>> parts = calls.each(lookup);
         for (ShardCalls.Part<T> part : parts) {

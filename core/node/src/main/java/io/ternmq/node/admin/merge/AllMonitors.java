@@ -19,7 +19,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BinaryOperator;
 
-/** The health and metrics of all shards. A problem is prefixed with shard names unless all shards have it. */
+/**
+ * The health and metrics of all shards. A reported problem is prefixed with the names of the affected shards, unless
+ * it affects all shards.
+ */
 record AllMonitors(ShardCalls calls) implements MonitorAdmin {
     private static final String UNREACHABLE = "it has no leader, or its leader is unreachable";
 
@@ -118,8 +121,9 @@ record AllMonitors(ShardCalls calls) implements MonitorAdmin {
     }
 
     /**
-     * Shards sample independently, and late under load, so a point missing between two others repeats the previous
-     * value; otherwise the sum would appear to drop.
+     * Returns a shard's value at the given time. Shards take their samples independently, and late under load, so a
+     * shard may have no point at that time. Within a short gap its previous value is repeated; otherwise the sum over
+     * all shards would appear to drop.
      */
     private static double valueAt(NavigableMap<Long, Double> values, long timeMs, long gapMsMax) {
         Map.Entry<Long, Double> before = values.floorEntry(timeMs);

@@ -36,7 +36,10 @@ record AllNodes(ShardCalls calls, int portsApart) implements ClusterAdmin {
         calls.broadcast(admin -> admin.cluster().offerWrites(offered));
     }
 
-    /** A node serves each shard on a separate port, and is known by that of the metadata shard. */
+    /**
+     * Converts a node's status in one shard to its cluster-wide form. A node serves each shard on a separate port, and
+     * is identified by its port for the metadata shard.
+     */
     private NodeStatus inShard(NodeStatus node, ShardHandle shard) {
         int colon = node.address().lastIndexOf(':') + 1;
         int port = Integer.parseInt(node.address().substring(colon)) - shard.number() * portsApart;

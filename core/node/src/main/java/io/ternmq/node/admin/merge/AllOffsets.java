@@ -9,7 +9,7 @@ import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The offsets in all shards. Each shard numbers its partitions itself. */
+/** The consumer offsets in all shards. Partition numbers are local to each shard. */
 record AllOffsets(ShardCalls calls) implements OffsetAdmin {
     @Override
     public Reset preview(String group, Target target) {

@@ -21,7 +21,10 @@ import io.ternmq.admin.TransactionAdmin;
 import io.ternmq.node.admin.local.AuditReader;
 import java.util.function.LongSupplier;
 
-/** Presents several shards as one queue. What exists once in a cluster is in the metadata shard. */
+/**
+ * Presents several shards as a single server. Operations on cluster-wide state, such as users, go to the metadata
+ * shard.
+ */
 public final class AllShards implements AdminAreas {
     private final ShardCalls calls;
     private final LongSupplier clockMs;

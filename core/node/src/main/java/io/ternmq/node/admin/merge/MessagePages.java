@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Pages through the messages of all shards in store-time order. Each shard returns a full page, and the pages are
- * merge-sorted; the cursor holds a position per shard.
+ * merge-sorted. The combined cursor holds one cursor per shard.
  *
- * @param message returns an item's message
+ * @param message extracts the message from an item
  */
 record MessagePages<T>(ShardCalls calls, Function<T, MessageView> message, boolean isNewestFirst) {
     static final String SEPARATOR = "~";
@@ -96,7 +96,10 @@ record MessagePages<T>(ShardCalls calls, Function<T, MessageView> message, boole
             this.rest = new ArrayDeque<>(page.items());
         }
 
-        /** Returns the shard's cursor after the taken messages, given the one that its page was read with. */
+        /**
+         * Returns the cursor at which this shard continues after the messages that were taken from its page.
+         * {@code start} is the cursor with which that page was read.
+         */
         String cursor(String start) {
             if (rest.isEmpty()) {
                 return Objects.requireNonNullElse(page.next(), END);
@@ -108,7 +111,10 @@ record MessagePages<T>(ShardCalls calls, Function<T, MessageView> message, boole
             return MergedScan.cursor(positions);
         }
 
-        /** Sets the position in the item's queue to just above or below the item. */
+        /**
+         * Sets the position in the item's queue to the item's offset, or to the next offset if {@code isAbove} is
+         * true.
+         */
         private void place(Map<Integer, Long> positions, T item, boolean isAbove) {
             MessageView at = message.apply(item);
             Topic topic = shard.catalog().topic(at.topic());

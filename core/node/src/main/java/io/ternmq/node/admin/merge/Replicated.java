@@ -14,15 +14,19 @@ import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 
 /**
- * Topics or groups: the metadata shard defines them, and every shard has a part of each under the same name.
+ * Lists and updates topics or groups across shards. The metadata shard defines each topic or group, and every shard
+ * holds a part of it under the same name.
  *
- * @param <V> the view of one
+ * @param <V> the view of one topic or group
  */
 record Replicated<V>(ShardCalls calls, Function<V, String> name, BinaryOperator<V> merge) {
     private static final long ROUND_NS = TimeUnit.MILLISECONDS.toNanos(30);
     private static final int ROUNDS_MAX = 100;
 
-    /** One page of each shard is enough, because all sort by the same names. */
+    /**
+     * Returns a merged page, sorted by name. Reading one page from each shard is enough, because all shards sort by
+     * name.
+     */
     Page<V> byName(BiFunction<AdminAreas, Page.Request, Page<V>> list, Page.Request page) {
         List<Page<V>> pages = calls.all(admin -> list.apply(admin, page)).toList();
         List<V> all = Merges.byKey(pages.stream().flatMap(part -> part.items().stream()), name, merge);
@@ -31,7 +35,10 @@ record Replicated<V>(ShardCalls calls, Function<V, String> name, BinaryOperator<
         return new Page<>(items, hasMore ? name.apply(items.get(items.size() - 1)) : null);
     }
 
-    /** Reads all items, because the last in one shard may be the first in the cluster. */
+    /**
+     * Returns a merged page, sorted by a value. Reads all items, because an item that ranks last in one shard may rank
+     * first once the values of all shards are merged.
+     */
     Page<V> byValue(
             BiFunction<AdminAreas, Page.Request, Page<V>> listByName, ToDoubleFunction<V> value, Page.Request page) {
         List<V> all = new ArrayList<>();
@@ -44,10 +51,11 @@ record Replicated<V>(ShardCalls calls, Function<V, String> name, BinaryOperator<
     }
 
     /**
-     * Waits until all shards have the metadata shard's settings, or lack them as it does. Those that still lag after
-     * a few seconds count as missing; they catch up later.
+     * Waits until every shard has the same settings for a topic or group as the metadata shard or, after a deletion,
+     * no longer has it. Shards that still differ after a few seconds are recorded as missing from the result; they
+     * catch up later.
      *
-     * @return whether all reachable shards have them
+     * @return whether all reachable shards match the metadata shard
      */
     <S> boolean awaitReplication(Function<AdminAreas, S> settings) {
         for (int round = 1; ; round++) {
@@ -65,7 +73,10 @@ record Replicated<V>(ShardCalls calls, Function<V, String> name, BinaryOperator<
         }
     }
 
-    /** Returns the merged view after a change, or the metadata shard's if the others lag. */
+    /**
+     * Waits for a change to be replicated and returns the view merged over all shards. If other shards still lag,
+     * returns the metadata shard's view instead.
+     */
     <S> V changed(V changed, Function<AdminAreas, S> settings, Function<AdminAreas, V> view) {
         return awaitReplication(settings) ? calls.merged(view, merge) : changed;
     }

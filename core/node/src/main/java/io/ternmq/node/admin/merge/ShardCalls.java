@@ -21,7 +21,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Calls shards on behalf of one caller, and remembers those that results leave out. Not thread-safe. */
+/**
+ * Calls shards on behalf of one caller, and records which shards are missing from the results because they were
+ * unreachable or lagging. Not thread-safe.
+ */
 public final class ShardCalls {
     private final List<ShardHandle> shards;
     private final Starter starter;
@@ -111,8 +114,9 @@ public final class ShardCalls {
     }
 
     /**
-     * Returns the successful parts, at least one. Throws the first rejection, except that a shard which is unreachable
-     * or lacks the resource counts only if no shard succeeded.
+     * Returns the results of the shards that succeeded, at least one. Shards that are unreachable or lack the resource
+     * are skipped, unless no shard succeeded, in which case such a rejection is thrown. Any other rejection is always
+     * thrown.
      */
     <T> List<Part<T>> successful(List<Part<T>> parts) {
         for (Part<T> part : parts) {
@@ -145,7 +149,7 @@ public final class ShardCalls {
         return all(operation).flatMap(List::stream);
     }
 
-    /** Applies a change that every shard makes itself, and merges the results. */
+    /** Applies a change directly to every shard, without relying on replication, and merges the results. */
     <T> T broadcast(Function<AdminAreas, T> change, BinaryOperator<T> merge) {
         return applyEverywhere(change).stream().map(Part::value).reduce(merge).orElseThrow();
     }
@@ -166,7 +170,10 @@ public final class ShardCalls {
         return successful(parts);
     }
 
-    /** A shard that lacks the resource has nothing to change. */
+    /**
+     * Throws if any shard failed to apply the change. A shard that lacks the resource has nothing to change, so it
+     * does not count as failed.
+     */
     private static <T> void requireApplied(List<Part<T>> parts) {
         String applied = parts.stream()
                 .filter(Part::isSuccess)

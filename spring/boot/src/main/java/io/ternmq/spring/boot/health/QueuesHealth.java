@@ -56,7 +56,7 @@ final class QueuesHealth {
             up &= health.status() != Health.Status.DOWN;
             details.put(queue.getKey(), described(health.status().name(), health.reasons()));
         }
-        if (up) { // otherwise each listener would wait for an unresponsive queue
+        if (up) { // skip the listeners if a queue is down, or each lag query would wait for a timeout
             for (TernListenerContainer listener : listeners.listeners()) {
                 if (listener.isRunning()) {
                     up &= checkListener(listener, details);
@@ -76,7 +76,7 @@ final class QueuesHealth {
             lag = listener.lag();
         } catch (TernMQException e) {
             details.put(listener.id(), described("UNKNOWN", List.of(e.toString())));
-            return true; // the queue has just reported that it is up
+            return true; // an unknown lag does not count as down, since the queue has just reported that it is up
         }
         List<String> reasons = lagViolations(lag);
         Map<String, Object> described = new LinkedHashMap<>(described(reasons.isEmpty() ? "UP" : "DOWN", reasons));

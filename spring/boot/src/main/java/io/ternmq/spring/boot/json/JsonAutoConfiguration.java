@@ -15,8 +15,11 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.core.annotation.Order;
 
 /**
- * Converts bodies with the application's JSON mapper: Jackson 3 in Boot 4, Jackson 2 in Boot 3. The starter depends on
- * neither, because Boot 4 would configure both and start more slowly. The first matching nested configuration wins.
+ * Converts bodies with the application's JSON mapper: Jackson 3 in Boot 4, Jackson 2 in Boot 3. The first nested
+ * configuration that matches wins.
+ *
+ * <p>The starter does not depend on either Jackson version. If both were on the class path, Boot 4 would configure
+ * both and start more slowly.
  */
 @AutoConfiguration
 @AutoConfigureAfter(name = {Moved.JACKSON_3, Moved.JACKSON_4})
@@ -52,7 +55,10 @@ public final class JsonAutoConfiguration {
         }
     }
 
-    /** Jackson 2 without a mapper bean, as in a non-web Boot 3 application. Uses the defaults of Jackson 3. */
+    /**
+     * For Jackson 2 without a mapper bean, as in a non-web Boot 3 application. Creates a Jackson 2 mapper that is
+     * configured to match Jackson 3's defaults.
+     */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(name = "com.fasterxml.jackson.databind.json.JsonMapper")
     @Order(3)

@@ -85,7 +85,10 @@ final class QueueMeters implements MeterBinder, AutoCloseable {
         return queue.admin().health().status() != Health.Status.DOWN;
     }
 
-    /** Skips a queue that is down, because each listener would wait for a timeout. */
+    /**
+     * Samples a listener. If its queue is down, the values are reported as unknown without a query, which would only
+     * time out.
+     */
     private Gauges.Listener measured(TernListenerContainer listener, Set<TernMQ> up) {
         if (!up.contains(listeners.queue(listener))) {
             return unknown(listener);

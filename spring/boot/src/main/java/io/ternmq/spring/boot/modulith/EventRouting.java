@@ -20,7 +20,10 @@ import org.springframework.modulith.events.support.BrokerRouting;
 /** Maps Modulith's routing targets to topics and keys. Thread-safe. */
 final class EventRouting {
 
-    /** Modulith derives a target such as {@code order.OrderPlaced} from the event's class; topics have no dots. */
+    /**
+     * The characters to replace in a target. Modulith derives a target such as {@code order.OrderPlaced} from the
+     * event's class name, but a topic name cannot contain dots or dollar signs.
+     */
     private static final Pattern CLASS_NAME_SEPARATOR = Pattern.compile("[.$]");
 
     private static final Pattern TOPIC = Pattern.compile("[a-zA-Z0-9_%|-]{0,127}");
@@ -59,7 +62,8 @@ final class EventRouting {
     }
 
     /**
-     * Checks the {@code @Externalized} annotations in the given packages, since a failure at run time is only logged.
+     * Checks the {@code @Externalized} annotations in the given packages at startup, because a failure to send an
+     * event later is only logged.
      *
      * @throws IllegalStateException if a placeholder is unresolved or a target cannot be a topic
      */
