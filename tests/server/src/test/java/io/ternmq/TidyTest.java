@@ -45,6 +45,15 @@ class TidyTest {
     }
 
     @Test
+    void noTwoMainClassesShareAName() {
+        assertThat(sources(TidyTest::isMain)
+                        .filter(file -> !file.startsWith(ROOT.resolve("examples")))
+                        .map(file -> file.getFileName().toString())
+                        .filter(name -> !name.equals("package-info.java")))
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
     void nothingIsLeftForLater() {
         assertThat(sources(file -> true)
                         .filter(file -> LATER.matcher(text(file)).find()))

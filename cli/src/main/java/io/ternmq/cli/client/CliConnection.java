@@ -7,7 +7,7 @@ import io.ternmq.Partition;
 import io.ternmq.Tls;
 import io.ternmq.UnsupportedException;
 import io.ternmq.client.admin.Brokers;
-import io.ternmq.client.admin.ServerAdmin;
+import io.ternmq.client.admin.RemotingAdmin;
 import io.ternmq.client.message.ExactTagFilter;
 import io.ternmq.client.offset.OffsetClient;
 import io.ternmq.client.offset.PullClient;
@@ -62,7 +62,7 @@ public final class CliConnection implements AutoCloseable {
     private final RouteCache routeCache;
     private final OffsetClient offsetClient;
     private final PullClient pullClient;
-    private final ServerAdmin admin;
+    private final RemotingAdmin admin;
 
     /**
      * Connection options.
@@ -94,7 +94,7 @@ public final class CliConnection implements AutoCloseable {
         this.routeCache = new RouteCache(nameServers, connections, options.nanoClock(), options.timeoutMs());
         this.offsetClient = new OffsetClient(routeCache, options.timeoutMs());
         this.pullClient = new PullClient(routeCache, options.clock(), options.nanoClock(), options.timeoutMs());
-        this.admin = new ServerAdmin(nameServers, connections, routeCache, offsetClient, options.timeoutMs());
+        this.admin = new RemotingAdmin(nameServers, connections, routeCache, offsetClient, options.timeoutMs());
     }
 
     private static ConnectionSettings settings(Options options) {
@@ -122,7 +122,7 @@ public final class CliConnection implements AutoCloseable {
         return routeCache;
     }
 
-    ServerAdmin admin() {
+    RemotingAdmin admin() {
         return admin;
     }
 

@@ -10,7 +10,7 @@ import io.ternmq.cli.client.CliConsumer;
 import io.ternmq.cli.client.MessageDetails;
 import io.ternmq.cli.client.OutageReporter;
 import io.ternmq.cli.client.QueueAccess;
-import io.ternmq.runtime.message.Received;
+import io.ternmq.runtime.message.EngineReceivedMessage;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
@@ -68,7 +68,7 @@ final class DatabaseMember implements QueueAccess.Member {
                 return null;
             }
             current = leases.get(0);
-            return CliMessageConverter.toDetails(((Received) current.message()).stored());
+            return CliMessageConverter.toDetails(((EngineReceivedMessage) current.message()).stored());
         } catch (UnavailableException | OutcomeUnknownException unavailable) {
             outageReporter.onFailure(String.valueOf(unavailable.getMessage()));
             LockSupport.parkNanos(WAIT_MAX.toNanos());

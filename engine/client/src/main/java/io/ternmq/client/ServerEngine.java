@@ -7,7 +7,7 @@ import io.ternmq.RecallResult;
 import io.ternmq.SendReceipt;
 import io.ternmq.TernMQException;
 import io.ternmq.TransactionChecker.Decision;
-import io.ternmq.client.admin.ServerAdmin;
+import io.ternmq.client.admin.RemotingAdmin;
 import io.ternmq.client.lease.KnownServers;
 import io.ternmq.client.lease.PopClient;
 import io.ternmq.client.lease.PopContext;
@@ -83,7 +83,7 @@ final class ServerEngine implements Engine {
     private final PullClient pullClient;
     private final OffsetClient offsetClient;
     private final Lags lags;
-    private final ServerAdmin admin;
+    private final RemotingAdmin admin;
     private final KnownServers servers;
     private final CallbackThread callbacks = new CallbackThread("tern-callbacks");
     private final String transactionGroup;
@@ -122,7 +122,7 @@ final class ServerEngine implements Engine {
         this.pullClient = new PullClient(routeCache, clock, nanoClock, timeoutMs);
         this.offsetClient = new OffsetClient(routeCache, timeoutMs);
         this.lags = new Lags(routeCache, offsetClient, pullClient, clock, timeoutMs);
-        this.admin = new ServerAdmin(names, connections, routeCache, offsetClient, timeoutMs);
+        this.admin = new RemotingAdmin(names, connections, routeCache, offsetClient, timeoutMs);
         this.servers = new KnownServers(timeoutMs);
     }
 

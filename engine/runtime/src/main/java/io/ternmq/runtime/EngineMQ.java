@@ -23,7 +23,7 @@ import io.ternmq.runtime.consume.EngineReceiverBuilder;
 import io.ternmq.runtime.message.ContextPropagation;
 import io.ternmq.runtime.message.Converters;
 import io.ternmq.runtime.message.MessageIds;
-import io.ternmq.runtime.message.Received;
+import io.ternmq.runtime.message.EngineReceivedMessage;
 import io.ternmq.runtime.read.EngineReaderBuilder;
 import io.ternmq.runtime.read.OpenReceivers;
 import io.ternmq.runtime.send.EngineProducer;
@@ -95,7 +95,7 @@ public final class EngineMQ implements TernMQ {
         }
         TransactionChecker checker = options.transactions().orElseThrow().checker();
         try {
-            Decision decision = checker.check(new Received(prepared, new Converters(options.converters())));
+            Decision decision = checker.check(new EngineReceivedMessage(prepared, new Converters(options.converters())));
             return Objects.requireNonNull(decision, "decision: null (expected: COMMIT, ROLLBACK or UNKNOWN)");
         } catch (Exception e) {
             LOG.warn("Transaction check failed for message {}, will be retried", prepared.id(), e);
@@ -145,7 +145,7 @@ public final class EngineMQ implements TernMQ {
 
     @Override
     public boolean once(ReceivedMessage message, Object resource) {
-        if (!(message instanceof Received received)) {
+        if (!(message instanceof EngineReceivedMessage received)) {
             throw new IllegalArgumentException("message: " + message + " (expected: a message received from TernMQ)");
         }
         return engine.once(received.stored(), resource);
@@ -169,14 +169,14 @@ public final class EngineMQ implements TernMQ {
         if (message.isDelayed()) {
             throw delayedRequest();
         }
-        return new Received(producer.request(message, timeout), converters);
+        return new EngineReceivedMessage(producer.request(message, timeout), converters);
     }
 
     @Override
     public CompletableFuture<ReceivedMessage> requestAsync(Message message, Duration timeout) {
         return message.isDelayed()
                 ? CompletableFuture.failedFuture(delayedRequest())
-                : producer.requestAsync(message, timeout).thenApply(answer -> new Received(answer, converters));
+                : producer.requestAsync(message, timeout).thenApply(answer -> new EngineReceivedMessage(answer, converters));
     }
 
     private static IllegalArgumentException delayedRequest() {

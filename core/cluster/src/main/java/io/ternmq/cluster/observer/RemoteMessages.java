@@ -2,7 +2,7 @@ package io.ternmq.cluster.observer;
 
 import io.ternmq.cluster.config.NodeIdentity;
 import io.ternmq.cluster.leader.LeaderMonitor;
-import io.ternmq.cluster.peer.MessagePages;
+import io.ternmq.cluster.peer.PeerMessagePages;
 import io.ternmq.cluster.peer.PeerCache;
 import io.ternmq.cluster.peer.Peers;
 import io.ternmq.cluster.replica.ShardReads;
@@ -49,12 +49,12 @@ public final class RemoteMessages implements AutoCloseable {
         long version = wanted.version();
         long before = Math.max(from, position.getAsLong());
         try {
-            ByteBuffer response = send(MessagePages.request(from, wanted.names()));
+            ByteBuffer response = send(PeerMessagePages.request(from, wanted.names()));
             long responseEnd = response.getLong();
             // If the selection changed after the request was sent, stop at the position known before the request.
             // Later messages may belong to a newly subscribed topic that the response lacks.
             long end = version == wanted.version() ? responseEnd : Math.min(responseEnd, before);
-            MessagePages.read(response, record -> {
+            PeerMessagePages.read(response, record -> {
                 if (record.position() < end && wanted.include(record.topic())) {
                     consumer.accept(record);
                 }
@@ -71,7 +71,7 @@ public final class RemoteMessages implements AutoCloseable {
         int next = 0;
         try {
             while (next < positions.length) {
-                int covered = MessagePages.read(send(MessagePages.request(positions, next)), next, found);
+                int covered = PeerMessagePages.read(send(PeerMessagePages.request(positions, next)), next, found);
                 if (covered == next) {
                     throw new IOException("the response has no messages");
                 }

@@ -24,9 +24,9 @@ public enum PeerRequest {
     HAND_OVER(4),
     /** Reads the shard's catalog for a node without a replica: {@link CatalogPage}. */
     CATALOG(5),
-    /** Reads messages of the given topics from a position: {@link MessagePages}. */
+    /** Reads messages of the given topics from a position: {@link PeerMessagePages}. */
     MESSAGES(6),
-    /** Reads messages by log position: {@link MessagePages}. */
+    /** Reads messages by log position: {@link PeerMessagePages}. */
     MESSAGES_AT(7);
 
     public static final int BYTES_MAX = 1024 * 1024;

@@ -26,7 +26,7 @@ public final class PeerService {
     private final CatalogPages catalog;
     private final ShardReads reads;
     /** Created on the first request for messages. */
-    private @Nullable MessagePages messages;
+    private @Nullable PeerMessagePages messages;
 
     private final Executor reader = PeerThreads.serial();
 
@@ -71,10 +71,10 @@ public final class PeerService {
         }
     }
 
-    private MessagePages messages() {
-        MessagePages known = messages;
+    private PeerMessagePages messages() {
+        PeerMessagePages known = messages;
         if (known == null) {
-            known = new MessagePages(reads);
+            known = new PeerMessagePages(reads);
             messages = known;
         }
         return known;

@@ -33,7 +33,7 @@ class MessagePagesTest {
 
     private final TurnedClock clock = new TurnedClock(1_700_000_000_000L);
     private Shard shard;
-    private MessagePages pages;
+    private PeerMessagePages pages;
     private final List<Long> positions = new ArrayList<>();
 
     @BeforeEach
@@ -41,7 +41,7 @@ class MessagePagesTest {
         ShardSettings settings = ShardSettings.of(LogSettings.defaults().withoutBackgroundThread(7), Flush.SYNC);
         ShardLog log = ShardLog.open(settings, new FaultyDisk(1).root().child("shard"), clock, SILENT);
         shard = Shard.lead(settings, log, clock, clock, SILENT);
-        pages = new MessagePages(new ShardReads(log::log, log::catalog, () -> true));
+        pages = new PeerMessagePages(new ShardReads(log::log, log::catalog, () -> true));
         make("a");
         make("b");
     }
@@ -79,11 +79,11 @@ class MessagePagesTest {
 
     /** @return where to go on */
     private long read(long from, List<String> topics, List<String> bodies) throws IOException {
-        ByteBuffer request = ByteBuffer.wrap(MessagePages.request(from, topics));
+        ByteBuffer request = ByteBuffer.wrap(PeerMessagePages.request(from, topics));
         assertThat(PeerRequest.of(request)).isEqualTo(PeerRequest.MESSAGES);
         ByteBuffer answer = pages.next(request);
         long end = answer.getLong();
-        MessagePages.read(answer, record -> {
+        PeerMessagePages.read(answer, record -> {
             bodies.add(body(record));
             positions.add(record.position());
         });
@@ -124,10 +124,10 @@ class MessagePagesTest {
         send("a", 0, "2");
         long unused = read(0, List.of("a"), new ArrayList<>());
         long[] wanted = {positions.get(0), positions.get(0) + 1, positions.get(1)};
-        ByteBuffer request = ByteBuffer.wrap(MessagePages.request(wanted, 0));
+        ByteBuffer request = ByteBuffer.wrap(PeerMessagePages.request(wanted, 0));
         assertThat(PeerRequest.of(request)).isEqualTo(PeerRequest.MESSAGES_AT);
         List<String> found = new ArrayList<>();
-        assertThat(MessagePages.read(pages.at(request), 0, (i, record) -> found.add(i + "=" + body(record))))
+        assertThat(PeerMessagePages.read(pages.at(request), 0, (i, record) -> found.add(i + "=" + body(record))))
                 .isEqualTo(wanted.length);
         assertThat(found).containsExactly("0=1", "2=2");
     }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param record the message as stored; must not be modified
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
-public record Delivery(Lease lease, long untilMs, int attempt, byte[] record) {
+public record Delivery(LeaseId lease, long untilMs, int attempt, byte[] record) {
     /** @param broker the broker name to show; null for none */
     public MessageView message(@Nullable String broker) {
         return MessageViews.of(view(), Integer.MAX_VALUE, broker);

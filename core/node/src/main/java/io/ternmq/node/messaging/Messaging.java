@@ -105,14 +105,14 @@ public final class Messaging {
         return pending::cancel;
     }
 
-    public void settle(Caller caller, Lease lease, Settlement settlement, Callback<ChangedLease> callback) {
+    public void settle(Caller caller, LeaseId lease, Settlement settlement, Callback<ChangedLease> callback) {
         settle(caller, lease, settlement, null, callback);
     }
 
     /** @param member stays listed in the lease's group for another minute; may be null */
     public void settle(
             Caller caller,
-            Lease lease,
+            LeaseId lease,
             Settlement settlement,
             @Nullable PollingMember member,
             Callback<ChangedLease> callback) {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** @param member stays listed in the lease's group for another minute; may be null */
 record SettleLease(
-        Lease lease, Settlement settlement, @Nullable PollingMember member) implements ShardRequest<ChangedLease> {
+        LeaseId lease, Settlement settlement, @Nullable PollingMember member) implements ShardRequest<ChangedLease> {
     @Override
     public void execute(LocalShard shard, Client client, Callback<ChangedLease> callback) {
         ShardMessaging.of(shard).session(client).settle(lease.handle(), settlement, callback.after(changed -> {

@@ -96,7 +96,7 @@ final class MessagingTest {
                 assertThat(node.count(Leases::countInFlight))
                         .as("only what was returned is leased")
                         .isOne();
-                Lease lease = received.deliveries().get(0).lease();
+                LeaseId lease = received.deliveries().get(0).lease();
                 ChangedLease settled = node.<ChangedLease>run((messaging, caller, callback) ->
                                 messaging.settle(caller, lease, Settlement.ACKNOWLEDGED, callback))
                         .join();

@@ -1,4 +1,4 @@
-/** Admin operations across all brokers of a cluster. Start at {@link io.ternmq.client.admin.ServerAdmin}. */
+/** Admin operations across all brokers of a cluster. Start at {@link io.ternmq.client.admin.RemotingAdmin}. */
 @NullMarked
 package io.ternmq.client.admin;
 

@@ -76,7 +76,7 @@ final class AtomicBatchSend extends Request {
         if (response == null) {
             return;
         }
-        TernMQException rejection = Send.toException(description(), response, context, first);
+        TernMQException rejection = PendingSend.toException(description(), response, context, first);
         if (rejection == null) {
             try {
                 result.complete(receipts(StoredOffset.of(response, messages.size())));

@@ -64,7 +64,7 @@ final class BatchSend extends Request {
         if (response == null) {
             return;
         }
-        TernMQException rejection = Send.toException(description(), response, first.context(), first.encoded());
+        TernMQException rejection = PendingSend.toException(description(), response, first.context(), first.encoded());
         if (rejection != null) {
             fail(rejection);
             return;

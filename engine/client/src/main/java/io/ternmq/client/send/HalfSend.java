@@ -11,7 +11,7 @@ import io.ternmq.protocol.remoting.RemotingFrame;
 import java.util.concurrent.CompletableFuture;
 
 /** Sends a half message. */
-final class HalfSend extends Send {
+final class HalfSend extends PendingSend {
 
     private final CompletableFuture<PreparedMessage> result = new CompletableFuture<>();
 

@@ -7,7 +7,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A send without a response. */
-final class OneWaySend extends Send {
+final class OneWaySend extends PendingSend {
 
     private static final Logger LOG = LoggerFactory.getLogger(OneWaySend.class);
 

@@ -6,7 +6,7 @@ import io.ternmq.protocol.remoting.RemotingFrame;
 import java.util.concurrent.CompletableFuture;
 
 /** Sends a message that the caller has already encoded, and reports where it was stored. */
-final class RawSend extends Send {
+final class RawSend extends PendingSend {
 
     private final CompletableFuture<RawSendResult> result = new CompletableFuture<>();
 

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Sends one normal or delayed message. */
-final class SingleSend extends Send {
+final class SingleSend extends PendingSend {
 
     private final boolean mayBeBatched;
     private final CompletableFuture<SendReceipt> result = new CompletableFuture<>();

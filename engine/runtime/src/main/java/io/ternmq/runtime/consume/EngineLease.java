@@ -6,7 +6,7 @@ import io.ternmq.engine.GroupMember;
 import io.ternmq.engine.LeasedMessage;
 import io.ternmq.runtime.message.Awaiting;
 import io.ternmq.runtime.message.Converters;
-import io.ternmq.runtime.message.Received;
+import io.ternmq.runtime.message.EngineReceivedMessage;
 import java.time.Duration;
 import java.time.Instant;
 
@@ -20,7 +20,7 @@ final class EngineLease implements Lease {
     EngineLease(GroupMember member, LeasedMessage lease, Converters converters) {
         this.member = member;
         this.lease = lease;
-        this.message = new Received(lease.message(), converters);
+        this.message = new EngineReceivedMessage(lease.message(), converters);
     }
 
     @Override

@@ -6,7 +6,7 @@ import io.ternmq.ReceivedMessage;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.runtime.message.ContextPropagation;
 import io.ternmq.runtime.message.Converters;
-import io.ternmq.runtime.message.Received;
+import io.ternmq.runtime.message.EngineReceivedMessage;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -38,7 +38,7 @@ final class HandlerInvoker {
     void handle(BatchHandler handler, List<StoredMessage> stored) throws Exception {
         List<ReceivedMessage> messages = new ArrayList<>(stored.size());
         for (StoredMessage each : stored) {
-            messages.add(new Received(each, converters));
+            messages.add(new EngineReceivedMessage(each, converters));
         }
         contextPropagation.begin(messages);
         running.set(true);

@@ -11,7 +11,7 @@ import io.ternmq.engine.RequestState;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.runtime.message.Awaiting;
 import io.ternmq.runtime.message.Converters;
-import io.ternmq.runtime.message.Received;
+import io.ternmq.runtime.message.EngineReceivedMessage;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
@@ -70,7 +70,7 @@ final class Responder implements BatchHandler {
 
     @Override
     public void handle(List<ReceivedMessage> messages) throws Exception {
-        Received request = (Received) messages.get(0);
+        EngineReceivedMessage request = (EngineReceivedMessage) messages.get(0);
         Object response = handler.answer(request);
         if (engine.requestState(request.stored()) != RequestState.NOT_A_REQUEST) {
             await(request.stored(), engine.reply(request.stored(), converters.write(response)));

@@ -12,7 +12,7 @@ import io.ternmq.engine.ReadRequest;
 import io.ternmq.engine.ReadResponse;
 import io.ternmq.runtime.message.Awaiting;
 import io.ternmq.runtime.message.Converters;
-import io.ternmq.runtime.message.Received;
+import io.ternmq.runtime.message.EngineReceivedMessage;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -199,7 +199,7 @@ final class EngineReader implements Reader, OpenReceivers.Entry {
     }
 
     private void collect(Partition partition, ReadResponse response, List<ReceivedMessage> messages) {
-        response.messages().forEach(message -> messages.add(new Received(message, converters)));
+        response.messages().forEach(message -> messages.add(new EngineReceivedMessage(message, converters)));
         move(partition, response.nextOffset());
     }
 

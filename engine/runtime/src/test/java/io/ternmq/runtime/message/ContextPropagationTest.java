@@ -78,6 +78,6 @@ class ContextPropagationTest {
                 Instant.EPOCH,
                 Instant.EPOCH,
                 "origin");
-        return new Received(stored, new Converters(List.of()));
+        return new EngineReceivedMessage(stored, new Converters(List.of()));
     }
 }

@@ -2,7 +2,7 @@ package io.ternmq.http.messaging;
 
 import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
-import io.ternmq.node.messaging.Lease;
+import io.ternmq.node.messaging.LeaseId;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
@@ -16,7 +16,7 @@ final class LeaseText {
 
     private LeaseText() {}
 
-    static String of(Lease lease) {
+    static String of(LeaseId lease) {
         String fields = String.join(
                 " ",
                 VERSION,
@@ -34,14 +34,14 @@ final class LeaseText {
      *
      * @param defaultShard for a text without a shard number
      */
-    static Lease read(String text, int defaultShard) {
+    static LeaseId read(String text, int defaultShard) {
         try {
             int dot = text.indexOf('.');
             int shard = dot < 0 ? defaultShard : Integer.parseInt(text, 0, dot, 10);
             byte[] bytes = Base64.getUrlDecoder().decode(text.substring(dot + 1));
             String[] fields = new String(bytes, StandardCharsets.UTF_8).split(" ", -1);
             if (fields.length == FIELDS && fields[0].equals(VERSION)) {
-                return new Lease(
+                return new LeaseId(
                         shard,
                         fields[1],
                         fields[2],

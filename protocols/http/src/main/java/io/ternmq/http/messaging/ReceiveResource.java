@@ -13,7 +13,7 @@ import io.ternmq.http.call.ProblemException;
 import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.call.ResponseSchema;
 import io.ternmq.node.messaging.Delivery;
-import io.ternmq.node.messaging.Lease;
+import io.ternmq.node.messaging.LeaseId;
 import io.ternmq.node.messaging.Messaging;
 import io.ternmq.node.messaging.PollingMember;
 import io.ternmq.node.messaging.Profile;
@@ -188,8 +188,8 @@ public final class ReceiveResource {
     }
 
     /** @param next receives the updated lease after the settlement has succeeded */
-    private void settle(HttpCall httpCall, Settlement settlement, Consumer<Lease> next) {
-        Lease lease =
+    private void settle(HttpCall httpCall, Settlement settlement, Consumer<LeaseId> next) {
+        LeaseId lease =
                 LeaseText.read(httpCall.path("lease"), shards.selected(httpCall).orElse(0));
         Consumer<ChangedLease> respond = changed -> {
             if (checkSettled(httpCall, changed.status())) {

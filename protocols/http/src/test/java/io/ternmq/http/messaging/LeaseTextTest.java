@@ -3,7 +3,7 @@ package io.ternmq.http.messaging;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.http.call.ProblemException;
-import io.ternmq.node.messaging.Lease;
+import io.ternmq.node.messaging.LeaseId;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -12,7 +12,7 @@ final class LeaseTextTest {
     void aLeaseSurvivesItsText() {
         Random random = new Random(1);
         for (int i = 0; i < 1_000; i++) {
-            Lease lease = new Lease(
+            LeaseId lease = new LeaseId(
                     random.nextInt(12),
                     "g-" + i,
                     "%RETRY%g-" + i,
@@ -25,8 +25,8 @@ final class LeaseTextTest {
 
     @Test
     void theFormatIsTheReleasedOne() {
-        assertThat(LeaseText.of(new Lease(0, "g", "t", 1, 2, 3))).isEqualTo("djEgZyB0IDEgMiAz");
-        assertThat(LeaseText.read("2.djEgZyB0IDEgMiAz", 0)).isEqualTo(new Lease(2, "g", "t", 1, 2, 3));
+        assertThat(LeaseText.of(new LeaseId(0, "g", "t", 1, 2, 3))).isEqualTo("djEgZyB0IDEgMiAz");
+        assertThat(LeaseText.read("2.djEgZyB0IDEgMiAz", 0)).isEqualTo(new LeaseId(2, "g", "t", 1, 2, 3));
     }
 
     @Test

@@ -5,7 +5,7 @@ import io.ternmq.broker.request.Callback;
 import io.ternmq.mqtt.message.ApplicationMessage;
 import io.ternmq.mqtt.topic.SharedFilter;
 import io.ternmq.node.messaging.Delivery;
-import io.ternmq.node.messaging.Lease;
+import io.ternmq.node.messaging.LeaseId;
 import io.ternmq.node.messaging.Profile;
 import io.ternmq.node.messaging.Receive;
 import io.ternmq.node.messaging.Received;
@@ -198,10 +198,10 @@ final class SharedSubscriptionMember implements Callback<Received> {
      * settlement is sent again if it may not have arrived.
      */
     private final class HeldLease implements MqttDelivery.SharedLease, Callback<ChangedLease> {
-        private final Lease lease;
+        private final LeaseId lease;
         private Settlement settlement = Settlement.ACKNOWLEDGED;
 
-        HeldLease(Lease lease) {
+        HeldLease(LeaseId lease) {
             this.lease = lease;
         }
 

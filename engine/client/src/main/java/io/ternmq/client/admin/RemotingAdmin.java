@@ -34,7 +34,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Admin operations on a remote server. Thread-safe. */
-public final class ServerAdmin implements EngineAdmin {
+public final class RemotingAdmin implements EngineAdmin {
 
     private static final int READ_AND_WRITE = 6;
     private static final int PARTITIONS_MAX = 1_024;
@@ -54,7 +54,7 @@ public final class ServerAdmin implements EngineAdmin {
     private final OffsetClient offsetClient;
     private final long timeoutMs;
 
-    public ServerAdmin(
+    public RemotingAdmin(
             NameServers nameServers,
             Connections connections,
             RouteCache routeCache,
@@ -112,7 +112,7 @@ public final class ServerAdmin implements EngineAdmin {
             }
             CompletableFuture<Long> messages = route.readable().stream()
                     .map(offsetClient::range)
-                    .map(range -> range.thenApply(ServerAdmin::count))
+                    .map(range -> range.thenApply(RemotingAdmin::count))
                     .reduce((one, other) -> one.thenCombine(other, Long::sum))
                     .orElseGet(() -> CompletableFuture.completedFuture(0L));
             return messages.thenCombine(

@@ -15,14 +15,14 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The request that sends one message. */
-abstract class Send extends Request {
+abstract class PendingSend extends Request {
 
     private static final int HELD_FIXED_BYTES = 256;
 
     private final SendContext context;
     private final WireMessage encoded;
 
-    Send(SendContext context, WireMessage encoded) {
+    PendingSend(SendContext context, WireMessage encoded) {
         this.context = context;
         this.encoded = encoded;
     }

@@ -11,12 +11,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /** The application's view of a stored message. */
-public final class Received implements ReceivedMessage {
+public final class EngineReceivedMessage implements ReceivedMessage {
 
     private final StoredMessage stored;
     private final Converters converters;
 
-    public Received(StoredMessage stored, Converters converters) {
+    public EngineReceivedMessage(StoredMessage stored, Converters converters) {
         this.stored = stored;
         this.converters = converters;
     }

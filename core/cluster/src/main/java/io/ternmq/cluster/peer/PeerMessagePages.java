@@ -30,7 +30,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  *   MESSAGES_AT   positions (8 each)                                          ─► as many messages as fit, in order; 0 (4) if deleted
  * </pre>
  */
-public final class MessagePages {
+public final class PeerMessagePages {
     /**
      * The maximum number of log readers cached between requests. They are cached because each reader remembers how far
      * it has read in each queue.
@@ -46,7 +46,7 @@ public final class MessagePages {
         }
     };
 
-    MessagePages(ShardReads reads) {
+    PeerMessagePages(ShardReads reads) {
         this.reads = reads;
     }
 

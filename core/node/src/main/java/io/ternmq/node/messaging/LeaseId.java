@@ -8,10 +8,10 @@ import io.ternmq.shard.lease.LeaseHandle;
  * @param topic the topic that stores the message, which may be the group's retry topic
  * @param popTimeMs when the message was delivered or its lease last extended
  */
-public record Lease(int shard, String group, String topic, int partition, long offset, long popTimeMs) {
+public record LeaseId(int shard, String group, String topic, int partition, long offset, long popTimeMs) {
     /** Returns the lease that replaces this one after an extension. */
-    public Lease withPopTime(long newPopTimeMs) {
-        return new Lease(shard, group, topic, partition, offset, newPopTimeMs);
+    public LeaseId withPopTime(long newPopTimeMs) {
+        return new LeaseId(shard, group, topic, partition, offset, newPopTimeMs);
     }
 
     LeaseHandle handle() {
