@@ -46,7 +46,8 @@ public interface ScheduleAdmin {
             String expression, CronForm form, @Nullable String timeZone) {
         @Override
         public String toString() {
-            return expression + " (" + form.name().toLowerCase(Locale.ROOT) + (timeZone == null ? "" : ", " + timeZone) + ")";
+            return expression + " (" + form.name().toLowerCase(Locale.ROOT) + (timeZone == null ? "" : ", " + timeZone)
+                    + ")";
         }
     }
 

@@ -77,8 +77,9 @@ public final class Payments {
         try (Transaction paid = mq.prepare(Message.to("receipts").key(order).body(order))) {
             save(order);
             paid.commit();
-        // Closing rolls back a transaction that was not committed. After a crash, the checker passed to transactions()
-        // decides the outcome.
+            // Closing rolls back a transaction that was not committed. After a crash, the checker passed to
+            // transactions()
+            // decides the outcome.
         }
     }
 

@@ -68,7 +68,7 @@ sealed interface DatabaseAddress {
             this.options = options;
             try {
                 Driver unused = DriverManager.getDriver(url);
-            // Do not attach the exception: its message shows the URL, which may contain a password.
+                // Do not attach the exception: its message shows the URL, which may contain a password.
             } catch (SQLException missing) {
                 throw new IllegalArgumentException("address: no driver for jdbc:" + url.split(":", 3)[1]
                         + " (expected: the database's JDBC driver on the class path)");

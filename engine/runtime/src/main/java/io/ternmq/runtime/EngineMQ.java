@@ -22,8 +22,8 @@ import io.ternmq.runtime.consume.EngineConsumerBuilder;
 import io.ternmq.runtime.consume.EngineReceiverBuilder;
 import io.ternmq.runtime.message.ContextPropagation;
 import io.ternmq.runtime.message.Converters;
-import io.ternmq.runtime.message.MessageIds;
 import io.ternmq.runtime.message.EngineReceivedMessage;
+import io.ternmq.runtime.message.MessageIds;
 import io.ternmq.runtime.read.EngineReaderBuilder;
 import io.ternmq.runtime.read.OpenReceivers;
 import io.ternmq.runtime.send.EngineProducer;
@@ -95,7 +95,8 @@ public final class EngineMQ implements TernMQ {
         }
         TransactionChecker checker = options.transactions().orElseThrow().checker();
         try {
-            Decision decision = checker.check(new EngineReceivedMessage(prepared, new Converters(options.converters())));
+            Decision decision =
+                    checker.check(new EngineReceivedMessage(prepared, new Converters(options.converters())));
             return Objects.requireNonNull(decision, "decision: null (expected: COMMIT, ROLLBACK or UNKNOWN)");
         } catch (Exception e) {
             LOG.warn("Transaction check failed for message {}, will be retried", prepared.id(), e);
@@ -176,7 +177,8 @@ public final class EngineMQ implements TernMQ {
     public CompletableFuture<ReceivedMessage> requestAsync(Message message, Duration timeout) {
         return message.isDelayed()
                 ? CompletableFuture.failedFuture(delayedRequest())
-                : producer.requestAsync(message, timeout).thenApply(answer -> new EngineReceivedMessage(answer, converters));
+                : producer.requestAsync(message, timeout)
+                        .thenApply(answer -> new EngineReceivedMessage(answer, converters));
     }
 
     private static IllegalArgumentException delayedRequest() {

@@ -165,7 +165,7 @@ public final class Alerts implements AutoCloseable {
                         ? ruleEvaluator.evaluate(rule, admin.schedules().list())
                         : ruleEvaluator.evaluate(rule);
                 update(rule, found, nowMs);
-            // If the cause is a stopped server, another rule raises an alert for that.
+                // If the cause is a stopped server, another rule raises an alert for that.
             } catch (RejectedException | AdminException unknown) {
                 LOG.debug(
                         "Failed to evaluate alert rule {}, skipping it this round: {}",

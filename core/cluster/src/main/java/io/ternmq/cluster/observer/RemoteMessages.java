@@ -2,8 +2,8 @@ package io.ternmq.cluster.observer;
 
 import io.ternmq.cluster.config.NodeIdentity;
 import io.ternmq.cluster.leader.LeaderMonitor;
-import io.ternmq.cluster.peer.PeerMessagePages;
 import io.ternmq.cluster.peer.PeerCache;
+import io.ternmq.cluster.peer.PeerMessagePages;
 import io.ternmq.cluster.peer.Peers;
 import io.ternmq.cluster.replica.ShardReads;
 import io.ternmq.protocol.message.MessageRecord;

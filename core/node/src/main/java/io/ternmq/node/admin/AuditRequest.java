@@ -24,7 +24,8 @@ record AuditRequest(String action, String subject, String who, Map<String, Strin
     private static final String SUBJECT = "subject";
 
     /** Builds the entry of a call from the parameters that its {@link Audited} annotation names. */
-    static AuditRequest of(AdminCall call, Audited audited, AdminCaller caller, @Nullable String broker, String outcome) {
+    static AuditRequest of(
+            AdminCall call, Audited audited, AdminCaller caller, @Nullable String broker, String outcome) {
         Map<String, String> values = new LinkedHashMap<>();
         add(values, "broker", broker);
         String[] names = audited.parameters();

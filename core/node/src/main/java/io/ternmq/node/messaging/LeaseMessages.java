@@ -74,7 +74,8 @@ record LeaseMessages(LeaseQuery query, long waitMs) implements ShardRequest<Rece
             bytes += entry.length();
             byte[] copy = new byte[entry.length()];
             record.buffer().getBytes(entry.index(), copy);
-            LeaseId lease = new LeaseId(shard, query.group(), entry.topic(), entry.queueId(), entry.offset(), popTimeMs);
+            LeaseId lease =
+                    new LeaseId(shard, query.group(), entry.topic(), entry.queueId(), entry.offset(), popTimeMs);
             deliveries.add(new Delivery(lease, popTimeMs + query.leaseMs(), entry.reconsumeTimes() + 1, copy));
             return LeasedMessageSink.Result.TAKEN;
         }

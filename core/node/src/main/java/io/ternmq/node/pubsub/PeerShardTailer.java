@@ -204,7 +204,7 @@ final class PeerShardTailer<M extends TailedMessage> implements TailSource {
                 // The filters changed during the read, so the result may lack the messages of a new subscription.
                 if (version != filters.version()) {
                     retry(0);
-                // The message was acknowledged before it was committed, so the leader cannot return it yet.
+                    // The message was acknowledged before it was committed, so the leader cannot return it yet.
                 } else if (found.end() <= processedTo) {
                     retry(POLL_MS);
                 } else {

@@ -219,7 +219,9 @@ class NodeAdminTest {
                 .extracting(entry -> entry.json())
                 .satisfiesExactly(
                         writes -> assertThat(writes).contains("\"broker\":\"broker-1\""),
-                        group -> assertThat(group).contains("[1000, 1000, 1000] ms").doesNotContain("Backoff", "broker"));
+                        group -> assertThat(group)
+                                .contains("[1000, 1000, 1000] ms")
+                                .doesNotContain("Backoff", "broker"));
     }
 
     @Test

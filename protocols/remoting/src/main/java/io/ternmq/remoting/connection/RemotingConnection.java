@@ -434,7 +434,7 @@ public final class RemotingConnection implements Caller {
     private void run(Runnable step) {
         try {
             step.run();
-        // This is the outermost level of the task, and the event loop would swallow the exception.
+            // This is the outermost level of the task, and the event loop would swallow the exception.
         } catch (Throwable e) {
             channel.pipeline().fireExceptionCaught(e);
         } finally {

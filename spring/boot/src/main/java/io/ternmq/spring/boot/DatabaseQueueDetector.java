@@ -34,7 +34,7 @@ final class DatabaseQueueDetector implements DependsOnDatabaseInitializationDete
                 : "ternmq";
         try {
             return environment.getProperty(prefix + ".address", "jdbc:").strip().startsWith("jdbc:");
-        // the unresolved placeholder is reported when the queue is opened
+            // the unresolved placeholder is reported when the queue is opened
         } catch (IllegalArgumentException unresolvedPlaceholder) {
             return true;
         }
