@@ -99,6 +99,7 @@ public final class ShardPortAdmin {
                 call,
                 Objects.requireNonNull(call.operation().audited()),
                 caller(principal, from, ""),
+                null,
                 rejection == null ? "done" : "refused: " + rejection);
         var unused = threads.submit(() -> dispatcher.audit(entry)).whenComplete((stored, failure) -> {
             if (failure != null) {
