@@ -6,6 +6,8 @@ import io.netty.channel.ChannelFactory;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.ServerChannel;
+import io.netty.util.concurrent.Future;
+import io.netty.util.concurrent.Promise;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -51,9 +53,18 @@ public record EventLoops(
      */
     public void awaitPoll() {
         loops().stream()
-                .map(loop -> loop.schedule(() -> {}, 1, TimeUnit.MILLISECONDS))
+                .map(EventLoops::afterNextPoll)
                 .toList()
                 .forEach(polled -> polled.awaitUninterruptibly(CLOSE_MS_MAX));
+    }
+
+    /** The timer is set on the loop, because one that arrives from another thread already due runs without a poll. */
+    private static Future<Boolean> afterNextPoll(EventLoop loop) {
+        Promise<Boolean> polled = loop.newPromise();
+        loop.execute(() -> {
+            var unused = loop.schedule(() -> polled.trySuccess(true), 1, TimeUnit.MILLISECONDS);
+        });
+        return polled;
     }
 
     @Override
