@@ -87,7 +87,7 @@ public final class OffsetRequests {
                         .offsetAt(
                                 request.getRequired("topic"),
                                 request.getInt("queueId"),
-                                isUpper ? timeMs + 1 : timeMs,
+                                isUpper && timeMs < Long.MAX_VALUE ? timeMs + 1 : timeMs,
                                 callback),
                 offset -> respond(exchange, "offset", isUpper ? Math.max(begin, offset - 1) : offset),
                 () -> respond(exchange, "offset", 0));
