@@ -38,30 +38,32 @@ class MemoryReleaseTest {
     }
 
     @Test
-    void sessionsThatAreReplacedForEverAreRejectedBeforeTheirIndexRowsFillTheDirectMemory(@TempDir Path folder)
-            throws Exception {
+    void sessionsAreRejectedBeforeTheirIndexRowsFillTheDirectMemory(@TempDir Path folder) throws Exception {
         int ownCount = SystemTopics.configs().stream()
                 .mapToInt(TopicConfig::queueCount)
                 .sum();
-        MemoryBudget budget = MemoryBudget.ofHeap().withDirectMemory(2L * 40 * (ownCount + 20));
+        MemoryBudget budget = MemoryBudget.ofHeap().withDirectMemory(2L * 40 * (ownCount + 128));
         try (var server =
                 new MqttFixture(folder, MqttConnectionLimits.DEFAULT, SessionLimits.DEFAULT, List.of(), budget)) {
             List<Integer> reasonCodes = new ArrayList<>();
-            for (int i = 0; i < 21; i++) {
-                reasonCodes.add(connect(server, true, 60));
+            for (int i = 0; i < 129; i++) {
+                reasonCodes.add(connect(server, "device" + i, true, 60));
             }
 
             assertThat(reasonCodes).startsWith(0).endsWith(0x97).isSorted();
-            assertThat(connect(server, false, 60)).as("the existing session").isZero();
-            assertThat(connect(server, true, 0))
+            assertThat(connect(server, "device0", false, 60))
+                    .as("the existing session")
+                    .isZero();
+            assertThat(connect(server, "passer-by", true, 0))
                     .as("a client without a session")
                     .isZero();
         }
     }
 
-    private static int connect(MqttFixture server, boolean isCleanStart, int expiryS) throws IOException {
+    private static int connect(MqttFixture server, String clientId, boolean isCleanStart, int expiryS)
+            throws IOException {
         try (var client = new PacketClient(server.port())) {
-            return client.connect("device", isCleanStart, 0, expiryS).connackReason();
+            return client.connect(clientId, isCleanStart, 0, expiryS).connackReason();
         }
     }
 

@@ -143,7 +143,9 @@ class ClientsTest {
 
         assertThat(offsetOfTime(BrokerFixture.START_MS + 1, "lower")).isEqualTo(1);
         assertThat(offsetOfTime(BrokerFixture.START_MS + 1, "upper")).isZero();
-        assertThat(offsetOfTime(Long.MAX_VALUE, "upper")).isEqualTo(offsetOfTime(Long.MAX_VALUE - 1, "upper")).isPositive();
+        assertThat(offsetOfTime(Long.MAX_VALUE, "upper"))
+                .isEqualTo(offsetOfTime(Long.MAX_VALUE - 1, "upper"))
+                .isPositive();
         assertThat(offsetOfTime(BrokerFixture.START_MS + 1_001, "lower")).isEqualTo(2);
         assertThat(client.ask(RequestCode.GET_EARLIEST_MSG_STORETIME, Map.of("topic", "orders", "queueId", 0))
                         .getLong("timestamp"))
