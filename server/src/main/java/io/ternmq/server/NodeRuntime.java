@@ -115,7 +115,7 @@ final class NodeRuntime implements AutoCloseable {
         return new Broker(shard, membership, replies, clock, new ShardReaders(readers), node().authentication());
     }
 
-    /** Close the shards first. */
+    /** The caller must have closed the shards. */
     @Override
     public void close() {
         services.close();

@@ -104,8 +104,7 @@ public final class ClockMonitor implements AutoCloseable {
                     Duration.ofMillis(Math.abs(skewMs)),
                     skewMs > 0 ? "ahead of" : "behind");
         } else if (skewMs == 0 && isSkewed) {
-            LOG.info("No reachable node disagrees with this node's clock any more; it is eligible for leadership"
-                    + " again");
+            LOG.info("Clock skew is no longer detected; this node is eligible for leadership again");
         }
         isSkewed = skewMs != 0;
     }

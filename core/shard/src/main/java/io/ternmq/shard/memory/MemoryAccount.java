@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
  * What one shard and its clients have charged to the {@link MemoryBudget}. Closing it releases everything at once, so
  * a shard that stops leaks nothing. All sizes are in bytes. Thread-safe.
  */
-@SuppressWarnings("EnumOrdinal") // indexes arrays that are never stored
+@SuppressWarnings("EnumOrdinal") // the ordinals are array indexes, and are never persisted
 public final class MemoryAccount implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MemoryAccount.class);
     private static final long LOG_INTERVAL_MS = 10_000;

@@ -59,7 +59,7 @@ public record Problem(
             return of(500, "failed", "Internal server error", rejection.detail());
         }
         String detail =
-                rejection.detail().replaceFirst("^queueId: ", "partition: "); // this API calls queues partitions
+                rejection.detail().replaceFirst("^queueId: ", "partition: "); // REST says "partition" for "queue"
         Matcher validationError = VALIDATION_ERROR.matcher(detail);
         boolean isValidationError = validationError.matches();
         return new Problem(

@@ -84,7 +84,7 @@ class ClusterMqttTest {
                 .containsExactlyInAnyOrderElementsOf(lines(live));
     }
 
-    /** With {@code -Dternmq.server.before=server/target of another version} that version stores the state. */
+    /** With {@code -Dternmq.server.before=DISTRIBUTION} that version stores the state. */
     @Test
     void sessionsRetainedMessagesAndGroupsSurviveARollingUpdate() throws Exception {
         ServerProcess node = startCluster();
