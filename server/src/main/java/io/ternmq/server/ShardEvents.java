@@ -142,7 +142,8 @@ final class ShardEvents implements ShardListener {
     public void clockJumped(long jumpMs) {
         LOG.warn(
                 "The clock jumped {} ahead since the server last read it: it was set forward, or the "
-                        + "server was down that long. The jump does not count towards retention, " + "so no message expires early. If the clock is wrong, correct it.",
+                        + "server was down that long. The jump does not count towards retention, "
+                        + "so no message expires early. If the clock is wrong, correct it.",
                 Duration.ofMillis(jumpMs));
     }
 

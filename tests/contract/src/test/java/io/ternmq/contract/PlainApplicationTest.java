@@ -30,6 +30,8 @@ class PlainApplicationTest {
             "log", "ternmq-log",
             "shard", "ternmq-shard",
             "broker", "ternmq-broker",
+            "admin", "ternmq-admin",
+            "node", "ternmq-node",
             "embedded", "ternmq-embedded");
 
     private static final List<String> LIBRARIES = List.of(
