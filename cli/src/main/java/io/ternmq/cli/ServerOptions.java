@@ -199,7 +199,7 @@ public final class ServerOptions {
     }
 
     /**
-     * Asks the server for the broker address of the node that leads the metadata shard. A cluster without a leader
+     * Asks the server for the broker address of the metadata shard's leader. A cluster without a leader
      * does not respond. In that case, this method prints a warning and returns the address given with
      * {@code --connect}, with the default name server port replaced by the default broker port.
      */

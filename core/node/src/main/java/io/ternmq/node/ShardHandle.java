@@ -113,7 +113,7 @@ public final class ShardHandle {
         return () -> {};
     }
 
-    /** @param leader the link to the node that leads the shard; null if none is known or this node leads */
+    /** @param leader the link to the shard's leader; null if none is known or this node is the leader */
     public void follow(@Nullable ShardLeader leader) {
         remote = leader;
     }

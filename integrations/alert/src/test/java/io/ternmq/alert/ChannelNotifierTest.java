@@ -14,7 +14,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** What a channel is told, and when. */
+/** Tests which notifications a channel receives, and when. */
 class ChannelNotifierTest {
     private static final long HOUR_MS = 3_600_000;
     private static final Channel CHANNEL =

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The link is opened before the first write, after a leader change in the target shard, and after any unknown
  * outcome. Opening has three steps. First, a new epoch is stored in the metadata shard, which only the metadata
- * shard's leader can do. Second, the target shard is told to reject (fence) writes of older epochs. Third, the target
+ * shard's leader can do. Second, the target shard begins to reject (fence) writes of older epochs. Third, the target
  * shard's key-value rows are loaded.
  *
  * <p>While the link is open, the sessions therefore know exactly which receipts and retained messages the target shard

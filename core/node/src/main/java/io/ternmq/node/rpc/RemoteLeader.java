@@ -13,11 +13,11 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The link to the node that leads a shard. It reconnects until it is closed. Thread-safe. */
+/** The link to a shard's leader. It reconnects until it is closed. Thread-safe. */
 public final class RemoteLeader implements ShardLeader, AutoCloseable {
     private static final long RECONNECT_MS = 200;
     private static final long PROBE_OUTDATED_MS = 5_000;
-    /** How long the link stays open after it is told to close, so that a former leader can finish its calls. */
+    /** How long the link stays open after it is closed, so that a former leader can finish its calls. */
     private static final long LINGER_MS = 2_000;
 
     private final String brokerName;

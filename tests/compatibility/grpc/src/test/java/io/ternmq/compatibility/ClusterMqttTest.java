@@ -170,7 +170,7 @@ class ClusterMqttTest {
                 .hasSize(NODES);
     }
 
-    /** Returns the node that leads the first shard. */
+    /** Returns the metadata shard's leader. */
     private ServerProcess startCluster() throws IOException {
         nodes = ServerProcess.startCluster(
                 NODES, Map.of("cluster.shards", "3", "cluster.election-timeout", "3s", "mqtt.port", "own"));

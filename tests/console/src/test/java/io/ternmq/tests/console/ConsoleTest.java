@@ -37,7 +37,7 @@ class ConsoleTest {
             axe.run({ resultTypes: ['violations'] }).then((found) => found.violations.map((one) =>
               one.id + ': ' + one.nodes.map((node) => node.html).join(' ')))""";
 
-    /** Figures, links and buttons that are hidden, or beyond the right edge. */
+    /** Numbers, links and buttons that are hidden, or beyond the right edge. */
     private static final String OFF_SCREEN = """
             [...document.querySelectorAll('html, td:not(:empty), main button, .menu a, .tabs a, .figure')]
               .filter((element) => element.getClientRects().length === 0

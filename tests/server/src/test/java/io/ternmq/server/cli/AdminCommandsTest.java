@@ -148,12 +148,12 @@ class AdminCommandsTest {
                 .allMatch(line -> line.text("failure", "").contains("no such account"));
         List<String> ids =
                 tern.jsonLines().stream().map(line -> line.text("id", "")).toList();
-        tern.succeed("dlq edit billing --id " + ids.get(count - 1) + " --body mended --key 42");
+        tern.succeed("dlq edit billing --id " + ids.get(count - 1) + " --body edited --key 42");
         tern.succeed("dlq redrive billing --id " + ids.get(1));
         tern.succeed("dlq redrive billing --all --rate 100000");
         assertThat(tern.out()).isEqualTo("redrove 238 dead letters of group billing (orders 238), 0 left\n");
         tern.succeed("list orders --max 1000 --json");
-        assertThat(tern.bodies()).hasSize(2 * count).containsOnlyOnce("mended");
+        assertThat(tern.bodies()).hasSize(2 * count).containsOnlyOnce("edited");
         assertThat(tern.out()).doesNotContain("FAILURE", "RETRY_TOPIC", "ORIGIN");
         tern.succeed("dlq purge billing --yes");
         assertThat(tern.out()).isEqualTo("purged 240 dead letters of group billing\n");
