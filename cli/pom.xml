@@ -48,6 +48,12 @@
       <artifactId>ternmq-jdbc</artifactId>
     </dependency>
     <dependency>
+      <!-- 'tern copy' opens file: addresses. -->
+      <groupId>io.ternmq</groupId>
+      <artifactId>ternmq-embedded</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <groupId>io.ternmq</groupId>
       <artifactId>ternmq-protocol</artifactId>
     </dependency>
