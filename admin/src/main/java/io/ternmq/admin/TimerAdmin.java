@@ -18,6 +18,14 @@ public interface TimerAdmin {
      */
     Listing next(String topic, String id, int countMax);
 
+    /**
+     * Pages through all waiting messages of one shard, in no particular order and with whole bodies. A message that
+     * waits during the whole scan is returned at least once. A page may be empty and still have a next page.
+     */
+    default Page<TimedMessage> pending(Page.Request page) {
+        throw AdminException.unsupported("listing all delayed messages");
+    }
+
     /** Throws if the message is no longer waiting. */
     @Audited("timer cancel")
     void cancel(String handle);

@@ -84,6 +84,7 @@ final class EmbeddedProduceRequest implements ProduceRequest {
         PropertiesWriter properties = WRITERS.get().clear();
         int unused = properties.put(PropertyNames.UNIQUE_KEY, message.id());
         OutgoingProperties.forEachProperty(message.message(), properties::put);
+        message.reserved().forEach(properties::put);
         added.forEach(properties::put);
         putDelay(message.message(), properties);
         body.wrap(message.body());

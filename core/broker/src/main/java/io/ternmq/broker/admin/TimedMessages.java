@@ -1,5 +1,7 @@
 package io.ternmq.broker.admin;
 
+import io.ternmq.admin.AdminException;
+import io.ternmq.admin.Page;
 import io.ternmq.admin.SentMessage;
 import io.ternmq.admin.TimerAdmin;
 import io.ternmq.protocol.message.MessageRecord;
@@ -9,17 +11,24 @@ import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.timer.NextTimers;
+import io.ternmq.shard.timer.PendingTimers;
 import io.ternmq.shard.timer.RecallHandle;
 import io.ternmq.shard.timer.RecallTimer;
 import io.ternmq.shard.timer.TimerKey;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Counts, lists, cancels and reschedules timed messages. Admin threads only. */
 public final class TimedMessages implements TimerAdmin {
     private static final int BODY_BYTES_MAX = 4 * 1024;
+    /** The step and offset of {@link PendingTimers}. */
+    private static final Pattern CURSOR = Pattern.compile("(\\d{1,5})-(\\d{1,18})");
 
     private final ShardAccess shard;
     private final Messages messages;
@@ -71,6 +80,33 @@ public final class TimedMessages implements TimerAdmin {
                         timer.key().topic(),
                         Instant.ofEpochMilli(timer.key().dueMs()),
                         message));
+    }
+
+    @Override
+    public Page<TimedMessage> pending(Page.Request page) {
+        Matcher cursor = CURSOR.matcher(page.after().isEmpty() ? "0-0" : page.after());
+        if (!cursor.matches()) {
+            throw AdminException.invalidCursor(page.after());
+        }
+        PendingTimers.Chunk chunk = shard.execute(outcome -> new PendingTimers(
+                shard.shard().queues(),
+                Integer.parseInt(cursor.group(1)),
+                Long.parseLong(cursor.group(2)),
+                page.limit(),
+                outcome));
+        List<TimedMessage> found = new ArrayList<>();
+        for (long position : chunk.positions()) {
+            boolean unused = messages.read(position, (buffer, index, length, offset) -> {
+                MessageRecord record = new MessageRecord().wrap(buffer, index, length);
+                TimerKey key = chunk.keyOf(record);
+                return found.add(new TimedMessage(
+                        chunk.isTimer() ? new RecallHandle(shard.brokerName(), key).encode() : "",
+                        key.topic(),
+                        Instant.ofEpochMilli(key.dueMs()),
+                        MessageViews.of(record, Integer.MAX_VALUE, shard.label())));
+            });
+        }
+        return new Page<>(found, chunk.isLast() ? null : chunk.step() + "-" + chunk.nextOffset());
     }
 
     private static long position(NextTimers.PendingTimer timer) {

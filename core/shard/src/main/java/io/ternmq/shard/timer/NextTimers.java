@@ -196,7 +196,7 @@ public final class NextTimers extends Command {
         int keyTagHash = new TimerKey(query.topic(), query.uniqueKey(), 0).tagHash(0);
         for (int i = 0; i < entries.count(); i++) {
             boolean mayMatch = query.uniqueKey().isEmpty() || TimerKey.isSameKey(entries.tagHash(i), keyTagHash);
-            if (mayMatch && isPending(timers, slot, i)) {
+            if (mayMatch && isPending(timers, slot, entries, i)) {
                 read(queueNo, entries.offset(i), scratch);
             }
         }
@@ -204,7 +204,7 @@ public final class NextTimers extends Command {
         return entries.count();
     }
 
-    private boolean isPending(Timers timers, int slot, int i) {
+    static boolean isPending(Timers timers, int slot, IndexEntries entries, int i) {
         if (entries.isHole(i) || timers.isCancelled(slot, entries.offset(i))) {
             return false;
         }

@@ -8,5 +8,7 @@ import java.util.Map;
  * @param topic the record's topic, which may be a retry topic
  * @param position its position in the broker's log
  * @param reserved the system properties, hidden from applications
+ * @param isPacked whether the body is still compressed, because it is corrupt or its codec is not on the class path
  */
-public record Origin(String broker, String topic, int queueId, long position, Map<String, String> reserved) {}
+public record Origin(
+        String broker, String topic, int queueId, long position, Map<String, String> reserved, boolean isPacked) {}

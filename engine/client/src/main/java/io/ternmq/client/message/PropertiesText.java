@@ -48,6 +48,7 @@ public final class PropertiesText {
         for (Map.Entry<String, String> property : message.properties().entrySet()) {
             putUserProperty(property.getKey(), property.getValue());
         }
+        outgoing.reserved().forEach(this::put);
         return this;
     }
 

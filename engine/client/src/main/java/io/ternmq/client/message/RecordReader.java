@@ -10,6 +10,7 @@ import io.ternmq.protocol.message.OffsetMessageId;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.PropertyScanner;
 import io.ternmq.protocol.message.ReservedProperties;
+import io.ternmq.protocol.message.SysFlag;
 import io.ternmq.protocol.remoting.FrameBody;
 import java.nio.ByteOrder;
 import java.time.Instant;
@@ -110,12 +111,15 @@ public final class RecordReader {
             }
         }
         String from = recordTopic.read(record.buffer(), record.topicIndex(), record.topicLength());
-        Origin origin = new Origin(broker, from, record.queueId(), record.position(), reserved);
+        byte[] stored = record.body();
+        byte[] body = Bodies.decompress(stored, record.sysFlag());
+        boolean isPacked = body == stored && (record.sysFlag() & SysFlag.COMPRESSED) != 0;
+        Origin origin = new Origin(broker, from, record.queueId(), record.position(), reserved, isPacked);
         return new StoredMessage(
                 partition(originalTopic(reserved), record.queueId()),
                 record.queueOffset(),
                 id(record, reserved),
-                Bodies.decompress(record.body(), record.sysFlag()),
+                body,
                 headers(reserved),
                 properties,
                 record.reconsumeTimes() + 1,

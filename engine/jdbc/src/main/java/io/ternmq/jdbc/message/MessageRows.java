@@ -28,7 +28,7 @@ public final class MessageRows {
      * @throws UnsupportedException if it has a priority or a custom id
      */
     public static NewMessage of(OutgoingMessage outgoing, long nowMs) {
-        return of(outgoing, nowMs, Map.of());
+        return of(outgoing, nowMs, outgoing.reserved());
     }
 
     /** Like {@link #of(OutgoingMessage, long)}, with additional system properties. */

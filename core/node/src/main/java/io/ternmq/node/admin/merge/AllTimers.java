@@ -1,5 +1,6 @@
 package io.ternmq.node.admin.merge;
 
+import io.ternmq.admin.Page;
 import io.ternmq.admin.TimerAdmin;
 import io.ternmq.shard.timer.RecallHandle;
 import java.time.Instant;
@@ -30,6 +31,11 @@ record AllTimers(ShardCalls calls) implements TimerAdmin {
                         .limit(countMax)
                         .toList(),
                 parts.stream().allMatch(Listing::complete));
+    }
+
+    @Override
+    public Page<TimedMessage> pending(Page.Request page) {
+        throw calls.shardRequired();
     }
 
     @Override
