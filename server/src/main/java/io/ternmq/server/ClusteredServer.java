@@ -62,7 +62,7 @@ public final class ClusteredServer implements AutoCloseable {
 
     private ShardHandle newHandle(int number) {
         String name = SettingsByShard.brokerName(config.settings().get(ServerSetting.BROKER_NAME), number);
-        return ShardHandle.replicated(number, name, () -> catalog(number));
+        return ShardHandle.replicated(number, name, () -> catalog(number), SystemNanoClock.INSTANCE);
     }
 
     private Catalog catalog(int number) {
@@ -126,6 +126,7 @@ public final class ClusteredServer implements AutoCloseable {
                 NodeShard unused = server.add(NodeConfig.of(shardSettings, shard(serverConfig, number, layout)));
             }
             server.awaitLeaders(http);
+            server.shards.forEach(NodeShard::markStarted);
             server.registryRegistration =
                     registry.map(found -> found.add(server)).orElse(null);
             started = true;
@@ -230,6 +231,7 @@ public final class ClusteredServer implements AutoCloseable {
         if (registered != null) {
             registered.close();
         }
+        Optional.ofNullable(http).ifPresent(NodeHttp::markStopping);
         for (int i = shards.size() - 1; i >= 0; i--) {
             shards.get(i).handOver();
         }

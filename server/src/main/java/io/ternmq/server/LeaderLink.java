@@ -19,12 +19,14 @@ final class LeaderLink implements AutoCloseable {
     private final CallerLoop loop;
     private final @Nullable NodeIdentity identity;
     private final LongSupplier replicaPosition;
+    private final long electionTimeoutMs;
     private @Nullable RemoteLeader leader;
     private boolean isClosed;
 
     LeaderLink(NodeRuntime runtime, ClusterSettings settings, LongSupplier replicaPosition) {
         this.handle = runtime.node().router().shard(settings.shard().number());
         this.loop = runtime.linkLoop(handle.number());
+        this.electionTimeoutMs = settings.electionTimeoutMs();
         this.identity = settings.identity();
         this.replicaPosition = replicaPosition;
     }
@@ -40,7 +42,7 @@ final class LeaderLink implements AutoCloseable {
                         handle.brokerName(),
                         listener -> PeerStreams.open(address, identity, listener),
                         replicaPosition,
-                        loop);
+loop, electionTimeoutMs);
         handle.follow(leader);
     }
 

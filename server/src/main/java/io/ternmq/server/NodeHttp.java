@@ -36,6 +36,7 @@ final class NodeHttp implements HttpGate, AutoCloseable {
     private volatile @Nullable RelayedPorts relay;
 
     private volatile Mode mode = Mode.UNAVAILABLE;
+    private volatile boolean isStopping;
     private long notLaggingNs;
     private long metadataLedNs;
     private long anyLedNs;
@@ -104,7 +105,7 @@ final class NodeHttp implements HttpGate, AutoCloseable {
                     "Relaying HTTP to the leader, because {}",
                     runtime.node().router().metadata().isLeaderOutdated()
                             ? "it runs an earlier version"
-                            : "this node's replica lags");
+                            : isStopping ? "this node is stopping" : "this node's replica lags");
             server.disconnectClients();
         }
         return next;
@@ -156,6 +157,10 @@ final class NodeHttp implements HttpGate, AutoCloseable {
         }
         ports.relayHttp(connection, loop);
         return true;
+    }
+
+    void markStopping() {
+        isStopping = true;
     }
 
     /** Stops accepting connections, and lets requests in progress finish. */

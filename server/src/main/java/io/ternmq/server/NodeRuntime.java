@@ -55,7 +55,7 @@ final class NodeRuntime implements AutoCloseable {
         this.rpcLoops = loops.loops().stream()
                 .map(loop -> new CallerLoop(loop, () -> {}))
                 .toList();
-        this.rpc = new RpcServer(services.node(), rpcLoops);
+        this.rpc = new RpcServer(services.node(), rpcLoops, config.get(ServerSetting.CLUSTER_ELECTION_TIMEOUT));
     }
 
     /**

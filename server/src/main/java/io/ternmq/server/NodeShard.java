@@ -66,6 +66,7 @@ final class NodeShard implements ShardHost, MetadataShardView, AutoCloseable {
     private final ClusterKeys keys;
 
     private final PeerRecovery peerRecovery = new PeerRecovery();
+    private volatile boolean isStarted;
     private volatile boolean closing;
 
     /**
@@ -123,6 +124,16 @@ final class NodeShard implements ShardHost, MetadataShardView, AutoCloseable {
                 ports.close();
             }
         }
+    }
+
+    /** Call once all shards of this node have started. */
+    void markStarted() {
+        isStarted = true;
+    }
+
+    @Override
+    public boolean isStarted() {
+        return isStarted;
     }
 
     /** Waits until this shard has a leader and clients are served. */

@@ -36,6 +36,7 @@ final class CallQueue {
 
     private long drainedMs;
     private long tickCount;
+    private long lastTickMs;
     private boolean isTickScheduled;
 
     CallQueue(ShardHandle handle, CallerLoop loop) {
@@ -66,11 +67,14 @@ final class CallQueue {
     private void scheduleTick() {
         if (!isTickScheduled && !calls.isEmpty()) {
             isTickScheduled = true;
+            lastTickMs = handle.monotonicMs();
             loop.later(TICK_MS, tick);
         }
     }
 
     private void tick() {
+        // measured, because a busy loop runs its timers late
+        long elapsedMs = handle.monotonicMs() - lastTickMs;
         isTickScheduled = false;
         scheduleTick();
         ShardLeader leader = handle.leader();
@@ -79,17 +83,17 @@ final class CallQueue {
             List.copyOf(calls).forEach(Call::abort);
         }
         if (runningCount < calls.size()) {
-            resumeHeld(leader);
+            resumeHeld(leader, elapsedMs);
         }
         if (++tickCount % TICKS_PER_SWEEP == 0) {
             List.copyOf(calls).forEach(Call::endIfDisconnected);
         }
     }
 
-    private void resumeHeld(@Nullable ShardLeader leader) {
+    private void resumeHeld(@Nullable ShardLeader leader, long elapsedMs) {
         boolean isBlocked = false;
         for (Call<?> call : List.copyOf(calls)) {
-            if (call.isHeld() && call.keepsWaiting() && !isBlocked && leader != null && mayStartAt(leader)) {
+            if (call.isHeld() && call.keepsWaiting(elapsedMs) && !isBlocked && leader != null && mayStartAt(leader)) {
                 call.start(leader);
             }
             isBlocked |= call.isHeld();
@@ -120,11 +124,11 @@ final class CallQueue {
         }
 
         /**
-         * Adds one timer tick to the time that this call has been held. Rejects the call if it was held too long or
+         * Adds the last timer interval to the time that this call has been held. Rejects the call if it was held too long or
          * the caller has disconnected. Returns whether the call is still waiting.
          */
-        boolean keepsWaiting() {
-            heldMs += TICK_MS;
+        boolean keepsWaiting(long elapsedMs) {
+            heldMs += Math.max(TICK_MS, elapsedMs);
             if (heldMs > HOLD_MS_MAX || !caller.isOpen()) {
                 reject(Objects.requireNonNullElseGet(
                         lastRejection,

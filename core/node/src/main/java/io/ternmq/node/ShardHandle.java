@@ -1,5 +1,7 @@
 package io.ternmq.node;
 
+import java.util.concurrent.TimeUnit;
+import org.agrona.concurrent.NanoClock;
 import io.ternmq.broker.request.Callback;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.command.ErrorCode;
@@ -16,6 +18,9 @@ public final class ShardHandle {
     private final int number;
     private final String brokerName;
     private final @Nullable Supplier<Catalog> replicaCatalog;
+    /** Limits how long a call waits for a leader. */
+    private final NanoClock clock;
+
     private final AtomicReference<@Nullable LocalShard> local = new AtomicReference<>();
     private volatile @Nullable ShardLeader remote;
     /**
@@ -32,7 +37,8 @@ public final class ShardHandle {
         LEADERLESS
     }
 
-    private ShardHandle(int number, String brokerName, @Nullable Supplier<Catalog> replicaCatalog) {
+    private ShardHandle(int number, String brokerName, @Nullable Supplier<Catalog> replicaCatalog, NanoClock clock) {
+        this.clock = clock;
         this.number = number;
         this.brokerName = brokerName;
         this.replicaCatalog = replicaCatalog;
@@ -40,12 +46,12 @@ public final class ShardHandle {
 
     /** Returns the handle of a shard that only this node can lead. */
     public static ShardHandle unreplicated(int number, String brokerName) {
-        return new ShardHandle(number, brokerName, null);
+        return new ShardHandle(number, brokerName, null, () -> 0); // its calls never wait for a leader
     }
 
     /** @param catalog supplies this node's view of the shard while it is not the leader */
-    public static ShardHandle replicated(int number, String brokerName, Supplier<Catalog> catalog) {
-        return new ShardHandle(number, brokerName, catalog);
+    public static ShardHandle replicated(int number, String brokerName, Supplier<Catalog> catalog, NanoClock clock) {
+        return new ShardHandle(number, brokerName, catalog, clock);
     }
 
     public int number() {
@@ -121,6 +127,10 @@ public final class ShardHandle {
     /** Stops routing new requests to the local shard. Those in progress may still complete. */
     public void resign(LocalShard shard) {
         boolean unused = local.compareAndSet(shard, null);
+    }
+
+    long monotonicMs() {
+        return TimeUnit.NANOSECONDS.toMillis(clock.nanoTime());
     }
 
     void lead(LocalShard shard) {

@@ -53,7 +53,7 @@ final class FixturePeer implements PeerShardReader, ShardLeader {
 
     ShardHandle newHandle() {
         var handle = ShardHandle.replicated(
-                number, "broker-a-shard-" + number, () -> leader.broker().catalog());
+                number, "broker-a-shard-" + number, () -> leader.broker().catalog(), System::nanoTime);
         handle.follow(this);
         return handle;
     }

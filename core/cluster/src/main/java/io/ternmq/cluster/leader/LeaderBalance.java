@@ -1,5 +1,6 @@
 package io.ternmq.cluster.leader;
 
+import io.ternmq.cluster.peer.NodeStatus;
 import io.ternmq.cluster.config.FollowerView;
 import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.cluster.config.ReplicaPlacement;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LeaderBalance {
     private static final long INTERVAL_MS = 500;
-    private static final long LAG_BATCHES_MAX = 100;
+    static final long LAG_BATCHES_MAX = 100;
 
     private final ShardSpec shard;
     private final Supplier<ReplicaPlacement> placement;
@@ -71,6 +72,14 @@ public final class LeaderBalance {
         }
         candidate = null; // if the transfer fails, it is retried after the same delay
         return best;
+    }
+
+    /**
+     * Returns whether a successor would serve at once and keep the shard. A node without free space would transfer
+     * leadership straight back, and so would one of an older version; see {@link UpgradeTakeover}.
+     */
+    public static boolean canLead(NodeStatus successor) {
+        return successor.phase() == NodeStatus.Phase.STARTED && successor.freeBytes() > DiskMonitor.MARGIN_BYTES;
     }
 
     private @Nullable NodeAddress best(List<FollowerView> followers) {

@@ -30,6 +30,12 @@ public final class LeaderMonitor implements AutoCloseable {
      */
     private static final long RESPONSE_TIMEOUT_MS = 300;
 
+    /**
+     * While no leader is known, each timeout doubles the next one up to this limit. Otherwise a node that is too busy
+     * to connect within the short timeout would never find its leader.
+     */
+    private static final long SEARCH_TIMEOUT_MS_MAX = 2_400;
+
     public record Leader(RaftPeer node, RaftGroup group) {}
 
     private final Supplier<@Nullable Leader> leader;
@@ -39,6 +45,7 @@ public final class LeaderMonitor implements AutoCloseable {
     private final PeerPoller rounds;
     private @Nullable RaftPeer polled;
     private long nextMs;
+    private long timeoutMs = RESPONSE_TIMEOUT_MS;
     private @Nullable ServingNode lastNotified;
 
     /**
@@ -76,10 +83,13 @@ public final class LeaderMonitor implements AutoCloseable {
         if (current.node().equals(polled) && nowMs < nextMs && nowMs >= nextMs - POLL_INTERVAL_MS) {
             return;
         }
+        if (lastNotified != null || !current.node().equals(polled)) {
+            timeoutMs = RESPONSE_TIMEOUT_MS;
+        }
         polled = current.node();
         try {
             NodeStatus status =
-                    rounds.peers(current.group()).status(current.node().getId());
+                    rounds.peers(current.group(), timeoutMs).status(current.node().getId());
             statusListener.accept(status);
             String host = NodeAddress.parse(status.address()).host();
             notifyListener(status.serves() ? new ServingNode(host, status.ports()) : null);
@@ -90,6 +100,7 @@ public final class LeaderMonitor implements AutoCloseable {
             LOG.debug("The leader does not respond", e);
             rounds.disconnect();
             nextMs = 0;
+            timeoutMs = Math.min(2 * timeoutMs, SEARCH_TIMEOUT_MS_MAX);
             if (!isStillLeader(current)) {
                 notifyListener(null);
             }

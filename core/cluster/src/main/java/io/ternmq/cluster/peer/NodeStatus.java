@@ -43,7 +43,26 @@ public record NodeStatus(
         long freeBytes,
         long timeMs,
         int replicas,
-        List<Observer> observers) {
+        List<Observer> observers,
+        Phase phase) {
+    /** Whether the node is a suitable leader. */
+    public enum Phase {
+        /** The node's version reports no phase, and does not serve the inter-node RPC. */
+        OLDER_VERSION(-1),
+        STARTING(0),
+        STARTED(1);
+
+        private final int code;
+
+        Phase(int code) {
+            this.code = code;
+        }
+
+        private static Phase of(int code) {
+            return code == OLDER_VERSION.code ? OLDER_VERSION : code == STARTED.code ? STARTED : STARTING;
+        }
+    }
+
     private static final int FORMAT = 1;
 
     byte[] encode() {
@@ -72,6 +91,7 @@ public record NodeStatus(
                 out.writeUTF(observer.node().toString());
                 out.writeLong(observer.copiedBytes());
             }
+            out.writeByte(phase.code);
         } catch (IOException e) {
             throw new IllegalStateException("bytes in memory", e);
         }
@@ -104,6 +124,7 @@ public record NodeStatus(
         for (int left = in.available() >= Integer.BYTES ? in.readInt() : 0; left > 0; left--) {
             observers.add(new Observer(NodeAddress.parse(in.readUTF()), in.readLong()));
         }
+        Phase phase = Phase.of(in.read());
         return new NodeStatus(
                 address,
                 serves,
@@ -117,6 +138,6 @@ public record NodeStatus(
                 freeBytes,
                 timeMs,
                 replicas,
-                List.copyOf(observers));
+                List.copyOf(observers), phase);
     }
 }

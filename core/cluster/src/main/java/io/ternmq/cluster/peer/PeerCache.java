@@ -15,6 +15,7 @@ public final class PeerCache {
     private final long timeoutMs;
     private @Nullable RaftGroup group;
     private @Nullable Peers peers;
+    private long peersTimeoutMs;
 
     /** @param identity the local TLS identity; null without inter-node TLS */
     public PeerCache(@Nullable NodeIdentity identity, long timeoutMs) {
@@ -22,14 +23,19 @@ public final class PeerCache {
         this.timeoutMs = timeoutMs;
     }
 
-    public synchronized Peers of(RaftGroup nodes) {
+    public Peers of(RaftGroup nodes) {
+        return of(nodes, timeoutMs);
+    }
+
+    synchronized Peers of(RaftGroup nodes, long responseTimeoutMs) {
         Peers known = peers;
-        if (known != null && nodes.equals(group)) {
+        if (known != null && nodes.equals(group) && responseTimeoutMs == peersTimeoutMs) {
             return known;
         }
         disconnect();
-        Peers created = new Peers(nodes, identity, timeoutMs);
+        Peers created = new Peers(nodes, identity, responseTimeoutMs);
         peers = created;
+        peersTimeoutMs = responseTimeoutMs;
         group = nodes;
         return created;
     }

@@ -50,6 +50,11 @@ public final class PeerPoller implements AutoCloseable {
         return cache.of(nodes);
     }
 
+    /** Like {@link #peers(RaftGroup)}, with another response timeout. */
+    public Peers peers(RaftGroup nodes, long timeoutMs) {
+        return cache.of(nodes, timeoutMs);
+    }
+
     /** Closes the connections; the next use reopens them. Call only from within a polling round. */
     public void disconnect() {
         cache.disconnect();

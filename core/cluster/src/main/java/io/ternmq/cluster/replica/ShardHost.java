@@ -39,6 +39,11 @@ public interface ShardHost {
      */
     void servedBy(LeaderProxy.@Nullable ServingNode node);
 
+    /** Returns whether the whole node has started, so that it can take over as leader without a pause. Any thread. */
+    default boolean isStarted() {
+        return true;
+    }
+
     /** Returns the locally known placement, or {@link ReplicaPlacement#UNKNOWN} if it is incomplete. Thread-safe. */
     ReplicaPlacement placement();
 

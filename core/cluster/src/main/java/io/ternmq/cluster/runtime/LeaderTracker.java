@@ -1,5 +1,14 @@
 package io.ternmq.cluster.runtime;
 
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.RaftGroup;
+import io.ternmq.cluster.config.NodeAddress;
+import io.ternmq.cluster.leader.UpgradeTakeover;
+import io.ternmq.cluster.role.NodeRole;
+import io.ternmq.cluster.peer.Peers;
+import io.ternmq.cluster.peer.NodeStatus;
+import java.io.IOException;
+import java.util.function.Consumer;
 import io.ternmq.cluster.config.ClusterSettings;
 import io.ternmq.cluster.config.DifferentSettingsException;
 import io.ternmq.cluster.leader.LeaderLocator;
@@ -24,6 +33,7 @@ public final class LeaderTracker implements AutoCloseable {
     private final LeaderLocator locator;
     private final LeaderMonitor monitor;
     private final StallDetector diskStall;
+    private final UpgradeTakeover takeover;
 
     public LeaderTracker(LocalReplica local, RaftLifecycle raft, EpochClock clock) {
         this.local = local;
@@ -32,8 +42,10 @@ public final class LeaderTracker implements AutoCloseable {
         ClusterSettings settings = local.settings();
         this.locator = new LeaderLocator(local.ratis(), clock, settings.identity(), this::failIfRescuedElsewhere);
         this.diskStall = new StallDetector(clock, StallDetector.STALLED_TIMEOUTS_MAX * settings.electionTimeoutMs());
+        this.takeover = new UpgradeTakeover(clock);
+        Consumer<NodeStatus> onStatus = raft::onLeaderStatus;
         this.monitor = new LeaderMonitor(
-                this::findLeader, local.host()::servedBy, raft::onLeaderStatus, clock, settings.identity());
+                this::findLeader, local.host()::servedBy, onStatus.andThen(this::takeOverFromOlderVersion), clock, settings.identity());
     }
 
     void start() {
@@ -65,6 +77,23 @@ public final class LeaderTracker implements AutoCloseable {
             local.requireNotRescuedElsewhere();
         } catch (DifferentSettingsException e) {
             local.host().failed(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private void takeOverFromOlderVersion(NodeStatus leader) {
+        boolean canLead = state.role() == NodeRole.VOTER && local.host().isStarted();
+        if (!canLead || !takeover.isDue(leader, local.appliedIndex().written().index()) || !local.disk().hasFreeSpace()) {
+            return;
+        }
+        LOG.info("Taking over shard {} from {}, which runs an older version", local.settings().shard().number(), leader.address());
+        try {
+            RaftGroup group = local.ratis().nodes();
+            RaftPeerId id = Peers.find(group, NodeAddress.parse(leader.address()));
+            try (var peers = new Peers(group, local.settings().identity())) {
+                boolean unused = id != null && peers.transferLeadership(id, local.membership().get().id());
+            }
+        } catch (IOException | IllegalStateException e) {
+            LOG.warn("The leadership transfer did not start, retrying: {}", e.getMessage());
         }
     }
 

@@ -131,6 +131,7 @@ public final class PeerEndpoint {
                 local.disk().freeBytes(),
                 clock.time(),
                 state.layout().replicas(),
-                observers.active());
+                observers.active(),
+ local.host().isStarted() ? NodeStatus.Phase.STARTED : NodeStatus.Phase.STARTING);
     }
 }

@@ -137,7 +137,7 @@ public final class ReplicaLoop {
             return;
         }
         NodeAddress successor = balance.successor(local.followers());
-        if (successor != null && hasFreeSpace(successor)) {
+        if (successor != null && canLead(successor)) {
             LOG.info(
                     "Rebalancing leaders: {} is the preferred leader of shard {}",
                     successor,
@@ -147,12 +147,13 @@ public final class ReplicaLoop {
         }
     }
 
-    /** A new leader without free space would transfer leadership straight back. */
-    private boolean hasFreeSpace(NodeAddress node) throws IOException {
+    private boolean canLead(NodeAddress node) throws IOException {
         RaftGroup group = ratis.nodes();
+        RaftPeerId id = Peers.find(group, node);
         try (var peers = new Peers(group, settings.identity())) {
-            RaftPeerId id = Peers.find(group, node);
-            return id != null && peers.hasFreeSpace(id, DiskMonitor.MARGIN_BYTES);
+            return id != null && LeaderBalance.canLead(peers.status(id));
+        } catch (IOException unreachable) {
+            return false;
         }
     }
 }

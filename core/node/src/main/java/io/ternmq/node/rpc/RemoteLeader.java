@@ -24,6 +24,7 @@ public final class RemoteLeader implements ShardLeader, AutoCloseable {
     private final Function<FrameStream.Listener, FrameStream> connector;
     private final LongSupplier replicaPosition;
     private final CallerLoop timers;
+    private final int silentPingsMax;
     private volatile @Nullable RpcLink link;
     private volatile boolean isOutdated;
     private volatile boolean isClosed;
@@ -32,7 +33,8 @@ public final class RemoteLeader implements ShardLeader, AutoCloseable {
             String brokerName,
             Function<FrameStream.Listener, FrameStream> connector,
             LongSupplier replicaPosition,
-            CallerLoop timers) {
+            CallerLoop timers, int silentPingsMax) {
+        this.silentPingsMax = silentPingsMax;
         this.brokerName = brokerName;
         this.connector = connector;
         this.replicaPosition = replicaPosition;
@@ -44,20 +46,21 @@ public final class RemoteLeader implements ShardLeader, AutoCloseable {
      *
      * @param replicaPosition supplies the committed log position of this node's view of the shard
      * @param timers the loop that connects and pings
+     * @param electionTimeoutMs the link tolerates a silent leader at least as long as Raft does
      */
     public static RemoteLeader connect(
             String brokerName,
             Function<FrameStream.Listener, FrameStream> connector,
             LongSupplier replicaPosition,
-            CallerLoop timers) {
-        var leader = new RemoteLeader(brokerName, connector, replicaPosition, timers);
+            CallerLoop timers, long electionTimeoutMs) {
+        var leader = new RemoteLeader(brokerName, connector, replicaPosition, timers, RpcFrame.silentPingsMax(electionTimeoutMs));
         timers.execute(leader::reconnect);
         return leader;
     }
 
     private void reconnect() {
         if (!isClosed) {
-            var next = new RpcLink(brokerName, replicaPosition, timers, this::onLinkEnd);
+            var next = new RpcLink(brokerName, replicaPosition, timers, silentPingsMax, this::onLinkEnd);
             link = next;
             next.open(connector);
         }

@@ -11,8 +11,8 @@ import io.ternmq.shard.command.ErrorCode;
 sealed interface RpcFrame {
     long PING_MS = 1_000;
 
-    /** A stream ends if no frame arrives for this many ping intervals. */
-    int SILENT_PINGS_MAX = 3;
+    /** A stream ends if no frame arrives for this many ping intervals, or for the election timeout if that is longer. */
+    int SILENT_PINGS_MIN = 3;
 
     /** The limit of a request or result; the rest of a frame is for the envelope. */
     int PAYLOAD_BYTES_MAX = FrameStream.FRAME_BYTES_MAX - 1024 * 1024;
@@ -43,6 +43,10 @@ sealed interface RpcFrame {
     record Rejected(long id, ErrorCode code, String detail) implements RpcFrame {}
 
     record Unknown(long id, String detail) implements RpcFrame {}
+
+    static int silentPingsMax(long electionTimeoutMs) {
+        return (int) Math.max(SILENT_PINGS_MIN, electionTimeoutMs / PING_MS);
+    }
 
     default void sendTo(FrameStream stream) {
         stream.send(RecordCodec.encode(this));

@@ -45,6 +45,7 @@ final class RpcLink implements FrameStream.Listener {
     private final String brokerName;
     private final LongSupplier replicaPosition;
     private final CallerLoop timers;
+    private final int silentPingsMax;
     private final Consumer<Boolean> onEnd;
     private final Map<Long, RemoteCall<?>> pending = new ConcurrentHashMap<>();
     private final AtomicLong lastId = new AtomicLong();
@@ -64,7 +65,8 @@ final class RpcLink implements FrameStream.Listener {
     /**
      * @param onEnd called when the stream ends, with true if the leader runs a version that does not support this RPC
      */
-    RpcLink(String brokerName, LongSupplier replicaPosition, CallerLoop timers, Consumer<Boolean> onEnd) {
+    RpcLink(String brokerName, LongSupplier replicaPosition, CallerLoop timers, int silentPingsMax, Consumer<Boolean> onEnd) {
+        this.silentPingsMax = silentPingsMax;
         this.brokerName = brokerName;
         this.replicaPosition = replicaPosition;
         this.timers = timers;
@@ -98,7 +100,10 @@ final class RpcLink implements FrameStream.Listener {
     }
 
     private void tick() {
-        if (silentPings.incrementAndGet() > RpcFrame.SILENT_PINGS_MAX) {
+        if (silentPings.incrementAndGet() > silentPingsMax) {
+            if (isReady()) {
+ LOG.warn("The leader of {} has not responded for {} ms; reconnecting", brokerName, silentPingsMax * RpcFrame.PING_MS);
+ }
             onEnd(false);
         } else if (!hasEnded.get()) {
             send(new RpcFrame.Ping(0));

@@ -15,10 +15,15 @@ public final class RpcServer {
     private final Node node;
     private final List<CallerLoop> loops;
     private final MemoryLimit responses;
+    private final int silentPingsMax;
     private final AtomicInteger streamCount = new AtomicInteger();
 
-    /** @param loops each stream is served by one of them */
-    public RpcServer(Node node, List<CallerLoop> loops) {
+    /**
+     * @param loops each stream is served by one of them
+     * @param electionTimeoutMs a stream tolerates a silent node at least as long as Raft does
+     */
+    public RpcServer(Node node, List<CallerLoop> loops, long electionTimeoutMs) {
+        this.silentPingsMax = RpcFrame.silentPingsMax(electionTimeoutMs);
         this.node = node;
         this.loops = List.copyOf(loops);
         this.responses = new MemoryLimit(UNCONFIRMED_BYTES_MAX, CALL_BYTES_MAX, node.memory());
@@ -27,7 +32,7 @@ public final class RpcServer {
     /** Serves a stream whose calls are for the given shard. */
     public FrameStream.Listener accept(int shard, FrameStream stream) {
         CallerLoop loop = loops.get(Math.floorMod(streamCount.getAndIncrement(), loops.size()));
-        var session = new RpcSession(node, node.router().shard(shard), stream, loop, responses);
+        var session = new RpcSession(node, node.router().shard(shard), stream, loop, responses, silentPingsMax);
         loop.execute(session::tick);
         return session;
     }

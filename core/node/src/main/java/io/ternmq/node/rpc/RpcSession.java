@@ -42,11 +42,13 @@ final class RpcSession implements FrameStream.Listener {
     private final FrameStream stream;
     private final CallerLoop loop;
     private final MemoryLimit responses;
+    private final int silentPingsMax;
     private final Map<Long, ForwardedCall<?>> calls = new HashMap<>();
     private final AtomicInteger silentPings = new AtomicInteger();
     private volatile boolean isConnected = true;
 
-    RpcSession(Node node, ShardHandle handle, FrameStream stream, CallerLoop loop, MemoryLimit responses) {
+    RpcSession(Node node, ShardHandle handle, FrameStream stream, CallerLoop loop, MemoryLimit responses, int silentPingsMax) {
+        this.silentPingsMax = silentPingsMax;
         this.node = node;
         this.handle = handle;
         this.stream = stream;
@@ -118,7 +120,7 @@ final class RpcSession implements FrameStream.Listener {
     }
 
     void tick() {
-        if (silentPings.incrementAndGet() > RpcFrame.SILENT_PINGS_MAX) {
+        if (silentPings.incrementAndGet() > silentPingsMax) {
             end();
         }
         if (isConnected) {
@@ -206,7 +208,7 @@ final class RpcSession implements FrameStream.Listener {
 
         /** Ends a call whose result is not confirmed in time, or whose shard closed without responding. */
         void checkProgress() {
-            if ((unconfirmed != null || handle.local() != shard) && ++stalledPings > RpcFrame.SILENT_PINGS_MAX) {
+            if ((unconfirmed != null || handle.local() != shard) && ++stalledPings > silentPingsMax) {
                 giveUp("the leader of " + handle.brokerName() + " could not complete the request");
             }
         }

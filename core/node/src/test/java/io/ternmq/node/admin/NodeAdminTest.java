@@ -361,7 +361,7 @@ class NodeAdminTest {
         if (isRemote) {
             admin = start(IntStream.range(0, shards)
                     .mapToObj(
-                            number -> ShardHandle.replicated(number, "broker-" + number, brokers.get(number)::catalog))
+                            number -> ShardHandle.replicated(number, "broker-" + number, brokers.get(number)::catalog, System::nanoTime))
                     .toList());
             led.forEach(shard -> node.router().shard(shard.number()).follow(shard));
         }

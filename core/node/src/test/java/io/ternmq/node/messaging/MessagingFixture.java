@@ -70,7 +70,7 @@ final class MessagingFixture implements AutoCloseable {
             Broker broker = open(number);
             brokers.add(broker);
             led.add(ShardHandle.unreplicated(number, brokerName(number)));
-            followed.add(ShardHandle.replicated(number, brokerName(number), broker::catalog));
+            followed.add(ShardHandle.replicated(number, brokerName(number), broker::catalog, System::nanoTime));
         }
         leader = node(led);
         front = node(followed);

@@ -50,6 +50,7 @@ class RpcTest {
     private ShardHandle handle;
     private Wire wire;
     private boolean isLeaderOld;
+    private long electionTimeoutMs = 1_000;
 
     /** What the leader did. */
     private static final class Journal {
@@ -111,7 +112,7 @@ class RpcTest {
 
         Wire(FrameStream.Listener origin) {
             this.origin = origin;
-            this.session = new RpcServer(leader, List.of(time.loop)).accept(0, end(false));
+            this.session = new RpcServer(leader, List.of(time.loop), electionTimeoutMs).accept(0, end(false));
         }
 
         FrameStream end(boolean isOrigin) {
@@ -147,7 +148,7 @@ class RpcTest {
                 broker, new ShardIdentity("c", "broker-a", "a:1", ADDRESS, new CreationRules(true, true)));
         leader.register(Request.class);
         leader.provide(Journal.class, local -> journal);
-        handle = ShardHandle.replicated(0, "broker-a", broker::catalog);
+        handle = ShardHandle.replicated(0, "broker-a", broker::catalog, time::nanoTime);
         follow();
     }
 
@@ -159,7 +160,7 @@ class RpcTest {
     }
 
     private void follow() {
-        handle.follow(RemoteLeader.connect("broker-a", this::connect, replicaPosition::get, time.loop));
+        handle.follow(RemoteLeader.connect("broker-a", this::connect, replicaPosition::get, time.loop, electionTimeoutMs));
         time.run(0);
     }
 
@@ -241,6 +242,31 @@ class RpcTest {
         assertThat(outcomes).isEmpty();
         time.run(200);
         assertThat(outcomes).containsExactly("STOPPED: broker-a has no leader; try again later");
+    }
+
+    @Test
+    void rejectsAfterFiveSecondsOnALoopWhoseTimersRunLate() {
+        handle.follow(null);
+        time.timerDelayMs = 200;
+        call(new Echo("a"));
+        time.run(5_500);
+
+        assertThat(outcomes).containsExactly("STOPPED: broker-a has no leader; try again later");
+    }
+
+    @Test
+    void aLinkSurvivesAPauseShorterThanTheElectionTimeout() {
+        electionTimeoutMs = 10_000;
+        follow();
+        call(new Wait());
+        time.run(0);
+        wire.losesRequests = wire.losesResponses = true;
+        time.run(8_000);
+        wire.losesRequests = wire.losesResponses = false;
+        time.run(20_000);
+
+        assertThat(outcomes).isEmpty();
+        assertThat(journal.waiting.get(0).isOpen()).isTrue();
     }
 
     @Test

@@ -13,7 +13,18 @@ final class SimulatedLoop {
     private long nowMs;
     private long sequence;
 
-    final CallerLoop loop = new CallerLoop(work -> schedule(0, work), this::schedule, () -> {});
+    /** How late timers run, as on a busy loop. */
+    long timerDelayMs;
+
+    final CallerLoop loop = new CallerLoop(work -> schedule(0, work), this::scheduleTimer, () -> {});
+
+    long nanoTime() {
+        return nowMs * 1_000_000;
+    }
+
+    private void scheduleTimer(long delayMs, Runnable work) {
+        schedule(delayMs + timerDelayMs, work);
+    }
 
     private void schedule(long delayMs, Runnable work) {
         tasks.add(new Task(nowMs + delayMs, sequence++, work));

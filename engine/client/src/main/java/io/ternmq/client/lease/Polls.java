@@ -41,9 +41,12 @@ final class Polls {
             return new Poll(existing, true);
         }
         CompletableFuture<?> unused = request.get().whenComplete((received, failure) -> {
+            if (failure == null) {
+                // Buffered first: a receive must either join this poll or find its messages.
+                buffer.accept(received);
+            }
             byBroker.remove(broker, created);
             if (failure == null) {
-                buffer.accept(received);
                 created.complete(!received.isEmpty());
             } else {
                 created.completeExceptionally(WireErrors.cause(failure));

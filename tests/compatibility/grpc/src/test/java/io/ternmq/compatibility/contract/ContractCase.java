@@ -127,6 +127,10 @@ final class ContractCase implements AutoCloseable {
                 .objects("items");
     }
 
+    String describeTopic() throws Exception {
+        return operator.text("topics/" + topic);
+    }
+
     /** Runs a step whose rejection must not be mistaken for the scenario's outcome. */
     static void mustSucceed(ReceiveLoop.Step step) {
         assertThatCode(step::run).doesNotThrowAnyException();

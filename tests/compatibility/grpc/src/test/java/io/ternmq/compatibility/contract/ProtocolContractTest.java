@@ -2,6 +2,7 @@ package io.ternmq.compatibility.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.awaitility.core.ConditionTimeoutException;
 import io.ternmq.compatibility.ServerGroup;
 import io.ternmq.compatibility.contract.ProtocolClient.Rejection;
 import java.util.ArrayList;
@@ -92,6 +93,9 @@ class ProtocolContractTest {
                         .isEqualTo(expected);
             } catch (UnsupportedOperationException e) {
                 assertThat(Contract.UNSUPPORTED).isEqualTo(expected);
+            } catch (ConditionTimeoutException timeout) {
+                // tells a lost message from one that is still leased
+                throw new AssertionError("timed out; the server reports " + test.describeTopic(), timeout);
             }
         }
         return null;

@@ -34,6 +34,10 @@ record Rest(HttpClient client, String address, String token) {
                 .method(method, BodyPublishers.ofString(json.replace('\'', '"'))));
     }
 
+    String text(String path) throws IOException, InterruptedException {
+        return client.send(request(path).build(), BodyHandlers.ofString()).body();
+    }
+
     private HttpRequest.Builder request(String path) {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://" + address + "/api/v1/" + path))
                 .timeout(ProtocolClient.REQUEST_TIMEOUT);

@@ -1,0 +1,52 @@
+package io.ternmq.cluster.leader;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ternmq.cluster.peer.NodeStatus;
+import io.ternmq.cluster.peer.NodeStatus.Phase;
+import io.ternmq.cluster.storage.AppliedIndex;
+import io.ternmq.log.LogEnd;
+import java.util.List;
+import org.agrona.concurrent.CachedEpochClock;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class UpgradeTakeoverTest {
+    private final CachedEpochClock clock = new CachedEpochClock();
+    private final UpgradeTakeover takeover = new UpgradeTakeover(clock);
+
+    private static NodeStatus status(Phase phase, int shards) {
+        var applied = new AppliedIndex(1, 1_000, 0);
+        return new NodeStatus("a:1", true, List.of(), 1, 0, new LogEnd(0, 0, 0), applied, applied, shards, Long.MAX_VALUE, 0, 0, List.of(), phase);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "OLDER_VERSION, 3, 1000, true",
+        "OLDER_VERSION, 3, 0, false",
+        "OLDER_VERSION, 1, 1000, false",
+        "STARTING, 3, 1000, false",
+        "STARTED, 3, 1000, false"
+    })
+    void onlyAnInSyncFollowerTakesOneOfSeveralShardsFromAnOlderVersion(Phase leader, int shards, long applied, boolean isDue) {
+        assertThat(takeover.isDue(status(leader, shards), applied)).isEqualTo(isDue);
+    }
+
+    @Test
+    void aFailedTakeoverIsRetriedAfterAPause() {
+        NodeStatus leader = status(Phase.OLDER_VERSION, 3);
+        assertThat(takeover.isDue(leader, 1_000)).isTrue();
+        assertThat(takeover.isDue(leader, 1_000)).isFalse();
+
+        clock.advance(UpgradeTakeover.RETRY_MS);
+
+        assertThat(takeover.isDue(leader, 1_000)).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"OLDER_VERSION, false", "STARTING, false", "STARTED, true"})
+    void theBalancerGivesShardsOnlyToStartedNodesOfThisVersion(Phase successor, boolean canLead) {
+        assertThat(LeaderBalance.canLead(status(successor, 3))).isEqualTo(canLead);
+    }
+}
