@@ -17,8 +17,6 @@
 
   <!-- Arrows point only to modules above: a module may use what is listed before it, never what comes after. -->
   <modules>
-    <!-- Part of the build only, not of TernMQ. -->
-    <module>.mvn/compiler</module>
     <module>api</module>
     <module>admin</module>
     <module>engine/runtime</module>
@@ -55,11 +53,10 @@
     <module>tests/spring/scenarios</module>
     <module>examples</module>
     <module>bench</module>
+    <module>tests/summary</module>
   </modules>
 
   <properties>
-    <!-- Many tests have real servers, and the machine may be busy: what fails once is tried again, and listed under "Flakes". -->
-    <surefire.rerunFailingTestsCount>1</surefire.rerunFailingTestsCount>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
@@ -459,45 +456,6 @@
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
         <version>3.16.0</version>
-        <configuration>
-          <showWarnings>true</showWarnings>
-          <failOnWarning>true</failOnWarning>
-          <compilerArgs>
-            <!-- processing: Error Prone runs as a plugin, no annotation is claimed. serial: nothing is serialized here. -->
-            <arg>-Xlint:all,-processing,-serial${lint.newer}</arg>
-            <!-- Broken Javadoc is an error wherever it stands. -->
-            <arg>-Xdoclint:html,syntax,reference</arg>
-            <arg>-XDcompilePolicy=simple</arg>
-            <arg>-XDshould-stop.ifError=FLOW</arg>
-            <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.ternmq -XepOpt:NullAway:CheckOptionalEmptiness=true -Xep:MissingSummary:OFF</arg>
-          </compilerArgs>
-          <annotationProcessorPaths>
-            <path>
-              <groupId>com.google.errorprone</groupId>
-              <artifactId>error_prone_core</artifactId>
-              <version>${errorprone.version}</version>
-            </path>
-            <path>
-              <groupId>com.uber.nullaway</groupId>
-              <artifactId>nullaway</artifactId>
-              <version>${nullaway.version}</version>
-            </path>
-          </annotationProcessorPaths>
-        </configuration>
-        <executions>
-          <execution>
-            <!-- Tests pass null on purpose and fill fields before each test. -->
-            <id>default-testCompile</id>
-            <configuration>
-              <compilerArgs>
-                <arg>-Xlint:all,-processing,-serial${lint.newer}</arg>
-                <arg>-XDcompilePolicy=simple</arg>
-                <arg>-XDshould-stop.ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne -Xep:NullAway:OFF -XepOpt:NullAway:AnnotatedPackages=io.ternmq -Xep:MissingSummary:OFF</arg>
-              </compilerArgs>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
@@ -508,7 +466,6 @@
             <includes>
               <include>src/*/java/**/*.java</include>
               <!-- What belongs to no module of ours is checked with the root. -->
-              <include>.mvn/compiler/src/*/java/**/*.java</include>
               <include>tests/compatibility/scenarios/src/*/java/**/*.java</include>
               <include>tests/compatibility/support/src/*/java/**/*.java</include>
             </includes>
@@ -520,15 +477,6 @@
             <endWithNewline/>
           </java>
         </configuration>
-        <executions>
-          <execution>
-            <id>the-code-is-formatted</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
@@ -606,54 +554,49 @@
       </build>
     </profile>
     <profile>
-      <!-- Error Prone and NullAway are loaded once for all modules: see .mvn/compiler. -->
-      <id>linters-stay-loaded</id>
-      <activation>
-        <property>
-          <name>!run-only</name>
-        </property>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <dependencies>
-              <dependency>
-                <groupId>io.ternmq</groupId>
-                <artifactId>ternmq-build-compiler</artifactId>
-                <version>${project.version}</version>
-              </dependency>
-            </dependencies>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
-      <!-- What ./tern builds: no linters, no tests, and none of the libraries that only they need. Phase none leaves an execution out. -->
-      <id>run-only</id>
-      <activation>
-        <property>
-          <name>run-only</name>
-        </property>
-      </activation>
-      <properties>
-        <!-- Of its own, or the next full build would take these classes for checked. -->
-        <build.folder>target/run-only</build.folder>
-      </properties>
+      <!-- Warnings as errors, Error Prone, NullAway and the formatter. Checks only what is compiled: use with clean. -->
+      <id>lint</id>
       <build>
         <plugins>
           <plugin>
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
-              <showWarnings>false</showWarnings>
-              <failOnWarning>false</failOnWarning>
-              <compilerArgs combine.self="override"/>
-              <annotationProcessorPaths combine.self="override"/>
+              <showWarnings>true</showWarnings>
+              <failOnWarning>true</failOnWarning>
+              <compilerArgs>
+                <!-- processing: Error Prone runs as a plugin, no annotation is claimed. serial: nothing is serialized here. -->
+                <arg>-Xlint:all,-processing,-serial${lint.newer}</arg>
+                <!-- Broken Javadoc is an error wherever it stands. -->
+                <arg>-Xdoclint:html,syntax,reference</arg>
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>-XDshould-stop.ifError=FLOW</arg>
+                <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.ternmq -XepOpt:NullAway:CheckOptionalEmptiness=true -Xep:MissingSummary:OFF</arg>
+              </compilerArgs>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${errorprone.version}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
+              </annotationProcessorPaths>
             </configuration>
             <executions>
               <execution>
+                <!-- Tests pass null on purpose and fill fields before each test. -->
                 <id>default-testCompile</id>
-                <phase>none</phase>
+                <configuration>
+                  <compilerArgs>
+                    <arg>-Xlint:all,-processing,-serial${lint.newer}</arg>
+                    <arg>-XDcompilePolicy=simple</arg>
+                    <arg>-XDshould-stop.ifError=FLOW</arg>
+                    <arg>-Xplugin:ErrorProne -Xep:NullAway:OFF -XepOpt:NullAway:AnnotatedPackages=io.ternmq -Xep:MissingSummary:OFF</arg>
+                  </compilerArgs>
+                </configuration>
               </execution>
             </executions>
           </plugin>
@@ -663,6 +606,35 @@
             <executions>
               <execution>
                 <id>the-code-is-formatted</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- What ./tern builds: no tests. Phase none leaves an execution out. -->
+      <id>run-only</id>
+      <activation>
+        <property>
+          <name>run-only</name>
+        </property>
+      </activation>
+      <properties>
+        <!-- Separate, so that a full build does not replace the jars of a running server. -->
+        <build.folder>target/run-only</build.folder>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-testCompile</id>
                 <phase>none</phase>
               </execution>
             </executions>

@@ -13,6 +13,11 @@
   <name>TernMQ JDBC</name>
   <description>The queue in the database that a team has: PostgreSQL, MariaDB or MySQL.</description>
 
+  <properties>
+    <!-- These tests start real processes. One that fails runs once more, and is listed under "Flakes" if it passes. -->
+    <surefire.rerunFailingTestsCount>1</surefire.rerunFailingTestsCount>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.ternmq</groupId>

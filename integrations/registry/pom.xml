@@ -13,6 +13,11 @@
   <name>TernMQ registry</name>
   <description>Registers servers in Consul or etcd, and finds them there.</description>
 
+  <properties>
+    <!-- These tests start real processes. One that fails runs once more, and is listed under "Flakes" if it passes. -->
+    <surefire.rerunFailingTestsCount>1</surefire.rerunFailingTestsCount>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>

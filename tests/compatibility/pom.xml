@@ -23,6 +23,8 @@
   </modules>
 
   <properties>
+    <!-- These tests start real processes. One that fails runs once more, and is listed under "Flakes" if it passes. -->
+    <surefire.rerunFailingTestsCount>1</surefire.rerunFailingTestsCount>
     <!-- Nobody depends on tests. -->
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>

@@ -42,7 +42,8 @@ final class LeaderLink implements AutoCloseable {
                         handle.brokerName(),
                         listener -> PeerStreams.open(address, identity, listener),
                         replicaPosition,
-loop, electionTimeoutMs);
+                        loop,
+                        electionTimeoutMs);
         handle.follow(leader);
     }
 

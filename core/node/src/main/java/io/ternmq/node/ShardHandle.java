@@ -1,13 +1,13 @@
 package io.ternmq.node;
 
-import java.util.concurrent.TimeUnit;
-import org.agrona.concurrent.NanoClock;
 import io.ternmq.broker.request.Callback;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,10 +1,10 @@
 package io.ternmq.cluster.leader;
 
-import io.ternmq.cluster.peer.NodeStatus;
 import io.ternmq.cluster.config.FollowerView;
 import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.cluster.config.ReplicaPlacement;
 import io.ternmq.cluster.config.ShardSpec;
+import io.ternmq.cluster.peer.NodeStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;

@@ -88,8 +88,8 @@ public final class LeaderMonitor implements AutoCloseable {
         }
         polled = current.node();
         try {
-            NodeStatus status =
-                    rounds.peers(current.group(), timeoutMs).status(current.node().getId());
+            NodeStatus status = rounds.peers(current.group(), timeoutMs)
+                    .status(current.node().getId());
             statusListener.accept(status);
             String host = NodeAddress.parse(status.address()).host();
             notifyListener(status.serves() ? new ServingNode(host, status.ports()) : null);

@@ -138,6 +138,7 @@ public record NodeStatus(
                 freeBytes,
                 timeMs,
                 replicas,
-                List.copyOf(observers), phase);
+                List.copyOf(observers),
+                phase);
     }
 }

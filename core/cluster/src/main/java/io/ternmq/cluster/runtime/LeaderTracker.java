@@ -1,24 +1,24 @@
 package io.ternmq.cluster.runtime;
 
-import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.protocol.RaftGroup;
-import io.ternmq.cluster.config.NodeAddress;
-import io.ternmq.cluster.leader.UpgradeTakeover;
-import io.ternmq.cluster.role.NodeRole;
-import io.ternmq.cluster.peer.Peers;
-import io.ternmq.cluster.peer.NodeStatus;
-import java.io.IOException;
-import java.util.function.Consumer;
 import io.ternmq.cluster.config.ClusterSettings;
 import io.ternmq.cluster.config.DifferentSettingsException;
+import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.cluster.leader.LeaderLocator;
 import io.ternmq.cluster.leader.LeaderMonitor;
+import io.ternmq.cluster.leader.UpgradeTakeover;
 import io.ternmq.cluster.observer.RemoteShard;
+import io.ternmq.cluster.peer.NodeStatus;
+import io.ternmq.cluster.peer.Peers;
 import io.ternmq.cluster.recovery.StallDetector;
 import io.ternmq.cluster.replica.Replica;
+import io.ternmq.cluster.role.NodeRole;
 import io.ternmq.cluster.role.NodeState;
 import io.ternmq.cluster.storage.AppliedIndex;
+import java.io.IOException;
+import java.util.function.Consumer;
 import org.agrona.concurrent.EpochClock;
+import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,7 +45,11 @@ public final class LeaderTracker implements AutoCloseable {
         this.takeover = new UpgradeTakeover(clock);
         Consumer<NodeStatus> onStatus = raft::onLeaderStatus;
         this.monitor = new LeaderMonitor(
-                this::findLeader, local.host()::servedBy, onStatus.andThen(this::takeOverFromOlderVersion), clock, settings.identity());
+                this::findLeader,
+                local.host()::servedBy,
+                onStatus.andThen(this::takeOverFromOlderVersion),
+                clock,
+                settings.identity());
     }
 
     void start() {
@@ -82,15 +86,21 @@ public final class LeaderTracker implements AutoCloseable {
 
     private void takeOverFromOlderVersion(NodeStatus leader) {
         boolean canLead = state.role() == NodeRole.VOTER && local.host().isStarted();
-        if (!canLead || !takeover.isDue(leader, local.appliedIndex().written().index()) || !local.disk().hasFreeSpace()) {
+        if (!canLead
+                || !takeover.isDue(leader, local.appliedIndex().written().index())
+                || !local.disk().hasFreeSpace()) {
             return;
         }
-        LOG.info("Taking over shard {} from {}, which runs an older version", local.settings().shard().number(), leader.address());
+        LOG.info(
+                "Taking over shard {} from {}, which runs an older version",
+                local.settings().shard().number(),
+                leader.address());
         try {
             RaftGroup group = local.ratis().nodes();
             RaftPeerId id = Peers.find(group, NodeAddress.parse(leader.address()));
             try (var peers = new Peers(group, local.settings().identity())) {
-                boolean unused = id != null && peers.transferLeadership(id, local.membership().get().id());
+                boolean unused = id != null
+                        && peers.transferLeadership(id, local.membership().get().id());
             }
         } catch (IOException | IllegalStateException e) {
             LOG.warn("The leadership transfer did not start, retrying: {}", e.getMessage());

@@ -132,6 +132,6 @@ public final class PeerEndpoint {
                 clock.time(),
                 state.layout().replicas(),
                 observers.active(),
- local.host().isStarted() ? NodeStatus.Phase.STARTED : NodeStatus.Phase.STARTING);
+                local.host().isStarted() ? NodeStatus.Phase.STARTED : NodeStatus.Phase.STARTING);
     }
 }

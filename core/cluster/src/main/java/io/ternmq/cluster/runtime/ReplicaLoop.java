@@ -2,7 +2,6 @@ package io.ternmq.cluster.runtime;
 
 import io.ternmq.cluster.config.ClusterSettings;
 import io.ternmq.cluster.config.NodeAddress;
-import io.ternmq.cluster.leader.DiskMonitor;
 import io.ternmq.cluster.leader.LeaderBalance;
 import io.ternmq.cluster.leader.LeadershipTransfer;
 import io.ternmq.cluster.peer.Peers;

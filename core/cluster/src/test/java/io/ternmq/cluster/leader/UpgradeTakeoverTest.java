@@ -18,7 +18,21 @@ class UpgradeTakeoverTest {
 
     private static NodeStatus status(Phase phase, int shards) {
         var applied = new AppliedIndex(1, 1_000, 0);
-        return new NodeStatus("a:1", true, List.of(), 1, 0, new LogEnd(0, 0, 0), applied, applied, shards, Long.MAX_VALUE, 0, 0, List.of(), phase);
+        return new NodeStatus(
+                "a:1",
+                true,
+                List.of(),
+                1,
+                0,
+                new LogEnd(0, 0, 0),
+                applied,
+                applied,
+                shards,
+                Long.MAX_VALUE,
+                0,
+                0,
+                List.of(),
+                phase);
     }
 
     @ParameterizedTest
@@ -29,7 +43,8 @@ class UpgradeTakeoverTest {
         "STARTING, 3, 1000, false",
         "STARTED, 3, 1000, false"
     })
-    void onlyAnInSyncFollowerTakesOneOfSeveralShardsFromAnOlderVersion(Phase leader, int shards, long applied, boolean isDue) {
+    void onlyAnInSyncFollowerTakesOneOfSeveralShardsFromAnOlderVersion(
+            Phase leader, int shards, long applied, boolean isDue) {
         assertThat(takeover.isDue(status(leader, shards), applied)).isEqualTo(isDue);
     }
 

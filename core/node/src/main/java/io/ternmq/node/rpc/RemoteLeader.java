@@ -33,7 +33,8 @@ public final class RemoteLeader implements ShardLeader, AutoCloseable {
             String brokerName,
             Function<FrameStream.Listener, FrameStream> connector,
             LongSupplier replicaPosition,
-            CallerLoop timers, int silentPingsMax) {
+            CallerLoop timers,
+            int silentPingsMax) {
         this.silentPingsMax = silentPingsMax;
         this.brokerName = brokerName;
         this.connector = connector;
@@ -52,8 +53,10 @@ public final class RemoteLeader implements ShardLeader, AutoCloseable {
             String brokerName,
             Function<FrameStream.Listener, FrameStream> connector,
             LongSupplier replicaPosition,
-            CallerLoop timers, long electionTimeoutMs) {
-        var leader = new RemoteLeader(brokerName, connector, replicaPosition, timers, RpcFrame.silentPingsMax(electionTimeoutMs));
+            CallerLoop timers,
+            long electionTimeoutMs) {
+        var leader = new RemoteLeader(
+                brokerName, connector, replicaPosition, timers, RpcFrame.silentPingsMax(electionTimeoutMs));
         timers.execute(leader::reconnect);
         return leader;
     }

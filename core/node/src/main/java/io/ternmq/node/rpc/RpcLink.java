@@ -65,7 +65,12 @@ final class RpcLink implements FrameStream.Listener {
     /**
      * @param onEnd called when the stream ends, with true if the leader runs a version that does not support this RPC
      */
-    RpcLink(String brokerName, LongSupplier replicaPosition, CallerLoop timers, int silentPingsMax, Consumer<Boolean> onEnd) {
+    RpcLink(
+            String brokerName,
+            LongSupplier replicaPosition,
+            CallerLoop timers,
+            int silentPingsMax,
+            Consumer<Boolean> onEnd) {
         this.silentPingsMax = silentPingsMax;
         this.brokerName = brokerName;
         this.replicaPosition = replicaPosition;
@@ -102,8 +107,11 @@ final class RpcLink implements FrameStream.Listener {
     private void tick() {
         if (silentPings.incrementAndGet() > silentPingsMax) {
             if (isReady()) {
- LOG.warn("The leader of {} has not responded for {} ms; reconnecting", brokerName, silentPingsMax * RpcFrame.PING_MS);
- }
+                LOG.warn(
+                        "The leader of {} has not responded for {} ms; reconnecting",
+                        brokerName,
+                        silentPingsMax * RpcFrame.PING_MS);
+            }
             onEnd(false);
         } else if (!hasEnded.get()) {
             send(new RpcFrame.Ping(0));

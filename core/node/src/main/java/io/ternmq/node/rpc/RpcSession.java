@@ -47,7 +47,13 @@ final class RpcSession implements FrameStream.Listener {
     private final AtomicInteger silentPings = new AtomicInteger();
     private volatile boolean isConnected = true;
 
-    RpcSession(Node node, ShardHandle handle, FrameStream stream, CallerLoop loop, MemoryLimit responses, int silentPingsMax) {
+    RpcSession(
+            Node node,
+            ShardHandle handle,
+            FrameStream stream,
+            CallerLoop loop,
+            MemoryLimit responses,
+            int silentPingsMax) {
         this.silentPingsMax = silentPingsMax;
         this.node = node;
         this.handle = handle;

@@ -360,8 +360,8 @@ class NodeAdminTest {
         }
         if (isRemote) {
             admin = start(IntStream.range(0, shards)
-                    .mapToObj(
-                            number -> ShardHandle.replicated(number, "broker-" + number, brokers.get(number)::catalog, System::nanoTime))
+                    .mapToObj(number -> ShardHandle.replicated(
+                            number, "broker-" + number, brokers.get(number)::catalog, System::nanoTime))
                     .toList());
             led.forEach(shard -> node.router().shard(shard.number()).follow(shard));
         }

@@ -160,7 +160,8 @@ class RpcTest {
     }
 
     private void follow() {
-        handle.follow(RemoteLeader.connect("broker-a", this::connect, replicaPosition::get, time.loop, electionTimeoutMs));
+        handle.follow(
+                RemoteLeader.connect("broker-a", this::connect, replicaPosition::get, time.loop, electionTimeoutMs));
         time.run(0);
     }
 

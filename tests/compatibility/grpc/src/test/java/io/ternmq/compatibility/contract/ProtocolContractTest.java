@@ -2,7 +2,6 @@ package io.ternmq.compatibility.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.awaitility.core.ConditionTimeoutException;
 import io.ternmq.compatibility.ServerGroup;
 import io.ternmq.compatibility.contract.ProtocolClient.Rejection;
 import java.util.ArrayList;
@@ -15,6 +14,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;

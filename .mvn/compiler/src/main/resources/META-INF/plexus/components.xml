@@ -1,9 +1,0 @@
-<component-set>
-  <components>
-    <component>
-      <role>org.codehaus.plexus.compiler.javac.InProcessCompiler</role>
-      <role-hint>default</role-hint>
-      <implementation>io.ternmq.build.KeepingCompiler</implementation>
-    </component>
-  </components>
-</component-set>

@@ -1,0 +1,80 @@
+package io.ternmq.tests.summary;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import javax.xml.parsers.DocumentBuilderFactory;
+import javax.xml.parsers.ParserConfigurationException;
+import org.w3c.dom.Element;
+import org.w3c.dom.NodeList;
+import org.xml.sax.SAXException;
+
+/** Lists the skipped tests in Surefire's reports, grouped by reason. */
+public final class SkippedTests {
+    /** Deep enough for {@code tests/compatibility/spring-boot/boot-3/target/surefire-reports/TEST-*.xml}. */
+    private static final int DEPTH_MAX = 7;
+
+    private SkippedTests() {}
+
+    /** @param args the checkout, the start of the build, and {@code skipped} if the Spring Boot modules were left out */
+    public static void main(String[] args) throws IOException {
+        List<String> lines = new ArrayList<>(describe(Path.of(args[0]), Instant.parse(args[1])));
+        if (args[2].equals("skipped")) {
+            lines.add("All tests of the Spring Boot starter: maven.repo.local is set; add -Pspring-boot to run them");
+        }
+        System.out.println(lines.isEmpty() ? "No test was skipped." : String.join("\n", lines));
+    }
+
+    /** @param since reports of earlier builds are ignored */
+    static List<String> describe(Path checkout, Instant since) throws IOException {
+        Map<String, List<String>> classesByReason = new TreeMap<>();
+        try (Stream<Path> reports = Files.find(
+                checkout,
+                DEPTH_MAX,
+                (file, attributes) -> file.getFileName().toString().matches("TEST-.*\\.xml")
+                        && !attributes.lastModifiedTime().toInstant().isBefore(since))) {
+            for (Path report : reports.toList()) {
+                NodeList skipped = skippedIn(report);
+                for (int i = 0; i < skipped.getLength(); i++) {
+                    Element skip = (Element) skipped.item(i);
+                    String className = ((Element) skip.getParentNode()).getAttribute("classname");
+                    classesByReason
+                            .computeIfAbsent(reason(skip), missing -> new ArrayList<>())
+                            .add(className.substring(className.lastIndexOf('.') + 1));
+                }
+            }
+        }
+        List<String> lines = new ArrayList<>();
+        classesByReason.forEach((reason, classes) ->
+                lines.add(classes.size() + " in " + String.join(", ", new TreeSet<>(classes)) + ": " + reason));
+        return lines;
+    }
+
+    private static NodeList skippedIn(Path report) throws IOException {
+        try {
+            return DocumentBuilderFactory.newInstance()
+                    .newDocumentBuilder()
+                    .parse(report.toFile())
+                    .getElementsByTagName("skipped");
+        } catch (ParserConfigurationException | SAXException e) {
+            throw new IOException(report + " (expected: a Surefire report)", e);
+        }
+    }
+
+    /** A condition reports a message; a failed assumption reports a stack trace. */
+    private static String reason(Element skip) {
+        String text = skip.hasAttribute("message") ? skip.getAttribute("message") : skip.getTextContent();
+        return text.strip()
+                .lines()
+                .findFirst()
+                .orElse("no reason given")
+                .replaceFirst("^([\\w.]+Exception: )?(Assumption failed: )?", "");
+    }
+}

@@ -1,0 +1,32 @@
+package io.ternmq.tests.summary;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class SkippedTestsTest {
+    private static final String REPORT = """
+            <testsuite>
+              <testcase classname="io.ternmq.PassedTest"/>
+              <testcase classname="io.ternmq.ProxyTest"><skipped><![CDATA[org.opentest4j.TestAbortedException: Assumption failed: nginx is not installed
+                at io.ternmq.ProxyTest.start]]></skipped></testcase>
+              <testcase classname="io.ternmq.EventsTest"><skipped message="nginx is not installed"/></testcase>
+            </testsuite>
+            """;
+
+    @Test
+    void groupsTheSkippedTestsOfThisBuildByReason(@TempDir Path checkout) throws IOException {
+        Path reports = Files.createDirectories(checkout.resolve("tests/server/target/surefire-reports"));
+        Files.writeString(reports.resolve("TEST-current.xml"), REPORT);
+        Files.setLastModifiedTime(Files.writeString(reports.resolve("TEST-stale.xml"), REPORT), FileTime.fromMillis(0));
+
+        assertThat(SkippedTests.describe(checkout, Instant.ofEpochSecond(1)))
+                .containsExactly("2 in EventsTest, ProxyTest: nginx is not installed");
+    }
+}
