@@ -19,6 +19,21 @@
       <artifactId>ternmq-api</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.ternmq</groupId>
+      <artifactId>ternmq-admin</artifactId>
+    </dependency>
+    <dependency>
+      <!-- Only the names of properties, which need neither Netty nor Agrona. -->
+      <groupId>io.ternmq</groupId>
+      <artifactId>ternmq-protocol</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>

@@ -1,9 +1,9 @@
 package io.ternmq.cli;
 
-import io.ternmq.cli.admin.AdminChannel;
 import io.ternmq.cli.admin.HttpAdminChannel;
-import io.ternmq.cli.admin.RemoteAdmin;
 import io.ternmq.cli.terminal.UsageException;
+import io.ternmq.client.admin.AdminChannel;
+import io.ternmq.client.admin.RemoteAdmin;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;

@@ -7,7 +7,6 @@ import io.ternmq.TernMQException;
 import io.ternmq.Tls;
 import io.ternmq.UnavailableException;
 import io.ternmq.admin.ServerAdmin;
-import io.ternmq.cli.admin.RemoteAdmin;
 import io.ternmq.cli.client.CliConnection;
 import io.ternmq.cli.client.CredentialsFile;
 import io.ternmq.cli.client.QueueAccess;
@@ -295,7 +294,7 @@ public final class ServerOptions {
             }
         }
         try (CliConnection connection = open(context)) {
-            var admin = new RemoteAdmin((request, isChange) -> connection.callAdmin(request, isChange, callTimeout));
+            ServerAdmin admin = connection.serverAdmin(callTimeout);
             int status = work.run(admin);
             if (!admin.missingShards().isEmpty()) {
                 throw new UnavailableException("the result is incomplete: " + String.join(", ", admin.missingShards())

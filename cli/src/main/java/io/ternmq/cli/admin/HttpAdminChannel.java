@@ -3,6 +3,7 @@ package io.ternmq.cli.admin;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.OutcomeUnknownException;
 import io.ternmq.UnavailableException;
+import io.ternmq.client.admin.AdminChannel;
 import io.ternmq.client.json.JsonObject;
 import java.io.IOException;
 import java.net.URI;

@@ -1,4 +1,4 @@
-/** The admin interface of a server in another process. Start at {@link io.ternmq.cli.admin.RemoteAdmin}. */
+/** Carries the commands over HTTP. */
 @NullMarked
 package io.ternmq.cli.admin;
 

@@ -1,11 +1,10 @@
 package io.ternmq.cli.client;
 
-import io.netty.buffer.ByteBufUtil;
 import io.ternmq.Credentials;
 import io.ternmq.Filter;
 import io.ternmq.Partition;
 import io.ternmq.Tls;
-import io.ternmq.UnsupportedException;
+import io.ternmq.admin.ServerAdmin;
 import io.ternmq.client.admin.Brokers;
 import io.ternmq.client.admin.RemotingAdmin;
 import io.ternmq.client.message.ExactTagFilter;
@@ -19,18 +18,14 @@ import io.ternmq.client.wire.ConnectionLimits;
 import io.ternmq.client.wire.ConnectionSettings;
 import io.ternmq.client.wire.Connections;
 import io.ternmq.client.wire.ServerConnection;
-import io.ternmq.client.wire.WireErrors;
 import io.ternmq.engine.ReadRequest;
 import io.ternmq.protocol.remoting.HostPort;
-import io.ternmq.protocol.remoting.RequestCode;
-import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.runtime.message.Awaiting;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
 
@@ -134,20 +129,9 @@ public final class CliConnection implements AutoCloseable {
         return new Call(code, what, options.timeoutMs());
     }
 
-    /** Sends an encoded admin call to any node, and waits for the response. */
-    public byte[] callAdmin(byte[] request, boolean isChange, Duration timeout) {
-        String what = "administer the server";
-        Supplier<Call> newCall = () -> {
-            Call call = new Call(RequestCode.TERN_ADMIN_CALL, what, timeout.toMillis()).body(request);
-            return isChange ? call.notIdempotent() : call;
-        };
-        return await(nameServers.request(newCall, response -> switch (response.code()) {
-            case ResponseCode.SUCCESS -> ByteBufUtil.getBytes(response.body());
-            case ResponseCode.REQUEST_CODE_NOT_SUPPORTED ->
-                throw new UnsupportedException("cannot " + what
-                        + ": it is not TernMQ, or an older version (expected: use the command line that came with it)");
-            default -> throw WireErrors.rejected(what, response);
-        }));
+    /** Returns the server's admin interface, whose calls go to any node. */
+    public ServerAdmin serverAdmin(Duration timeout) {
+        return admin.serverAdmin(timeout);
     }
 
     /** Returns a topic's readable queues, bypassing the cache; empty if it does not exist. */

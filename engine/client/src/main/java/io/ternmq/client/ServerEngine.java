@@ -7,6 +7,7 @@ import io.ternmq.RecallResult;
 import io.ternmq.SendReceipt;
 import io.ternmq.TernMQException;
 import io.ternmq.TransactionChecker.Decision;
+import io.ternmq.admin.ServerAdmin;
 import io.ternmq.client.admin.RemotingAdmin;
 import io.ternmq.client.lease.KnownServers;
 import io.ternmq.client.lease.PopClient;
@@ -67,6 +68,9 @@ final class ServerEngine implements Engine {
      * How long to allow for other members to notice a new topic. Members poll for a missing topic every half second.
      */
     private static final Duration PEER_START_GRACE = Duration.ofSeconds(1);
+
+    /** An admin request may scan a topic or wait for other nodes, so it gets more time than a send. */
+    private static final long ADMIN_TIMEOUT_MS_MIN = 30_000;
 
     private final EpochClock clock;
     private final NanoClock nanoClock;
@@ -274,6 +278,11 @@ final class ServerEngine implements Engine {
     @Override
     public CompletableFuture<Lag> lag(String group, String topic) {
         return guarded(() -> lags.find(group, topic));
+    }
+
+    @Override
+    public ServerAdmin serverAdmin() {
+        return admin.serverAdmin(Duration.ofMillis(Math.max(timeoutMs, ADMIN_TIMEOUT_MS_MIN)));
     }
 
     @Override

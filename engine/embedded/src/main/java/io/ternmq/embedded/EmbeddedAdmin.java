@@ -8,13 +8,16 @@ import io.ternmq.admin.PartitionOffsets;
 import io.ternmq.admin.TopicAdmin.Change;
 import io.ternmq.broker.admin.AdminExecutor;
 import io.ternmq.broker.admin.AdminService;
-import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.request.Client;
+import io.ternmq.broker.schedule.ScheduleRequests;
+import io.ternmq.broker.schedule.ScheduleService;
 import io.ternmq.engine.EngineAdmin;
+import io.ternmq.runtime.message.Awaiting;
 import io.ternmq.shard.ShardStats;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
+import io.ternmq.shard.command.RejectedException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -22,57 +25,49 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /** The admin operations of the embedded engine. Thread-safe. */
-final class EmbeddedAdmin implements EngineAdmin, AutoCloseable {
+final class EmbeddedAdmin implements EngineAdmin {
     private final EmbeddedShardAccess access;
     private final BooleanSupplier isDiskFull;
-    private final Broker broker;
     private final Client application;
     private final EmbeddedTopics embeddedTopics;
-    private final EmbeddedSchedules schedules;
-    private @Nullable AdminExecutor adminExecutor;
-    private boolean closed;
+    private final EmbeddedNode node;
 
     EmbeddedAdmin(
             EmbeddedShardAccess access,
-            Broker broker,
             Client application,
             EmbeddedTopics embeddedTopics,
             BooleanSupplier isDiskFull,
-            EmbeddedSchedules schedules) {
-        this.schedules = schedules;
+            EmbeddedNode node) {
+        this.node = node;
         this.access = access;
         this.isDiskFull = isDiskFull;
-        this.broker = broker;
         this.application = application;
         this.embeddedTopics = embeddedTopics;
     }
 
-    /** Created lazily, since most applications make no admin requests. */
-    private synchronized AdminExecutor management() {
-        if (adminExecutor == null) {
-            adminExecutor = new AdminExecutor(broker, Sends.TERMS, EmbeddedTopics.BROKER);
-            if (closed) {
-                adminExecutor.close();
-            }
-        }
-        return adminExecutor;
-    }
-
     private <T> CompletableFuture<T> execute(Function<AdminService, T> request) {
-        CommandFuture<T> result = new CommandFuture<>();
-        management().submit(application, request, result);
-        return result;
+        return AsyncCalls.of(() -> {
+            CommandFuture<T> result = new CommandFuture<>();
+            node.service(AdminExecutor.class).submit(application, request, result);
+            return result;
+        });
     }
 
     @Override
     public CompletableFuture<List<Map<String, String>>> schedules(
             String action, String name, Map<String, String> fields) {
-        return schedules.execute(action, name, fields);
+        return new ScheduleRequests(node.service(ScheduleService.class))
+                .handle(action, name, fields)
+                .exceptionally(failure -> {
+                    throw Awaiting.cause(failure) instanceof RejectedException rejected
+                            ? ApiExceptions.of(rejected.errorCode(), rejected.detail())
+                            : new CompletionException(Awaiting.cause(failure));
+                });
     }
 
     @Override
@@ -163,17 +158,5 @@ final class EmbeddedAdmin implements EngineAdmin, AutoCloseable {
             }
             return sum;
         });
-    }
-
-    @Override
-    public void close() {
-        AdminExecutor open;
-        synchronized (this) {
-            closed = true;
-            open = adminExecutor;
-        }
-        if (open != null) {
-            open.close();
-        }
     }
 }

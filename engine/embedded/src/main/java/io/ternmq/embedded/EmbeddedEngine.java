@@ -8,6 +8,7 @@ import io.ternmq.RecallResult;
 import io.ternmq.RequestFailedException;
 import io.ternmq.SendReceipt;
 import io.ternmq.UnsupportedException;
+import io.ternmq.admin.ServerAdmin;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.ConsumerRules;
 import io.ternmq.broker.core.CreationRules;
@@ -36,6 +37,7 @@ import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.record.CommittedOffset;
 import io.ternmq.shard.timer.TimerKey;
 import io.ternmq.spi.OpenOptions;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -49,6 +51,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** The engine that runs a shard in this process. Thread-safe. */
 final class EmbeddedEngine implements Engine {
@@ -67,7 +70,7 @@ final class EmbeddedEngine implements Engine {
      */
     private final CallbackThread creationThread = new CallbackThread("ternmq-made");
 
-    private final EmbeddedGroupMembers members = new EmbeddedGroupMembers();
+    private final EmbeddedGroupMembers members;
     private final EmbeddedMessageDecoder decoder = new EmbeddedMessageDecoder(EmbeddedTopics.BROKER);
     private final AtomicInteger memberNumber = new AtomicInteger();
     private final EmbeddedTopics embeddedTopics;
@@ -76,7 +79,7 @@ final class EmbeddedEngine implements Engine {
     private final EmbeddedAdmin admin;
     private final Sends sends;
     private final RecallService recallService;
-    private final EmbeddedSchedules schedules;
+    private final EmbeddedNode node;
     private final Reads reads;
     private final Requests requests;
     private final EmbeddedTransactions transactions;
@@ -85,6 +88,7 @@ final class EmbeddedEngine implements Engine {
     EmbeddedEngine(
             EmbeddedShardAccess access,
             EmbeddedSettings settings,
+            @Nullable Path dataDirectory,
             OpenOptions options,
             EmbeddedTime time,
             CommittedReplies replies,
@@ -98,8 +102,9 @@ final class EmbeddedEngine implements Engine {
         this.sends = new Sends(access.shard(), embeddedClient);
         Broker broker = new Broker(access.shard(), new Membership(time), replies, time.clock(), readers);
         this.consumeService = new ConsumeService(broker, new ConsumerRules(broker, new CreationRules(true, true)));
-        this.schedules = new EmbeddedSchedules(broker, time);
-        this.admin = new EmbeddedAdmin(access, broker, embeddedClient, embeddedTopics, isDiskFull, schedules);
+        this.members = new EmbeddedGroupMembers(broker.membership().pollers());
+        this.node = new EmbeddedNode(broker, time, sends, dataDirectory, settings.reserveBytes());
+        this.admin = new EmbeddedAdmin(access, embeddedClient, embeddedTopics, isDiskFull, node);
         this.recallService = new RecallService(broker, EmbeddedTopics.BROKER);
         this.reads = new Reads(access, consumeService, embeddedClient, decoder);
         this.requests = new Requests(time);
@@ -111,12 +116,12 @@ final class EmbeddedEngine implements Engine {
                         // Leases from a previous run are released, because their consumers ended with that process.
                         new CommandFuture<>()));
         time.attach(this::processDue);
-        schedules.start();
+        node.startSchedules();
     }
 
     /** Blocks until the shard has processed everything that is due and the resulting deliveries have been read. */
     private void processDue() {
-        schedules.settle();
+        node.awaitSchedules();
         awaitRound(); // the first round may have started before the clock advanced
         awaitRound();
         readers.awaitIdle();
@@ -330,6 +335,15 @@ final class EmbeddedEngine implements Engine {
     }
 
     @Override
+    public ServerAdmin serverAdmin() {
+        return new EmbeddedServerAdmin(node);
+    }
+
+    EmbeddedNode node() {
+        return node;
+    }
+
+    @Override
     public EngineAdmin admin() {
         return admin;
     }
@@ -355,11 +369,10 @@ final class EmbeddedEngine implements Engine {
         try (creationThread;
                 access;
                 readers;
-                admin;
                 transactions;
-                requests;
-                schedules) {
+                requests) {
             time.close();
+            node.close();
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.ternmq.embedded;
 
 import io.ternmq.InvalidRequestException;
+import io.ternmq.broker.member.Pollers;
 import io.ternmq.engine.GroupMember;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -10,7 +11,16 @@ import java.util.Map;
 /** The members of each group in this process. Thread-safe. */
 final class EmbeddedGroupMembers {
 
+    /** A member stays listed until it leaves. */
+    private static final long LISTED_MS = Long.MAX_VALUE / 2;
+
     private final Map<String, Map<EmbeddedMember, Runnable>> groups = new LinkedHashMap<>();
+    private final Pollers listed;
+
+    /** @param listed shows the members to the admin interface */
+    EmbeddedGroupMembers(Pollers listed) {
+        this.listed = listed;
+    }
 
     /**
      * @throws InvalidRequestException if the member's filter for a topic differs from that of the group's other
@@ -23,6 +33,7 @@ final class EmbeddedGroupMembers {
             members.keySet().forEach(member::requireSameFilters);
             others = new ArrayList<>(members.values());
             members.put(member, onMembershipChange);
+            listed.seen(new Pollers.Poller(group, member.name(), "this process", "java"), LISTED_MS);
         }
         others.forEach(Runnable::run);
     }
@@ -35,6 +46,7 @@ final class EmbeddedGroupMembers {
                 return;
             }
             members.remove(member);
+            listed.remove(group, member.name());
             others = new ArrayList<>(members.values());
             if (members.isEmpty()) {
                 groups.remove(group);

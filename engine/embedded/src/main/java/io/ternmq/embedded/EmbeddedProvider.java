@@ -80,7 +80,15 @@ public final class EmbeddedProvider implements EngineProvider {
             handleCorruption(shard, address, settings);
             EmbeddedShardAccess access = new EmbeddedShardAccess(shard, time, callbacks);
             return EngineMQ.of(
-                    new EmbeddedEngine(access, settings, options, time, replies, events::isDiskFull), options);
+                    new EmbeddedEngine(
+                            access,
+                            settings,
+                            inMemory ? null : Path.of(address.rest()),
+                            options,
+                            time,
+                            replies,
+                            events::isDiskFull),
+                    options);
         } catch (RuntimeException e) {
             callbacks.close();
             throw e;

@@ -5,8 +5,10 @@ import io.ternmq.SendReceipt;
 import io.ternmq.broker.send.ProduceOptions;
 import io.ternmq.broker.send.ProduceService;
 import io.ternmq.broker.send.StoredMessages;
+import io.ternmq.broker.traffic.Traffic;
 import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.shard.Shard;
+import io.ternmq.shard.catalog.MessageType;
 import io.ternmq.shard.timer.TimerKey;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Sends the application's messages. An invalid message throws on the sender's thread. Thread-safe. */
 final class Sends {
@@ -22,12 +25,24 @@ final class Sends {
     private final Shard shard;
     private final EmbeddedClient embeddedClient;
     private final ProduceService produceService;
+    private volatile @Nullable Traffic traffic;
 
     Sends(Shard shard, EmbeddedClient embeddedClient) {
         this.shard = shard;
         this.embeddedClient = embeddedClient;
-        this.produceService =
-                new ProduceService(shard, TERMS, group -> false, (topic, kind, messages, bytes, sentMs) -> {});
+        this.produceService = new ProduceService(shard, TERMS, group -> false, this::onStored);
+    }
+
+    /** Counts the sends from now on. */
+    void measureIn(Traffic measured) {
+        traffic = measured;
+    }
+
+    private void onStored(String topic, MessageType kind, int messages, long bytes, long sentMs) {
+        Traffic measured = traffic;
+        if (measured != null) {
+            measured.stored(topic, kind, messages, bytes, sentMs);
+        }
     }
 
     CompletableFuture<SendReceipt> send(Partition partition, OutgoingMessage message) {

@@ -84,6 +84,7 @@ class ReadsTest {
         return new EmbeddedEngine(
                 new EmbeddedShardAccess(shard, time, callbacks),
                 settings,
+                null,
                 OpenOptions.NONE,
                 time,
                 replies,

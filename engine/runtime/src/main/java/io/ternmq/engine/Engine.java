@@ -5,6 +5,7 @@ import io.ternmq.Partition;
 import io.ternmq.RecallResult;
 import io.ternmq.SendReceipt;
 import io.ternmq.UnsupportedException;
+import io.ternmq.admin.ServerAdmin;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -200,6 +201,15 @@ public interface Engine extends AutoCloseable {
     CompletableFuture<Lag> lag(String group, String topic);
 
     EngineAdmin admin();
+
+    /**
+     * Returns the admin interface, with the rights of whoever opened the engine. The result is cheap and not
+     * thread-safe. Its operations block, and throw {@link io.ternmq.admin.AdminException} if they are rejected or
+     * {@link io.ternmq.TernMQException} if they get no response.
+     */
+    default ServerAdmin serverAdmin() {
+        throw new UnsupportedException("administration is not supported by this engine");
+    }
 
     /** Releases all resources and fails pending operations. */
     @Override

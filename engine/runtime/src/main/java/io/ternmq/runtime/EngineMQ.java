@@ -37,6 +37,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,6 +56,7 @@ public final class EngineMQ implements TernMQ {
     private final EngineProducer producer;
     private final ConsumerRegistry consumerRegistry;
     private final OpenReceivers openReceivers = new OpenReceivers();
+    private final List<Runnable> closers = new CopyOnWriteArrayList<>();
     private final AtomicBoolean closed = new AtomicBoolean();
 
     private EngineMQ(Engine engine, OpenOptions options) {
@@ -72,6 +74,28 @@ public final class EngineMQ implements TernMQ {
     /** Wraps an engine. Closing the result closes the engine. */
     public static TernMQ of(Engine engine, OpenOptions options) {
         return new EngineMQ(engine, options);
+    }
+
+    /**
+     * Returns the engine below an instance, for tools that need more than the API.
+     *
+     * @throws IllegalArgumentException if the instance was not opened by {@link TernMQ#open} or its builder
+     */
+    public static Engine engineOf(TernMQ queue) {
+        return unwrap(queue).engine;
+    }
+
+    /** Makes closing the instance first close something that uses its engine. */
+    public static void closeWith(TernMQ queue, Runnable closer) {
+        unwrap(queue).closers.add(closer);
+    }
+
+    private static EngineMQ unwrap(TernMQ queue) {
+        if (queue instanceof EngineMQ opened) {
+            return opened;
+        }
+        throw new IllegalArgumentException(
+                "queue: a " + queue.getClass().getName() + " (expected: the result of TernMQ.open, without a wrapper)");
     }
 
     /**
@@ -221,6 +245,7 @@ public final class EngineMQ implements TernMQ {
             return;
         }
         try {
+            closers.forEach(Runnable::run);
             consumerRegistry.close();
         } finally {
             openReceivers.close();

@@ -18,7 +18,6 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.ternmq.Credentials;
 import io.ternmq.admin.AccountAdmin;
 import io.ternmq.admin.AccountChange;
-import io.ternmq.cli.admin.RemoteAdmin;
 import io.ternmq.cli.client.CliConnection;
 import io.ternmq.cli.client.CredentialsFile;
 import io.ternmq.client.route.ServerList;
@@ -88,8 +87,7 @@ class ClosedServerTest {
                 Optional.of(admin),
                 Optional.empty()))) {
             var change = new AccountChange(null, null, null, "newcomers-secret", null);
-            var remote = new RemoteAdmin(
-                    (request, isChange) -> connection.callAdmin(request, isChange, Duration.ofMillis(TIMEOUT_MS)));
+            var remote = connection.serverAdmin(Duration.ofMillis(TIMEOUT_MS));
             assertThat(remote.accounts()
                             .put("newcomer", change, AccountAdmin.Mode.CREATE)
                             .hasSecret())

@@ -1,10 +1,13 @@
 package io.ternmq.client.admin;
 
+import io.netty.buffer.ByteBufUtil;
 import io.ternmq.Health;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Partition;
 import io.ternmq.TopicDescription;
 import io.ternmq.UnavailableException;
+import io.ternmq.UnsupportedException;
+import io.ternmq.admin.ServerAdmin;
 import io.ternmq.client.json.JsonObject;
 import io.ternmq.client.offset.OffsetClient;
 import io.ternmq.client.route.NameServers;
@@ -17,6 +20,7 @@ import io.ternmq.engine.OffsetRange;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
+import io.ternmq.runtime.message.Awaiting;
 import io.ternmq.runtime.message.EpochMillis;
 import java.time.Duration;
 import java.time.Instant;
@@ -46,6 +50,9 @@ public final class RemotingAdmin implements EngineAdmin {
 
     private static final int ROUTE_POLLS_MAX = 100;
 
+    /** Never reached, because each request has a shorter timeout of its own. */
+    private static final Duration AWAIT_MAX = Duration.ofDays(1);
+
     private final NameServers nameServers;
     private final Brokers brokers;
     private final ServerHealth health;
@@ -67,6 +74,26 @@ public final class RemotingAdmin implements EngineAdmin {
         this.routeCache = routeCache;
         this.offsetClient = offsetClient;
         this.timeoutMs = timeoutMs;
+    }
+
+    /** Returns the server's admin interface. Its operations are unsupported if the server is not TernMQ. */
+    public ServerAdmin serverAdmin(Duration timeout) {
+        String what = "administer the server";
+        return new RemoteAdmin((request, isChange) -> Awaiting.get(
+                nameServers.request(
+                        () -> {
+                            Call call = new Call(RequestCode.TERN_ADMIN_CALL, what, timeout.toMillis()).body(request);
+                            return isChange ? call.notIdempotent() : call;
+                        },
+                        response -> switch (response.code()) {
+                            case ResponseCode.SUCCESS -> ByteBufUtil.getBytes(response.body());
+                            case ResponseCode.REQUEST_CODE_NOT_SUPPORTED ->
+                                throw new UnsupportedException(
+                                        "cannot " + what + ": it is not TernMQ, or an older version"
+                                                + " (expected: a TernMQ server of this client's version or later)");
+                            default -> throw WireErrors.rejected(what, response);
+                        }),
+                AWAIT_MAX));
     }
 
     @Override

@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 import io.ternmq.Message;
 import io.ternmq.Retry;
 import io.ternmq.TernMQ;
-import io.ternmq.cli.admin.RemoteAdmin;
 import io.ternmq.cli.client.CliConnection;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.client.json.JsonObject;
@@ -94,7 +93,7 @@ class AdminCommandsTest {
                 Optional.empty(),
                 Optional.empty());
         try (var connection = new CliConnection(options)) {
-            var admin = new RemoteAdmin((request, isChange) -> connection.callAdmin(request, isChange, PATIENCE));
+            var admin = connection.serverAdmin(PATIENCE);
             List<Runnable> calls = List.of(
                     () -> admin.shard("broker-a").alerts().channels(),
                     () -> admin.definitions().export(),

@@ -1,4 +1,4 @@
-package io.ternmq.cli.admin;
+package io.ternmq.client.admin;
 
 /** Carries encoded admin calls to any node of a server. */
 public interface AdminChannel {

@@ -1,4 +1,4 @@
-package io.ternmq.cli.admin;
+package io.ternmq.client.admin;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -10,13 +10,16 @@ import java.nio.file.Path;
 final class ThisHost {
 
     /** On Linux, the host name is read from this file, because the fallback, a DNS lookup, may take seconds. */
-    private static final Path NAME = Path.of("/proc/sys/kernel/hostname");
+    private static final Path FILE = Path.of("/proc/sys/kernel/hostname");
+
+    /** Looked up once, when the first admin request needs it. */
+    static final String NAME = lookUp();
 
     private ThisHost() {}
 
-    static String name() {
+    private static String lookUp() {
         try {
-            return Files.readString(NAME).strip();
+            return Files.readString(FILE).strip();
         } catch (IOException anotherSystem) {
             return fromNetwork();
         }

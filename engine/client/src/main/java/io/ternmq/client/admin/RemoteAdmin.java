@@ -1,4 +1,4 @@
-package io.ternmq.cli.admin;
+package io.ternmq.client.admin;
 
 import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.AdminCall;
@@ -31,7 +31,7 @@ public final class RemoteAdmin extends ForwardingAdmin implements ServerAdmin {
     public RemoteAdmin(AdminChannel channel) {
         this.channel = channel;
         this.who =
-                System.getenv().getOrDefault("SUDO_USER", System.getProperty("user.name", "?")) + "@" + ThisHost.name();
+                System.getenv().getOrDefault("SUDO_USER", System.getProperty("user.name", "?")) + "@" + ThisHost.NAME;
     }
 
     @Override

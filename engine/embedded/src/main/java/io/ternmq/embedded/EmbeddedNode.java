@@ -1,0 +1,157 @@
+package io.ternmq.embedded;
+
+import io.ternmq.ClosedException;
+import io.ternmq.TernMQ;
+import io.ternmq.admin.MetricsSnapshot;
+import io.ternmq.broker.admin.AdminExecutor;
+import io.ternmq.broker.core.Broker;
+import io.ternmq.broker.core.CreationRules;
+import io.ternmq.broker.schedule.ScheduleService;
+import io.ternmq.node.LocalShard;
+import io.ternmq.node.Node;
+import io.ternmq.node.ShardIdentity;
+import io.ternmq.node.admin.NodeAdmin;
+import io.ternmq.node.admin.history.History;
+import io.ternmq.node.admin.local.AdminSettings;
+import io.ternmq.runtime.EngineMQ;
+import io.ternmq.shard.catalog.SettingKey;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An embedded queue as a node with one shard, which gives it a server's admin code and lets a console serve it. The
+ * node is built on first use, because most applications never need it. Thread-safe.
+ */
+public final class EmbeddedNode {
+
+    private final Broker broker;
+    private final EmbeddedTime time;
+    private final Sends sends;
+    private final @Nullable Path dataDirectory;
+    private final long reserveBytes;
+
+    private volatile Path monitoredDirectory;
+    private volatile Supplier<List<MetricsSnapshot.Family>> processMetrics = List::of;
+    private volatile @Nullable ScheduleService schedules;
+    private @Nullable Running running;
+    private boolean isMonitored;
+    private boolean isClosed;
+
+    private record Running(Node node, LocalShard shard, NodeAdmin admin) {}
+
+    /** @param dataDirectory null for a queue in memory */
+    EmbeddedNode(Broker broker, EmbeddedTime time, Sends sends, @Nullable Path dataDirectory, long reserveBytes) {
+        this.broker = broker;
+        this.time = time;
+        this.sends = sends;
+        this.dataDirectory = dataDirectory;
+        this.reserveBytes = dataDirectory == null ? 0 : reserveBytes;
+        this.monitoredDirectory = dataDirectory == null ? Path.of("") : dataDirectory;
+    }
+
+    /** Returns the node of an embedded queue; empty for another engine. */
+    public static Optional<EmbeddedNode> of(TernMQ queue) {
+        return EngineMQ.engineOf(queue) instanceof EmbeddedEngine engine
+                ? Optional.of(engine.node())
+                : Optional.empty();
+    }
+
+    /** @throws ClosedException if the queue is closed */
+    public Node node() {
+        return running().node();
+    }
+
+    /** @throws ClosedException if the queue is closed */
+    public NodeAdmin admin() {
+        return running().admin();
+    }
+
+    /** Returns the data directory; empty for a queue in memory. */
+    public Optional<Path> dataDirectory() {
+        return Optional.ofNullable(dataDirectory);
+    }
+
+    /**
+     * Starts to measure sends and to record the metric history, until the queue is closed. Only a console pays for
+     * that.
+     *
+     * @param directory exists; holds the history of a queue in memory
+     */
+    public synchronized void monitor(Path directory, Supplier<List<MetricsSnapshot.Family>> metricsOfProcess) {
+        LocalShard shard = running().shard();
+        if (!isMonitored) {
+            isMonitored = true;
+            monitoredDirectory = dataDirectory == null ? directory : dataDirectory;
+            processMetrics = metricsOfProcess;
+            sends.measureIn(broker.traffic());
+            shard.service(AdminExecutor.class).schedulePeriodic(History.EVERY_MS, shard.service(History.class)::sample);
+        }
+    }
+
+    <S> S service(Class<S> type) {
+        return running().shard().service(type);
+    }
+
+    private synchronized Running running() {
+        if (isClosed) {
+            throw new ClosedException("the queue is closed");
+        }
+        if (running == null) {
+            Node node = Node.standalone(
+                    broker,
+                    new ShardIdentity(
+                            "", EmbeddedTopics.BROKER, "", EmbeddedClient.HOST, new CreationRules(true, true)));
+            var settings = new AdminSettings(
+                    number -> monitoredDirectory, reserveBytes, false, false, 0, () -> processMetrics.get());
+            running = new Running(
+                    node, Objects.requireNonNull(node.router().metadata().local()), new NodeAdmin(node, settings));
+            node.provide(ScheduleService.class, this::openSchedules);
+        }
+        return running;
+    }
+
+    /** Unlike a server's schedules, these follow the queue's clock, which a test may advance. */
+    private ScheduleService openSchedules(LocalShard shard) {
+        var opened = new ScheduleService(
+                broker,
+                shard.identity().produceOptions(),
+                (delayMs, call) -> time.schedule(Duration.ofMillis(delayMs), call)::cancel);
+        schedules = opened;
+        return opened;
+    }
+
+    /** Resumes the stored schedules, if there are any. */
+    void startSchedules() {
+        for (SettingKey key : broker.catalog().settings().keySet()) {
+            if (key.namespace().equals(SettingKey.SCHEDULES)) {
+                service(ScheduleService.class).start();
+                return;
+            }
+        }
+    }
+
+    /** Blocks until the schedules have sent all due messages. */
+    void awaitSchedules() {
+        ScheduleService open = schedules;
+        if (open != null) {
+            open.awaitIdle();
+        }
+    }
+
+    void close() {
+        Running open;
+        synchronized (this) {
+            isClosed = true;
+            open = running;
+        }
+        if (open != null) {
+            open.admin().close();
+            open.node().close();
+        }
+    }
+}

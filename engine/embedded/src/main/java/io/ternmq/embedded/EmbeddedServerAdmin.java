@@ -1,0 +1,69 @@
+package io.ternmq.embedded;
+
+import io.ternmq.admin.AdminAreas;
+import io.ternmq.admin.AdminCall;
+import io.ternmq.admin.AdminException;
+import io.ternmq.admin.AlertAdmin;
+import io.ternmq.admin.Capability;
+import io.ternmq.admin.DefinitionAdmin;
+import io.ternmq.admin.ForwardingAdmin;
+import io.ternmq.admin.ServerAdmin;
+import io.ternmq.broker.account.Principal;
+import io.ternmq.node.admin.AdminCaller;
+import io.ternmq.runtime.message.Awaiting;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the application's admin calls on the node's admin threads. On the application's own thread, an interrupt during
+ * a read would close a file of the log.
+ */
+final class EmbeddedServerAdmin extends ForwardingAdmin implements ServerAdmin {
+
+    private static final AdminCaller APPLICATION = new AdminCaller(Principal.OWNER, EmbeddedClient.HOST, "application");
+
+    /** The areas that need the alert module, which only a console brings. */
+    private static final Set<Class<?>> CONSOLE_AREAS = Set.of(AlertAdmin.class, DefinitionAdmin.class);
+
+    private final EmbeddedNode node;
+
+    EmbeddedServerAdmin(EmbeddedNode node) {
+        this.node = node;
+    }
+
+    @Override
+    protected @Nullable Object invoke(AdminCall call) {
+        if (CONSOLE_AREAS.contains(call.operation().area().getReturnType())) {
+            throw AdminException.unsupported("operation: " + call + " (expected: on a server, or through a console)");
+        }
+        return Awaiting.get(node.admin().submit(APPLICATION, admin -> Optional.ofNullable(call.applyTo(admin))))
+                .orElse(null);
+    }
+
+    @Override
+    public Set<Capability> capabilities() {
+        return EnumSet.complementOf(
+                EnumSet.of(Capability.ALERTS, Capability.DEFINITIONS, Capability.HISTORY, Capability.CLUSTER));
+    }
+
+    @Override
+    public List<String> shards() {
+        return List.of(EmbeddedTopics.BROKER);
+    }
+
+    @Override
+    public AdminAreas shard(String broker) {
+        if (!broker.equals(EmbeddedTopics.BROKER)) {
+            throw AdminException.invalid("broker: " + broker + " (expected: " + EmbeddedTopics.BROKER + ")");
+        }
+        return this;
+    }
+
+    @Override
+    public List<String> missingShards() {
+        return List.of();
+    }
+}
