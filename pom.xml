@@ -43,6 +43,7 @@
     <module>protocols/mqtt</module>
     <module>protocols/http</module>
     <module>protocols/console</module>
+    <module>protocols/web</module>
     <module>cli</module>
     <module>server</module>
     <!-- Takes longest, so it begins first of those that nothing else waits for. -->
@@ -236,6 +237,11 @@
       <dependency>
         <groupId>io.ternmq</groupId>
         <artifactId>ternmq-http</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.ternmq</groupId>
+        <artifactId>ternmq-web</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

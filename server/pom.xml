@@ -52,9 +52,7 @@
     </dependency>
     <dependency>
       <groupId>io.ternmq</groupId>
-      <artifactId>ternmq-console</artifactId>
-      <version>${project.version}</version>
-      <scope>runtime</scope>
+      <artifactId>ternmq-web</artifactId>
     </dependency>
     <dependency>
       <groupId>io.ternmq</groupId>
@@ -88,11 +86,6 @@
     <dependency>
       <groupId>org.agrona</groupId>
       <artifactId>agrona</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>at.favre.lib</groupId>
-      <artifactId>bcrypt</artifactId>
-      <version>0.10.2</version>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>

@@ -83,6 +83,11 @@
       <version>${jackson-3.version}</version>
       <optional>true</optional>
     </dependency>
+    <dependency>
+      <groupId>io.ternmq</groupId>
+      <artifactId>ternmq-web</artifactId>
+      <optional>true</optional>
+    </dependency>
   </dependencies>
 
   <build>

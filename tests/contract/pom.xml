@@ -67,6 +67,11 @@
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.ternmq</groupId>
+      <artifactId>ternmq-web</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -96,6 +96,11 @@
       <version>${spring-modulith.version}</version>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.ternmq</groupId>
+      <artifactId>ternmq-web</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -5,6 +5,7 @@ import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
+import io.ternmq.web.SecretKeyFile;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Base64;

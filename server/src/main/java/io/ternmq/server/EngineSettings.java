@@ -17,6 +17,7 @@ import io.ternmq.shard.memory.MemoryBudget;
 import io.ternmq.shard.transaction.TransactionSettings;
 import io.ternmq.tls.ServerTls;
 import io.ternmq.tls.TlsFiles;
+import io.ternmq.web.SecretKeyFile;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -148,6 +149,7 @@ final class EngineSettings {
                 TrustedProxies.parse(serverConfig.get(ServerSetting.HTTP_TRUSTED_PROXIES)),
                 tls,
                 Path.of(serverConfig.get(ServerSetting.DATA_DIR)),
+                null,
                 new ServerResource.Identity(
                         "TernMQ",
                         Version.current(),

@@ -22,6 +22,7 @@ import io.ternmq.node.rpc.RpcServer;
 import io.ternmq.protocol.net.EventLoops;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.memory.MemoryBudget;
+import io.ternmq.web.Bcrypt;
 import java.util.List;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;

@@ -1,21 +1,17 @@
 package io.ternmq.server;
 
-import io.ternmq.alert.AlertOperations;
-import io.ternmq.alert.Alerts;
-import io.ternmq.broker.admin.AdminExecutor;
+import io.ternmq.alert.NodeAlerts;
 import io.ternmq.broker.schedule.ScheduleService;
 import io.ternmq.cluster.config.ShardSpec;
+import io.ternmq.http.HttpBackend;
 import io.ternmq.http.HttpGate;
 import io.ternmq.http.HttpServer;
 import io.ternmq.http.HttpSettings;
 import io.ternmq.http.metrics.ProcessMetrics;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.Node;
-import io.ternmq.node.ShardHandle;
-import io.ternmq.node.admin.AdminCaller;
 import io.ternmq.node.admin.NodeAdmin;
 import io.ternmq.node.admin.local.AdminSettings;
-import io.ternmq.node.admin.local.ShardAlerts;
 import io.ternmq.node.messaging.Messaging;
 import io.ternmq.node.pubsub.PubSub;
 import io.ternmq.tls.ServerTls;
@@ -35,8 +31,7 @@ final class NodeServices implements AutoCloseable {
         this.messaging = new Messaging(node);
         PubSub.register(node);
         this.admin = new NodeAdmin(node, adminSettings(config));
-        node.provide(Alerts.class, shard -> new Alerts(shard.identity().brokerName(), shard.broker()));
-        node.provide(ShardAlerts.class, shard -> new AlertOperations(shard.service(Alerts.class)));
+        NodeAlerts.provide(node);
     }
 
     private static AdminSettings adminSettings(ServerConfig config) {
@@ -61,16 +56,7 @@ final class NodeServices implements AutoCloseable {
     /** Starts the schedules and the alert evaluation, which the metadata shard runs for all shards. */
     void startBackgroundWork(LocalShard metadata) {
         metadata.service(ScheduleService.class).start();
-        Alerts alerts = metadata.service(Alerts.class);
-        metadata.service(AdminExecutor.class)
-                .schedulePeriodic(
-                        Alerts.EVERY_MS,
-                        unused -> alerts.evaluate(admin.as(AdminCaller.OWNER), this::isLeaderOutdated));
-    }
-
-    private boolean isLeaderOutdated(String brokerName) {
-        ShardHandle shard = node.router().byBrokerName(brokerName);
-        return shard != null && shard.isLeaderOutdated();
+        NodeAlerts.start(metadata, admin);
     }
 
     /** @param brokerPort the advertised port of the metadata shard */
@@ -80,7 +66,7 @@ final class NodeServices implements AutoCloseable {
         boolean mayFallBack = gate == HttpGate.OPEN;
         HttpSettings settings =
                 EngineSettings.http(config, tls, brokerPort, node.clock().time(), mayFallBack);
-        return HttpServer.start(settings, node, messaging, admin, gate);
+        return HttpServer.start(settings, HttpBackend.of(node, messaging, admin), gate);
     }
 
     Node node() {

@@ -106,6 +106,8 @@ class ArchitectureTest {
             .definedBy("io.ternmq.http..")
             .layer("console")
             .definedBy("io.ternmq.console..")
+            .layer("web")
+            .definedBy("io.ternmq.web..")
             .layer("cli")
             .definedBy("io.ternmq.cli..")
             .layer("server")
@@ -152,6 +154,9 @@ class ArchitectureTest {
             .mayOnlyAccessLayers("node", "admin", "tls", "alert", "broker", "log", "protocol")
             .whereLayer("console")
             .mayOnlyAccessLayers("http")
+            .whereLayer("web")
+            .mayOnlyAccessLayers(
+                    "http", "alert", "tls", "node", "admin", "jdbc", "engine", "api", "broker", "log", "protocol")
             .whereLayer("cli")
             .mayOnlyAccessLayers("admin", "client", "jdbc", "engine", "api", "protocol")
             .whereLayer("server")
@@ -170,6 +175,7 @@ class ArchitectureTest {
                     "grpc",
                     "mqtt",
                     "http",
+                    "web",
                     "cluster",
                     "broker",
                     "log",

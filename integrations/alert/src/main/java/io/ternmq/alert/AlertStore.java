@@ -5,25 +5,24 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.ternmq.admin.AlertRule;
-import io.ternmq.broker.admin.ShardAccess;
+import io.ternmq.broker.account.SettingStore;
 import io.ternmq.shard.catalog.SettingKey;
-import io.ternmq.shard.command.StateCommands;
 import java.util.Map;
 import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores the alert configuration and notification state as JSON in the shard's settings. Writes block until the shard
- * completes them. Thread-safe.
+ * Stores the alert configuration and notification state as JSON in settings. Writes block until they are
+ * durable. Thread-safe.
  */
 final class AlertStore {
     private static final Logger LOG = LoggerFactory.getLogger(AlertStore.class);
 
-    private final ShardAccess shard;
+    private final SettingStore settings;
 
-    AlertStore(ShardAccess shard) {
-        this.shard = shard;
+    AlertStore(SettingStore settings) {
+        this.settings = settings;
     }
 
     /** The kinds of stored entries. */
@@ -58,7 +57,7 @@ final class AlertStore {
     /** Returns all entries of a kind by name. Unreadable entries are logged and skipped. */
     <T> Map<String, T> all(EntryKind entryKind, Class<T> type) {
         Map<String, T> found = new TreeMap<>();
-        shard.catalog().settings().forEach((key, text) -> {
+        settings.committed().forEach((key, text) -> {
             if (key.namespace().equals(entryKind.namespace())) {
                 try {
                     found.put(key.key(), type.cast(Json.MAPPER.readValue(text, entryKind.type)));
@@ -73,15 +72,13 @@ final class AlertStore {
     void put(EntryKind entryKind, String name, Object value) {
         try {
             String text = Json.MAPPER.writeValueAsString(value);
-            String unused = shard.execute(
-                    outcome -> StateCommands.putSetting(new SettingKey(entryKind.namespace(), name), text, outcome));
+            settings.put(new SettingKey(entryKind.namespace(), name), text);
         } catch (JsonProcessingException e) {
             throw new IllegalStateException("Failed to serialize a record as JSON", e);
         }
     }
 
     void delete(EntryKind entryKind, String name) {
-        boolean unused = shard.execute(
-                outcome -> StateCommands.deleteSetting(new SettingKey(entryKind.namespace(), name), outcome));
+        settings.delete(new SettingKey(entryKind.namespace(), name));
     }
 }

@@ -15,8 +15,7 @@ import io.ternmq.alert.rule.Alert;
 import io.ternmq.alert.rule.RuleEvaluator;
 import io.ternmq.alert.rule.RuleViolation;
 import io.ternmq.broker.account.Authentication;
-import io.ternmq.broker.admin.ShardAccess;
-import io.ternmq.broker.core.Broker;
+import io.ternmq.broker.account.SettingStore;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
 import java.util.Comparator;
@@ -31,13 +30,14 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Evaluates alert rules and sends notifications. Methods that change state block on the shard, so call them on admin
+ * Evaluates alert rules and sends notifications. Methods that change state block on the store, so call them on admin
  * threads. Notifications are sent by dedicated threads, which exit when idle. Thread-safe.
  */
 public final class Alerts implements AutoCloseable {
@@ -71,21 +71,22 @@ public final class Alerts implements AutoCloseable {
      */
     private final Map<String, StoredChannel> sealed = new TreeMap<>();
 
+    /** The stored form of each channel, by which {@link #reload} recognizes a change. */
+    private final Map<String, StoredChannel> loaded = new TreeMap<>();
+
     private final Map<String, AlertSilence> silences = new TreeMap<>();
     private final ShardReadings readings = new ShardReadings();
 
     /**
-     * Loads the stored configuration. The caller must invoke {@link #evaluate} every {@link #EVERY_MS}.
+     * Loads the stored configuration. The caller must evaluate and notify every {@link #EVERY_MS}.
      *
      * @param server the server name in notifications
-     *
      */
-    public Alerts(String server, Broker broker) {
+    public Alerts(String server, SettingStore settings, Authentication authentication, EpochClock clock) {
         this.server = server;
-
-        this.store = new AlertStore(new ShardAccess(broker));
-        this.authentication = broker.authentication();
-        this.clock = broker.clock();
+        this.store = new AlertStore(settings);
+        this.authentication = authentication;
+        this.clock = clock;
 
         this.notificationSender = new NotificationSender(clock);
         this.threads = new ThreadPoolExecutor(
@@ -95,12 +96,33 @@ public final class Alerts implements AutoCloseable {
                     return thread;
                 });
         threads.allowCoreThreadTimeOut(true);
+        reload(true);
+    }
+
+    /**
+     * Applies the changes that other servers have made to a shared store.
+     *
+     * @param withNotified whether to also take over what the channels were last notified of, because this server
+     *     notifies them from now on
+     */
+    public synchronized void reload(boolean withNotified) {
+        rules.clear();
         AlertRule.defaults().forEach(rule -> rules.put(rule.name(), rule));
         rules.putAll(store.all(EntryKind.RULE, AlertRule.class));
+        active.retainRules(rules.values().stream()
+                .filter(AlertRule::enabled)
+                .map(AlertRule::name)
+                .collect(Collectors.toSet()));
+        silences.clear();
         silences.putAll(store.all(EntryKind.SILENCE, AlertSilence.class));
+        Map<String, StoredChannel> channels = store.all(EntryKind.CHANNEL, StoredChannel.class);
+        Stream.of(notifiers, sealed, loaded).forEach(byName -> byName.keySet().retainAll(channels.keySet()));
         Map<String, NotifiedAlerts> notified = store.all(EntryKind.TOLD, NotifiedAlerts.class);
-        store.all(EntryKind.CHANNEL, StoredChannel.class)
-                .forEach((name, stored) -> restore(stored, notified.getOrDefault(name, NotifiedAlerts.EMPTY)));
+        channels.forEach((name, stored) -> {
+            if (!stored.equals(loaded.put(name, stored)) || withNotified) {
+                restore(stored, notified.getOrDefault(name, NotifiedAlerts.EMPTY));
+            }
+        });
     }
 
     private synchronized void restore(StoredChannel stored, NotifiedAlerts notified) {
@@ -142,7 +164,7 @@ public final class Alerts implements AutoCloseable {
     }
 
     /**
-     * Evaluates all enabled rules and sends the resulting notifications.
+     * Evaluates all enabled rules. {@link #sendNotifications} reports the result.
      *
      * @param isLeaderOutdated whether the leader of the named shard runs a version that cannot be sampled
      */
@@ -173,7 +195,6 @@ public final class Alerts implements AutoCloseable {
                         unknown.getMessage());
             }
         }
-        sendNotifications(nowMs);
     }
 
     private synchronized void update(AlertRule rule, List<RuleViolation> found, long nowMs) {
@@ -182,7 +203,9 @@ public final class Alerts implements AutoCloseable {
         }
     }
 
-    private synchronized void sendNotifications(long nowMs) {
+    /** Notifies the channels of what has changed. Of the servers that share a store, only one may call this. */
+    public synchronized void sendNotifications() {
+        long nowMs = clock.time();
         List<Alert> firing = active.list();
         List<AlertSilence> currentSilences = List.copyOf(silences.values());
         List.copyOf(sealed.keySet()).forEach(this::unseal);
@@ -344,8 +367,10 @@ public final class Alerts implements AutoCloseable {
         synchronized (this) {
             checkLimit("channels", notifiers, name);
         }
-        store.put(EntryKind.CHANNEL, name, StoredChannel.seal(channel, authentication.records()));
+        StoredChannel stored = StoredChannel.seal(channel, authentication.records());
+        store.put(EntryKind.CHANNEL, name, stored);
         synchronized (this) {
+            loaded.put(name, stored);
             sealed.remove(name);
             ChannelNotifier before = notifiers.get(name);
             ChannelNotifier now =
@@ -369,6 +394,7 @@ public final class Alerts implements AutoCloseable {
         store.delete(EntryKind.TOLD, name);
         synchronized (this) {
             notifiers.remove(name);
+            loaded.remove(name);
             sealed.remove(name);
         }
         return last;

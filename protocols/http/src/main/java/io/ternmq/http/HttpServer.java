@@ -38,15 +38,13 @@ import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.ResponseSchema;
 import io.ternmq.http.messaging.FastPathContext;
 import io.ternmq.http.messaging.FastPathHandler;
+import io.ternmq.http.messaging.NodeMessaging;
 import io.ternmq.http.messaging.ReceiveResource;
 import io.ternmq.http.messaging.SendResource;
 import io.ternmq.http.metrics.Metrics;
 import io.ternmq.http.openapi.OpenApi;
 import io.ternmq.http.page.PageRoute;
-import io.ternmq.node.Node;
 import io.ternmq.node.admin.AdminCaller;
-import io.ternmq.node.admin.NodeAdmin;
-import io.ternmq.node.messaging.Messaging;
 import io.ternmq.shard.memory.MemoryAccount;
 import io.ternmq.shard.memory.MemoryUse;
 import io.ternmq.tls.TlsDetector;
@@ -67,7 +65,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -107,9 +104,7 @@ public final class HttpServer implements AutoCloseable {
     private static final int URL_CHARS_MAX = 16 * 1024;
 
     private final Vertx vertx;
-    private final Node node;
-    private final Messaging messaging;
-    private final NodeAdmin admin;
+    private final HttpBackend backend;
     private final TlsDetector tls;
     private final String host;
     private final Handler<HttpServerRequest> requests;
@@ -117,7 +112,7 @@ public final class HttpServer implements AutoCloseable {
     private final Set<Channel> connections = ConcurrentHashMap.newKeySet();
 
     private final List<Integer> ports = new ArrayList<>();
-    /** Null until the first request. */
+    /** Null until the first request, and for a queue without shards. */
     private volatile @Nullable FastPathContext fastPathContext;
 
     /**
@@ -126,28 +121,20 @@ public final class HttpServer implements AutoCloseable {
      */
     private volatile List<Operation> documentedOperations = List.of();
 
-    private HttpServer(
-            VertxOptions options,
-            HttpSettings settings,
-            Node node,
-            Messaging messaging,
-            NodeAdmin admin,
-            HttpGate gate) {
-        ServerToken serverToken = isRemotelyReachable(settings.host()) ? token(settings.dataDirectory()) : null;
-        RateLimitedLog warnings = new RateLimitedLog(LOG, node::timeMs);
+    private HttpServer(VertxOptions options, HttpSettings settings, HttpBackend backend, HttpGate gate) {
+        ServerToken serverToken = token(settings);
+        RateLimitedLog warnings = new RateLimitedLog(LOG, backend.time());
         this.tls = new TlsDetector(
                 settings.tls(),
                 List.of("h2", "http/1.1"),
-                node::timeMs,
-                node.readers()::offload,
+                backend.time()::time,
+                backend.offload(),
                 line -> warnings.warn("plain text", line));
         this.vertx = Vertx.builder()
                 .with(options)
                 .withTransport(new FirstHandlerTransport(gate, this::tryAccept, this::firstHandler))
                 .build();
-        this.node = node;
-        this.messaging = messaging;
-        this.admin = admin;
+        this.backend = backend;
         this.host = settings.host();
         Handler<HttpServerRequest> router = new LazyRequestHandler(() -> router(settings, serverToken));
         this.requests = request -> {
@@ -164,8 +151,7 @@ public final class HttpServer implements AutoCloseable {
      *
      * @throws CannotListenException if a port is in use and fallback is disabled, or the address is not local
      */
-    public static HttpServer start(
-            HttpSettings settings, Node node, Messaging messaging, NodeAdmin admin, HttpGate gate) {
+    public static HttpServer start(HttpSettings settings, HttpBackend backend, HttpGate gate) {
         VertxOptions options = new VertxOptions()
                 .setEventLoopPoolSize(LOOPS)
                 .setWorkerPoolSize(1)
@@ -173,7 +159,7 @@ public final class HttpServer implements AutoCloseable {
                 .setMaxEventLoopExecuteTimeUnit(TimeUnit.MILLISECONDS)
                 .setMaxEventLoopExecuteTime(BLOCKED_CHECK_MS) // the first request loads many classes
                 .setBlockedThreadCheckInterval(BLOCKED_CHECK_MS); // the default of 1 s would keep waking an idle server
-        HttpServer server = new HttpServer(options, settings, node, messaging, admin, gate);
+        HttpServer server = new HttpServer(options, settings, backend, gate);
         try {
             settings.ports().forEach(port -> server.ports.add(server.listen(settings, port)));
             return server;
@@ -186,22 +172,30 @@ public final class HttpServer implements AutoCloseable {
     private Router router(HttpSettings settings, @Nullable ServerToken serverToken) {
         SessionCookies sessionCookies = new SessionCookies(
                 serverToken == null ? ServerToken.random() : serverToken.secret(),
-                node::timeMs,
-                node.authentication()::credentialFingerprint);
+                backend.time()::time,
+                backend.authentication()::credentialFingerprint);
         CrossSiteFilter crossSiteFilter = new CrossSiteFilter(settings.hostNames());
-        HttpAuthenticator httpAuthenticator = new HttpAuthenticator(serverToken, sessionCookies, node.authentication());
+        HttpAuthenticator httpAuthenticator =
+                new HttpAuthenticator(serverToken, sessionCookies, backend.authentication());
         List<Operation> operations = operations(settings);
-        operations.addAll(
-                new LoginResource(sessionCookies, httpAuthenticator, serverToken, node.authentication()).operations());
+        operations.addAll(new LoginResource(
+                        sessionCookies,
+                        httpAuthenticator,
+                        serverToken,
+                        backend.authentication(),
+                        backend.admin().as(AdminCaller.OWNER).capabilities())
+                .operations());
 
         documentedOperations = operations;
-        HttpCallers httpCallers = new HttpCallers(node.memory());
-        HttpMemory memory = new HttpMemory(node.memory());
-        fastPathContext =
-                new FastPathContext(messaging, crossSiteFilter, httpAuthenticator, httpCallers, node.clock(), memory);
+        HttpCallers httpCallers = new HttpCallers(backend.memory());
+        HttpMemory memory = new HttpMemory(backend.memory());
+        if (backend.messaging() instanceof NodeMessaging node) {
+            fastPathContext = new FastPathContext(
+                    node.shards(), crossSiteFilter, httpAuthenticator, httpCallers, backend.clock(), memory);
+        }
         return new HttpRoutes(
                         new HttpRoutes.Access(crossSiteFilter, httpAuthenticator, settings.proxies()),
-                        new AdminRequests(admin, node::timeMs),
+                        new AdminRequests(backend.admin(), backend.time()::time),
                         httpCallers,
                         PageRoute.ofClassPath(),
                         memory)
@@ -210,12 +204,12 @@ public final class HttpServer implements AutoCloseable {
 
     /** Routes are matched in this order, so the most frequently called ones come first. */
     private List<Operation> operations(HttpSettings settings) {
-        List<String> shards = admin.as(AdminCaller.OWNER).shards();
+        List<String> shards = backend.admin().as(AdminCaller.OWNER).shards();
         List<Operation> all = new ArrayList<>();
-        SendResource sends = new SendResource(messaging, node.clock());
+        SendResource sends = new SendResource(backend.messaging(), backend.clock());
         sends.operations().forEach(operation -> all.add(operation.perShard()));
-        new ReceiveResource(messaging).operations().forEach(operation -> all.add(operation.perShard()));
-        all.addAll(new HealthResource(admin::isReady).operations());
+        new ReceiveResource(backend.messaging()).operations().forEach(operation -> all.add(operation.perShard()));
+        all.addAll(new HealthResource(backend.admin()::isReady).operations());
         all.addAll(new HostResource(settings.dataDirectory()).operations());
         all.addAll(new ServerResource(
                         new Metrics(settings.identity().cluster(), shards), settings.identity(), settings.settings())
@@ -314,7 +308,7 @@ public final class HttpServer implements AutoCloseable {
     }
 
     private boolean tryAccept(Channel connection) {
-        MemoryAccount memory = node.memory();
+        MemoryAccount memory = backend.memory();
         if (!memory.tryCharge(MemoryUse.CONNECTIONS, CONNECTION_BYTES)) {
             String unused = memory.reportRejection(MemoryUse.CONNECTIONS);
             return false;
@@ -336,7 +330,7 @@ public final class HttpServer implements AutoCloseable {
 
     @SuppressWarnings("FutureReturnValueIgnored") // the listener cannot fail
     private boolean admitTls(Channel connection) {
-        MemoryAccount memory = node.memory();
+        MemoryAccount memory = backend.memory();
         if (!memory.tryCharge(MemoryUse.CONNECTIONS, TlsDetector.CONNECTION_BYTES)) {
             String unused = memory.reportRejection(MemoryUse.CONNECTIONS);
             return false;
@@ -360,9 +354,14 @@ public final class HttpServer implements AutoCloseable {
         }
     }
 
-    private static ServerToken token(Path directory) {
+    private static @Nullable ServerToken token(HttpSettings settings) {
+        if (settings.token() != null) {
+            return ServerToken.of(settings.token());
+        }
         try {
-            return ServerToken.loadOrCreate(directory.resolve(TOKEN_FILE));
+            return isRemotelyReachable(settings.host())
+                    ? ServerToken.loadOrCreate(settings.dataDirectory().resolve(TOKEN_FILE))
+                    : null;
         } catch (IOException e) {
             throw new UncheckedIOException("Cannot read or create the HTTP token for remote access", e);
         }

@@ -6,6 +6,7 @@ import io.ternmq.tls.ServerTls;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Settings of the HTTP server.
@@ -17,6 +18,7 @@ import java.util.Set;
  * @param proxies the proxies whose forwarding headers are trusted
  * @param tls the server's TLS identity, and whether remote clients must use TLS
  * @param dataDirectory the data directory
+ * @param token replaces the token file in the data directory, and is required of local clients too
  * @param identity the server information that the API reports
  * @param settings the effective server settings
  */
@@ -28,6 +30,7 @@ public record HttpSettings(
         TrustedProxies proxies,
         ServerTls tls,
         Path dataDirectory,
+        @Nullable String token,
 
         ServerResource.Identity identity,
         List<ServerResource.SettingView> settings) {

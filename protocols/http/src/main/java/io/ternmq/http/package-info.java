@@ -1,6 +1,6 @@
 /**
  * The REST API, metrics and health checks, on Vert.x. Start at {@link io.ternmq.http.HttpServer}. Admin requests are
- * delegated to {@link io.ternmq.node.admin.NodeAdmin}; this module contains no messaging logic.
+ * delegated to {@link io.ternmq.node.admin.AdminEntry}; this module contains no messaging logic.
  */
 @NullMarked
 package io.ternmq.http;

@@ -10,6 +10,7 @@ import io.ternmq.Tls;
 import io.ternmq.cli.client.CredentialsFile;
 import io.ternmq.http.auth.ServerToken;
 import io.ternmq.tls.PemFiles;
+import io.ternmq.web.SecretKeyFile;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;

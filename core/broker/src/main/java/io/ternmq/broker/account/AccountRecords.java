@@ -4,12 +4,8 @@ import io.ternmq.admin.AccountChange;
 import io.ternmq.admin.Grant;
 import io.ternmq.admin.Role;
 import io.ternmq.shard.catalog.SettingKey;
-import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
-import io.ternmq.shard.memory.MemoryUse;
-import io.ternmq.shard.record.SettingDeleted;
-import io.ternmq.shard.state.Settings;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -20,18 +16,12 @@ import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns user changes into setting records. Hashing and encryption happen beforehand, on any thread. Methods that take
- * a {@link Decision} run on the shard thread.
+ * The rules for changing users. Hashing and encryption happen beforehand, on any thread, because methods that take an
+ * edit may run on the shard thread.
  */
 public final class AccountRecords {
     /** The maximum number of users, and separately of tokens. */
     public static final int COUNT_MAX = 10_000;
-
-    /**
-     * A setting may grow by this much without a memory check, so that users can be disabled, and their secrets
-     * replaced, even when the memory budget is exceeded.
-     */
-    private static final int UNCHECKED_GROWTH_BYTES = 512;
 
     private final SecretKeys keys;
     private final PasswordHashing hashing;
@@ -147,8 +137,8 @@ public final class AccountRecords {
      * @param mayCreate whether a new user may be created
      * @param mayUpdate whether an existing user may be updated
      */
-    public Account put(Decision decision, Prepared prepared, boolean mayCreate, boolean mayUpdate) {
-        Account before = find(decision, prepared.name);
+    public Account put(SettingStore.Edit edit, Prepared prepared, boolean mayCreate, boolean mayUpdate) {
+        Account before = find(edit, prepared.name);
         if (before == null ? !mayCreate : !mayUpdate) {
             throw before == null
                     ? unknown(prepared.name)
@@ -163,13 +153,13 @@ public final class AccountRecords {
                 changed(prepared.passwordHash, before == null ? null : before.passwordHash()),
                 changed(prepared.sealedSecret, before == null ? null : before.sealedSecret()),
                 or(change.grants(), before == null ? List.of() : before.grants()),
-                before == null ? decision.nowMs() : before.createdMs());
+                before == null ? edit.nowMs() : before.createdMs());
         if (before == null) {
-            requireCapacity(decision, SettingKey.ACCOUNTS, "users");
+            requireCapacity(edit, SettingKey.ACCOUNTS, "users");
         }
-        store(decision, updated);
+        store(edit, updated);
         if (prepared.keyFingerprint != null) {
-            put(decision, Authentication.KEY_FINGERPRINT, prepared.keyFingerprint);
+            edit.put(Authentication.KEY_FINGERPRINT, prepared.keyFingerprint);
         }
         return updated;
     }
@@ -186,15 +176,15 @@ public final class AccountRecords {
     }
 
     /** Adds a grant, replacing any grant of the same kind and pattern. */
-    public Account grant(Decision decision, String name, Grant grant) {
-        Account before = requireExisting(decision, name);
+    public Account grant(SettingStore.Edit edit, String name, Grant grant) {
+        Account before = requireExisting(edit, name);
         List<Grant> grants = without(before, grant.kind(), grant.pattern());
         grants.add(grant);
-        return store(decision, with(before, grants));
+        return store(edit, with(before, grants));
     }
 
-    public Account revoke(Decision decision, String name, Grant.Kind kind, String pattern) {
-        Account before = requireExisting(decision, name);
+    public Account revoke(SettingStore.Edit edit, String name, Grant.Kind kind, String pattern) {
+        Account before = requireExisting(edit, name);
         List<Grant> grants = without(before, kind, pattern);
         if (grants.size() == before.grants().size()) {
             throw new RejectedException(
@@ -202,7 +192,7 @@ public final class AccountRecords {
                     "grant: " + kind.label() + " " + pattern + " of user " + name
                             + " (expected: one that the user has)");
         }
-        return store(decision, with(before, grants));
+        return store(edit, with(before, grants));
     }
 
     private static List<Grant> without(Account account, Grant.Kind kind, String pattern) {
@@ -223,37 +213,28 @@ public final class AccountRecords {
     }
 
     /** Deletes a user and the user's tokens. */
-    public Account delete(Decision decision, String name) {
-        Account before = requireExisting(decision, name);
-        requireAdministrator(decision, name, null);
-        decision.requireSpace(Decision.RECORDS_BYTES);
-        decision.append(new SettingDeleted(Account.key(name)));
+    public Account delete(SettingStore.Edit edit, String name) {
+        Account before = requireExisting(edit, name);
+        requireAdministrator(edit, name, null);
+        edit.requireSpace();
+        edit.delete(Account.key(name));
         List<SettingKey> tokens = new ArrayList<>();
-        decision.state().settings().forEach((key, text) -> {
+        edit.forEach((key, text) -> {
             if (key.namespace().equals(SettingKey.ACCOUNT_TOKENS)
                     && AccessToken.parse(key.key(), text).user().equals(name)) {
                 tokens.add(key);
             }
         });
-        tokens.forEach(key -> decision.append(new SettingDeleted(key)));
+        tokens.forEach(edit::delete);
         return before;
     }
 
-    private Account store(Decision decision, Account account) {
-        requireAdministrator(decision, account.name(), account);
-        decision.requireSpace(Decision.RECORDS_BYTES);
-        put(decision, Account.key(account.name()), account.format());
-        put(decision, Authentication.HAS_USERS, "true");
+    private Account store(SettingStore.Edit edit, Account account) {
+        requireAdministrator(edit, account.name(), account);
+        edit.requireSpace();
+        edit.put(Account.key(account.name()), account.format());
+        edit.put(Authentication.HAS_USERS, "true");
         return account;
-    }
-
-    private static void put(Decision decision, SettingKey key, String value) {
-        Settings settings = decision.state().settings();
-        long growthBytes = settings.growthBytes(key, value);
-        if (growthBytes > UNCHECKED_GROWTH_BYTES) {
-            decision.requireHeadroom(MemoryUse.METADATA, growthBytes);
-        }
-        settings.decidePut(key, value).ifPresent(decision::append);
     }
 
     /**
@@ -261,22 +242,20 @@ public final class AccountRecords {
      *
      * @param updated the named user after the change; null if the user is deleted
      */
-    private static void requireAdministrator(Decision decision, String name, @Nullable Account updated) {
+    private static void requireAdministrator(SettingStore.Edit edit, String name, @Nullable Account updated) {
         if (updated != null && isAdministrator(updated)) {
             return;
         }
-        Account before = find(decision, name);
-        boolean hasUsers = decision.state().settings().get(Authentication.HAS_USERS) != null;
+        Account before = find(edit, name);
+        boolean hasUsers = edit.get(Authentication.HAS_USERS) != null;
         if (hasUsers && (before == null || !isAdministrator(before))) {
             return; // the search parses every user, on the shard thread
         }
         boolean[] found = {false};
-        decision.state()
-                .settings()
-                .forEach((key, text) -> found[0] = found[0]
-                        || (key.namespace().equals(SettingKey.ACCOUNTS)
-                                && !key.key().equals(name)
-                                && isAdministrator(Account.parse(key.key(), text))));
+        edit.forEach((key, text) -> found[0] = found[0]
+                || (key.namespace().equals(SettingKey.ACCOUNTS)
+                        && !key.key().equals(name)
+                        && isAdministrator(Account.parse(key.key(), text))));
         if (!found[0]) {
             throw new RejectedException(
                     ErrorCode.ILLEGAL,
@@ -299,42 +278,39 @@ public final class AccountRecords {
     }
 
     /** Stores a token for an existing user. */
-    public AccessToken putToken(Decision decision, AccessToken accessToken) {
-        Account unused = requireExisting(decision, accessToken.user());
-        requireCapacity(decision, SettingKey.ACCOUNT_TOKENS, "tokens");
-        decision.requireSpace(Decision.RECORDS_BYTES);
-        put(decision, AccessToken.key(accessToken.digest()), accessToken.format());
+    public AccessToken putToken(SettingStore.Edit edit, AccessToken accessToken) {
+        Account unused = requireExisting(edit, accessToken.user());
+        requireCapacity(edit, SettingKey.ACCOUNT_TOKENS, "tokens");
+        edit.requireSpace();
+        edit.put(AccessToken.key(accessToken.digest()), accessToken.format());
         return accessToken;
     }
 
-    public AccessToken deleteToken(Decision decision, AccessToken accessToken) {
-        decision.state()
-                .settings()
-                .decideDelete(AccessToken.key(accessToken.digest()))
-                .ifPresent(decision::append);
+    public AccessToken deleteToken(SettingStore.Edit edit, AccessToken accessToken) {
+        edit.delete(AccessToken.key(accessToken.digest()));
         return accessToken;
     }
 
-    private static void requireCapacity(Decision decision, String namespace, String what) {
-        Settings settings = decision.state().settings();
+    private static void requireCapacity(SettingStore.Edit edit, String namespace, String what) {
+
         int[] count = {0};
-        settings.forEach((key, text) -> count[0] += key.namespace().equals(namespace) ? 1 : 0);
-        if (count[0] >= COUNT_MAX || settings.isFull()) {
+        edit.forEach((key, text) -> count[0] += key.namespace().equals(namespace) ? 1 : 0);
+        if (count[0] >= COUNT_MAX || edit.isFull()) {
             throw new RejectedException(
                     ErrorCode.BUSY, what + ": " + count[0] + " (expected: at most " + COUNT_MAX + ")");
         }
     }
 
-    private static Account requireExisting(Decision decision, String name) {
-        Account account = find(decision, name);
+    private static Account requireExisting(SettingStore.Edit edit, String name) {
+        Account account = find(edit, name);
         if (account == null) {
             throw unknown(name);
         }
         return account;
     }
 
-    private static @Nullable Account find(Decision decision, String name) {
-        String text = decision.state().settings().get(Account.key(name));
+    private static @Nullable Account find(SettingStore.Edit edit, String name) {
+        String text = edit.get(Account.key(name));
         return text == null ? null : Account.parse(name, text);
     }
 

@@ -8,19 +8,19 @@ import io.ternmq.admin.TokenView;
 import io.ternmq.broker.account.AccessToken;
 import io.ternmq.broker.account.Account;
 import io.ternmq.broker.account.AccountRecords;
+import io.ternmq.broker.account.Authentication;
+import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.account.Secrets;
+import io.ternmq.broker.account.SettingStore;
 import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.catalog.SettingKey;
-import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
-import io.ternmq.shard.command.StateCommand;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,22 +29,21 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Accounts implements AccountAdmin {
 
-    private final ShardAccess shard;
+    private final SettingStore store;
     private final AccountRecords records;
+    private final Principal caller;
 
-    /**
-     * @param shard enforces the caller's permissions
-     */
-    Accounts(ShardAccess shard) {
-        this.shard = shard;
-        this.records = shard.broker().authentication().records();
+    public Accounts(SettingStore store, Authentication authentication, Principal caller) {
+        this.store = store;
+        this.records = authentication.records();
+        this.caller = caller;
     }
 
     @Override
     public List<AccountView> list() {
-        shard.principal().requireAdmin();
+        caller.requireAdmin();
         List<AccountView> found = new ArrayList<>();
-        shard.catalog().settings().forEach((key, text) -> {
+        store.committed().forEach((key, text) -> {
             if (key.namespace().equals(SettingKey.ACCOUNTS)) {
                 found.add(view(Account.parse(key.key(), text)));
             }
@@ -55,10 +54,10 @@ public final class Accounts implements AccountAdmin {
 
     @Override
     public AccountView get(String name) {
-        if (!shard.principal().name().equals(name)) {
-            shard.principal().requireAdmin();
+        if (!caller.name().equals(name)) {
+            caller.requireAdmin();
         }
-        String text = shard.broker().catalog().setting(Account.key(name));
+        String text = store.committed().get(Account.key(name));
         if (text == null) {
             throw new RejectedException(ErrorCode.UNKNOWN_NAME, "user: " + name + " (expected: one that exists)");
         }
@@ -67,34 +66,34 @@ public final class Accounts implements AccountAdmin {
 
     @Override
     public AccountView put(String name, AccountChange change, Mode mode) {
-        shard.principal().requireAdmin();
+        caller.requireAdmin();
         Objects.requireNonNullElse(change.grants(), List.<Grant>of()).forEach(Accounts::checkPattern);
         AccountRecords.Prepared prepared = records.prepare(name, change); // slow: hashes the password
-        return view(change(decision -> records.put(decision, prepared, mode != Mode.CHANGE, mode != Mode.CREATE)));
+        return view(store.change(edit -> records.put(edit, prepared, mode != Mode.CHANGE, mode != Mode.CREATE)));
     }
 
     @Override
     public AccountView grant(String name, Grant grant) {
-        shard.principal().requireAdmin();
+        caller.requireAdmin();
         checkPattern(grant);
-        return view(change(decision -> records.grant(decision, name, grant)));
+        return view(store.change(edit -> records.grant(edit, name, grant)));
     }
 
     @Override
     public AccountView revoke(String name, Grant.Resource resource) {
-        shard.principal().requireAdmin();
-        return view(change(decision -> records.revoke(decision, name, resource.kind(), resource.pattern())));
+        caller.requireAdmin();
+        return view(store.change(edit -> records.revoke(edit, name, resource.kind(), resource.pattern())));
     }
 
     @Override
     public AccountView delete(String name) {
-        shard.principal().requireAdmin();
-        return view(change(decision -> records.delete(decision, name)));
+        caller.requireAdmin();
+        return view(store.change(edit -> records.delete(edit, name)));
     }
 
     @Override
     public List<TokenView> tokens(@Nullable String user) {
-        shard.principal().requireAdmin();
+        caller.requireAdmin();
         return tokens().stream()
                 .filter(accessToken -> user == null || accessToken.user().equals(user))
                 .map(Accounts::viewOf)
@@ -103,39 +102,35 @@ public final class Accounts implements AccountAdmin {
 
     @Override
     public NewToken createToken(String user, String label, @Nullable Instant expiresAt) {
-        shard.principal().requireAdmin();
+        caller.requireAdmin();
         String secret = AccessToken.PREFIX + Secrets.random();
         AccessToken accessToken =
                 records.token(secret, user, label, expiresAt == null ? Long.MAX_VALUE : expiresAt.toEpochMilli());
-        AccessToken created = change(decision -> records.putToken(decision, accessToken));
+        AccessToken created = store.change(edit -> records.putToken(edit, accessToken));
         return new NewToken(secret, viewOf(created));
     }
 
     @Override
     public TokenView deleteToken(String id) {
-        shard.principal().requireAdmin();
+        caller.requireAdmin();
         AccessToken found = tokens().stream()
                 .filter(accessToken -> accessToken.id().equals(id))
                 .findFirst()
                 .orElseThrow(() -> new RejectedException(
                         ErrorCode.UNKNOWN_NAME, "token: " + id + " (expected: the id of one that exists)"));
-        AccessToken unused = change(decision -> records.deleteToken(decision, found));
+        AccessToken unused = store.change(edit -> records.deleteToken(edit, found));
         return viewOf(found);
     }
 
     private List<AccessToken> tokens() {
         List<AccessToken> found = new ArrayList<>();
-        shard.catalog().settings().forEach((key, text) -> {
+        store.committed().forEach((key, text) -> {
             if (key.namespace().equals(SettingKey.ACCOUNT_TOKENS)) {
                 found.add(AccessToken.parse(key.key(), text));
             }
         });
         found.sort(Comparator.comparing(AccessToken::createdMs));
         return found;
-    }
-
-    private <T> T change(Function<Decision, T> rule) {
-        return shard.execute(outcome -> new StateCommand<>(true, rule, outcome));
     }
 
     private static AccountView view(Account account) {

@@ -52,7 +52,7 @@ public final class AdminService {
             throw AdminErrors.illegal("users: not stored in this shard (expected: a request to " + first.brokerName()
                     + " at " + first.address() + ", which holds the users of all shards)");
         });
-        return new Accounts(shard);
+        return new Accounts(new LoggedSettings(shard), shard.broker().authentication(), shard.principal());
     }
 
     /** Appends an audit log entry, which is durable on return. */

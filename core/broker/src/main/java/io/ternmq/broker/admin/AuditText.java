@@ -5,10 +5,10 @@ import java.time.Instant;
 import java.util.Map;
 
 /** Formats an audit log entry as a JSON object with string values. */
-final class AuditText {
+public final class AuditText {
     private AuditText() {}
 
-    static byte[] line(long nowMs, String principal, String action, String subject, Map<String, String> more) {
+    public static byte[] line(long nowMs, String principal, String action, String subject, Map<String, String> more) {
         StringBuilder json = new StringBuilder(128).append('{');
         field(json, "when", Instant.ofEpochMilli(nowMs).toString());
         field(json, "who", principal);

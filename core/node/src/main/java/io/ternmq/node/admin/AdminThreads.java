@@ -15,14 +15,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A few threads that may block, and that exit when idle. Thread-safe. */
-final class AdminThreads implements AutoCloseable {
+public final class AdminThreads implements AutoCloseable {
     private static final int THREADS = 4;
     private static final long IDLE_S = 5;
     private static final Logger LOG = LoggerFactory.getLogger(AdminThreads.class);
 
     private final ThreadPoolExecutor threads;
 
-    AdminThreads(String name) {
+    public AdminThreads(String name) {
         this.threads = new ThreadPoolExecutor(
                 THREADS,
                 THREADS,
@@ -38,7 +38,7 @@ final class AdminThreads implements AutoCloseable {
     }
 
     /** Returns a future that fails only with an {@link AdminException}. */
-    <T> CompletableFuture<T> submit(Supplier<T> work) {
+    public <T> CompletableFuture<T> submit(Supplier<T> work) {
         CompletableFuture<T> result = new CompletableFuture<>();
         try {
             threads.execute(() -> {

@@ -17,7 +17,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Appends an entry to the audit log of a shard. Only nodes send it. */
-record AuditRequest(String action, String subject, String who, Map<String, String> details)
+public record AuditRequest(String action, String subject, String who, Map<String, String> details)
         implements ShardRequest<Boolean> {
     private static final int TEXT_CHARS_MAX = 500;
     private static final int VALUE_CHARS_MAX = 200;

@@ -3,7 +3,6 @@ package io.ternmq.node.admin;
 import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.AdminCall;
 import io.ternmq.admin.AdminException;
-import io.ternmq.admin.Audited;
 import io.ternmq.admin.Capability;
 import io.ternmq.admin.ForwardingAdmin;
 import io.ternmq.admin.ServerAdmin;
@@ -40,23 +39,7 @@ final class CallerAdmin extends ForwardingAdmin implements ServerAdmin {
 
     /** @param broker names the target in the audit entry; null if the target is every shard */
     private @Nullable Object invoke(AdminCall call, AdminAreas target, @Nullable String broker) {
-        String outcome = "failed";
-        try {
-            AdminDispatcher.authorize(caller.principal(), call.operation());
-            Object result = call.applyTo(target);
-            outcome = "done";
-            return result;
-        } catch (RuntimeException failure) {
-            AdminException rejection = AdminThreads.translate(failure);
-            outcome = "refused: " + rejection.detail();
-            throw rejection;
-        } finally {
-            Audited audited = call.operation().audited();
-            // unauthenticated callers are not audited, so that they cannot fill the disk
-            if (audited != null && caller.principal().isAuthenticated()) {
-                boolean unused = dispatcher.audit(AuditRequest.of(call, audited, caller, broker, outcome));
-            }
-        }
+        return AdminGuard.invoke(caller, call, target, broker, dispatcher::audit);
     }
 
     @Override

@@ -8,19 +8,11 @@ import io.ternmq.node.Node;
 import io.ternmq.node.ShardHandle;
 import io.ternmq.node.admin.history.History;
 import io.ternmq.node.admin.local.AdminSettings;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** Runs admin requests for all protocols, on whichever shards they concern. One per node. Thread-safe. */
-public final class NodeAdmin implements AutoCloseable {
-    private static final long LOGIN_REPORT_MS = 10_000;
-
-    /**
-     * The maximum number of audit entries per report of failed logins, so that an attacker who guesses user names
-     * cannot fill the disk.
-     */
-    private static final int LOGIN_ENTRIES_MAX = 20;
+public final class NodeAdmin implements AdminEntry, AutoCloseable {
 
     private final Node node;
     private final AdminSettings settings;
@@ -61,31 +53,20 @@ public final class NodeAdmin implements AutoCloseable {
 
     /** Writes failed logins to the audit log, aggregated by address and user name. */
     private void scheduleLoginReport() {
-        node.internalCaller().callerLoop().later(LOGIN_REPORT_MS, () -> {
+        node.internalCaller().callerLoop().later(AdminGuard.LOGIN_REPORT_MS, () -> {
             scheduleLoginReport();
-            node.authentication().loginThrottle().report().stream()
-                    .limit(LOGIN_ENTRIES_MAX)
-                    .forEach(failure -> {
-                        var entry = new AuditRequest(
-                                "login failed",
-                                failure.name(),
-                                AuditRequest.ip(failure.address()),
-                                Map.of("count", Integer.toString(failure.count())));
-                        var unused = threads.submit(() -> dispatcher.audit(entry));
-                    });
+            AdminGuard.failedLogins(node.authentication()).forEach(entry -> {
+                var unused = threads.submit(() -> dispatcher.audit(entry));
+            });
         });
     }
 
-    /** Returns the caller's view of the server, for a thread that may block. */
+    @Override
     public ServerAdmin as(AdminCaller caller) {
         return new CallerAdmin(node, dispatcher, caller, settings.portsApart());
     }
 
-    /**
-     * Runs a request on an admin thread.
-     *
-     * @return completes on that thread; fails with an {@link io.ternmq.admin.AdminException} if the request is rejected
-     */
+    @Override
     public <T> CompletableFuture<T> submit(AdminCaller caller, Function<ServerAdmin, T> request) {
         return threads.submit(() -> request.apply(as(caller)));
     }
@@ -103,7 +84,7 @@ public final class NodeAdmin implements AutoCloseable {
         return settings.isRemotelyReachable();
     }
 
-    /** Returns whether any shard accepts requests. Does not block. */
+    @Override
     public boolean isReady() {
         return node.router().shards().stream().anyMatch(handle -> {
             LocalShard local = handle.local();

@@ -35,7 +35,11 @@ public final class HostResource {
 
     private Host host() {
         try {
-            FileStore disk = Files.getFileStore(folder);
+            Path existing = folder.toAbsolutePath();
+            while (!Files.exists(existing) && existing.getParent() != null) { // it may be created on demand
+                existing = existing.getParent();
+            }
+            FileStore disk = Files.getFileStore(existing);
             MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
             return new Host(disk.getTotalSpace(), disk.getUsableSpace(), heap.getMax(), heap.getUsed());
         } catch (IOException e) {

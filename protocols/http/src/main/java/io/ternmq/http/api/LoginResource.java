@@ -1,5 +1,6 @@
 package io.ternmq.http.api;
 
+import io.ternmq.admin.Capability;
 import io.ternmq.admin.Grant;
 import io.ternmq.admin.Role;
 import io.ternmq.broker.account.Authentication;
@@ -15,6 +16,7 @@ import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.call.ResponseSchema;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** REST resource for console login: exchanges a user's password or the server token for a session. */
@@ -26,13 +28,16 @@ public final class LoginResource {
     private final HttpAuthenticator httpAuthenticator;
     private final @Nullable ServerToken serverToken;
     private final Authentication authentication;
+    private final List<Capability> capabilities;
 
     /** @param serverToken the server token; null if only local clients can connect */
     public LoginResource(
             SessionCookies sessionCookies,
             HttpAuthenticator httpAuthenticator,
             @Nullable ServerToken serverToken,
-            Authentication authentication) {
+            Authentication authentication,
+            Set<Capability> capabilities) {
+        this.capabilities = capabilities.stream().sorted().toList();
         this.sessionCookies = sessionCookies;
         this.httpAuthenticator = httpAuthenticator;
         this.serverToken = serverToken;
@@ -48,6 +53,7 @@ public final class LoginResource {
      * @param name the user name or self-declared name; null if there is none
      * @param role the caller's global role; null if login is required
      * @param grants the caller's own grants
+     * @param capabilities the optional features that the queue has
      */
     public record Session(
             boolean mayAsk,
@@ -55,7 +61,8 @@ public final class LoginResource {
             boolean needsToken,
             @Nullable String name,
             @Nullable Role role,
-            List<Grant> grants) {}
+            List<Grant> grants,
+            List<Capability> capabilities) {}
 
     /**
      * Login credentials: a user and password, or the server token.
@@ -106,7 +113,8 @@ public final class LoginResource {
                 serverToken != null,
                 name.isEmpty() ? null : name,
                 principal.isAuthenticated() ? principal.role() : null,
-                principal.grants());
+                principal.grants(),
+                capabilities);
     }
 
     private void login(HttpCall httpCall) {

@@ -24,6 +24,15 @@ public final class ServerToken {
         this.secret = secret.getBytes(StandardCharsets.UTF_8);
     }
 
+    /** @throws IllegalArgumentException if the secret is too short */
+    public static ServerToken of(String secret) {
+        if (secret.length() < CHARS_MIN) {
+            throw new IllegalArgumentException(
+                    "token: " + secret.length() + " characters (expected: a secret of at least " + CHARS_MIN + ")");
+        }
+        return new ServerToken(secret);
+    }
+
     /** Loads the token from the file, creating the file with a random token if it does not exist. */
     public static ServerToken loadOrCreate(Path file) throws IOException {
         if (Files.exists(file)) {
@@ -39,6 +48,7 @@ public final class ServerToken {
             return new ServerToken(stored);
         }
         String generated = Base64.getUrlEncoder().withoutPadding().encodeToString(random());
+        Path unused = OwnerOnly.createDirectories(file.toAbsolutePath().resolveSibling(""));
         OwnerOnly.open(file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE))
                 .close();
         Files.writeString(file, generated + System.lineSeparator(), StandardOpenOption.WRITE);

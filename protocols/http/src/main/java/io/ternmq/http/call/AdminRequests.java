@@ -2,7 +2,7 @@ package io.ternmq.http.call;
 
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.node.admin.AdminCaller;
-import io.ternmq.node.admin.NodeAdmin;
+import io.ternmq.node.admin.AdminEntry;
 import io.ternmq.shard.command.RejectedException;
 import io.vertx.core.Context;
 import java.util.ArrayDeque;
@@ -20,12 +20,12 @@ public final class AdminRequests {
     private static final int READS_MAX = 2;
     private static final int WAITING_MAX = 1_024;
 
-    private final NodeAdmin admin;
+    private final AdminEntry admin;
     private final LongSupplier clockMs;
     private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
     private int readCount;
 
-    public AdminRequests(NodeAdmin admin, LongSupplier clockMs) {
+    public AdminRequests(AdminEntry admin, LongSupplier clockMs) {
         this.admin = admin;
         this.clockMs = clockMs;
     }

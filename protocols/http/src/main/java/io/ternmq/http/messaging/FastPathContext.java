@@ -44,7 +44,7 @@ public final class FastPathContext {
         this.httpAuthenticator = httpAuthenticator;
         this.httpCallers = httpCallers;
         this.clock = clock;
-        this.shards = new ShardNames(messaging);
+        this.shards = new ShardNames(new NodeMessaging(messaging));
         this.memory = memory;
     }
 

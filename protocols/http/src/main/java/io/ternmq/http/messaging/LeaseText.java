@@ -1,7 +1,5 @@
 package io.ternmq.http.messaging;
 
-import io.ternmq.http.call.Problem;
-import io.ternmq.http.call.ProblemException;
 import io.ternmq.node.messaging.LeaseId;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -50,12 +48,8 @@ final class LeaseText {
                         Long.parseLong(fields[5]));
             }
         } catch (IllegalArgumentException e) {
-            throw invalidLease(text);
+            throw HttpMessaging.invalidLease(text);
         }
-        throw invalidLease(text);
-    }
-
-    private static ProblemException invalidLease(String text) {
-        return new ProblemException(Problem.invalidValue("lease", text, "the lease of a received message"));
+        throw HttpMessaging.invalidLease(text);
     }
 }

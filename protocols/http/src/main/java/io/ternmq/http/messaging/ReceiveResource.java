@@ -12,14 +12,9 @@ import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
 import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.call.ResponseSchema;
-import io.ternmq.node.messaging.Delivery;
-import io.ternmq.node.messaging.LeaseId;
-import io.ternmq.node.messaging.Messaging;
 import io.ternmq.node.messaging.PollingMember;
 import io.ternmq.node.messaging.Profile;
 import io.ternmq.node.messaging.Receive;
-import io.ternmq.node.messaging.Received;
-import io.ternmq.shard.lease.ChangedLease;
 import io.ternmq.shard.lease.LeaseStatus;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,7 +22,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.OptionalInt;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -63,10 +57,10 @@ public final class ReceiveResource {
     private static final Parameter<Duration> DELAY =
             Parameter.duration("delay", LEASE_MAX, "The delay before redelivery; none by default.");
 
-    private final Messaging messaging;
+    private final HttpMessaging messaging;
     private final ShardNames shards;
 
-    public ReceiveResource(Messaging messaging) {
+    public ReceiveResource(HttpMessaging messaging) {
         this.messaging = messaging;
         this.shards = new ShardNames(messaging);
     }
@@ -127,25 +121,26 @@ public final class ReceiveResource {
             throw new ProblemException(
                     Problem.of(400, "invalid", "Invalid request", Objects.requireNonNull(topicSubscription.problem())));
         }
-        OptionalInt only = shards.selected(httpCall);
-        Receive receive = Receive.of(Profile.HTTP, httpCall.path("group"), topicSubscription)
-                .count(httpCall.get(COUNT, 1))
-                .waitMs(httpCall.get(WAIT, Duration.ZERO).toMillis())
-                .leaseMs(httpCall.get(LEASE_DURATION, LEASE_DEFAULT).toMillis())
-                .member(member(httpCall))
-                .shards(shard -> only.orElse(shard) == shard);
+        var take = new HttpMessaging.Take(
+                httpCall.path("group"),
+                topicSubscription,
+                httpCall.get(COUNT, 1),
+                httpCall.get(WAIT, Duration.ZERO).toMillis(),
+                httpCall.get(LEASE_DURATION, LEASE_DEFAULT).toMillis(),
+                member(httpCall),
+                shards.selected(httpCall));
         BodyText.Encoding encoding = httpCall.get(ENCODING);
-        Callback<Received> callback =
+        Callback<HttpMessaging.Taken> callback =
                 shards.then(httpCall, received -> respond(httpCall, received, encoding), ReceiveResource::unknown);
-        httpCall.onEnd(messaging.receive(httpCall.client(), receive, callback));
+        httpCall.onEnd(messaging.receive(httpCall.client(), take, callback));
     }
 
-    private void respond(HttpCall httpCall, Received received, BodyText.@Nullable Encoding encoding) {
+    private void respond(HttpCall httpCall, HttpMessaging.Taken received, BodyText.@Nullable Encoding encoding) {
         Map<String, Object> body = new LinkedHashMap<>();
         body.put(
                 "items",
-                received.deliveries().stream()
-                        .map(delivery -> taken(delivery, encoding))
+                received.messages().stream()
+                        .map(leased -> taken(leased, encoding))
                         .toList());
         if (!received.missing().isEmpty()) {
             body.put("missing", received.missing());
@@ -153,13 +148,12 @@ public final class ReceiveResource {
         httpCall.json(body);
     }
 
-    private TakenMessage taken(Delivery delivery, BodyText.@Nullable Encoding encoding) {
-        String broker = shards.shown(messaging.brokerName(delivery.lease().shard()));
+    private static TakenMessage taken(HttpMessaging.Leased leased, BodyText.@Nullable Encoding encoding) {
         return new TakenMessage(
-                LeaseText.of(delivery.lease()),
-                Instant.ofEpochMilli(delivery.untilMs()),
-                delivery.attempt(),
-                MessageJson.of(delivery.message(broker), encoding));
+                leased.lease(),
+                Instant.ofEpochMilli(leased.untilMs()),
+                leased.attempt(),
+                MessageJson.of(leased.message(), encoding));
     }
 
     private static Problem unknown(String detail) {
@@ -183,22 +177,21 @@ public final class ReceiveResource {
         settle(
                 httpCall,
                 new Settlement.Extended(leaseMs),
-                extended -> httpCall.json(new ExtendedLease(
-                        LeaseText.of(extended), Instant.ofEpochMilli(extended.popTimeMs() + leaseMs))));
+                extended ->
+                        httpCall.json(new ExtendedLease(extended.lease(), Instant.ofEpochMilli(extended.untilMs()))));
     }
 
     /** @param next receives the updated lease after the settlement has succeeded */
-    private void settle(HttpCall httpCall, Settlement settlement, Consumer<LeaseId> next) {
-        LeaseId lease =
-                LeaseText.read(httpCall.path("lease"), shards.selected(httpCall).orElse(0));
-        Consumer<ChangedLease> respond = changed -> {
-            if (checkSettled(httpCall, changed.status())) {
-                next.accept(lease.withPopTime(changed.popTimeMs()));
+    private void settle(HttpCall httpCall, Settlement settlement, Consumer<HttpMessaging.Settled> next) {
+        Consumer<HttpMessaging.Settled> respond = settled -> {
+            if (checkSettled(httpCall, settled.status())) {
+                next.accept(settled);
             }
         };
         messaging.settle(
                 httpCall.client(),
-                lease,
+                httpCall.path("lease"),
+                shards.selected(httpCall).orElse(0),
                 settlement,
                 member(httpCall),
                 shards.then(httpCall, respond, ReceiveResource::unknown));

@@ -7,7 +7,6 @@ import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
 import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.call.ResponseSchema;
-import io.ternmq.node.messaging.Messaging;
 import io.ternmq.node.messaging.Outgoing;
 import io.ternmq.node.messaging.Profile;
 import io.ternmq.node.messaging.Send;
@@ -41,12 +40,12 @@ public final class SendResource {
     private static final Parameter<Integer> PARTITION =
             Parameter.number("partition", 0, PARTITIONS_MAX, "The partition; any by default.");
 
-    private final Messaging messaging;
+    private final HttpMessaging messaging;
     private final ShardNames shards;
     private final EpochClock clock;
 
     /** @param clock supplies the creation time of messages */
-    public SendResource(Messaging messaging, EpochClock clock) {
+    public SendResource(HttpMessaging messaging, EpochClock clock) {
         this.messaging = messaging;
         this.shards = new ShardNames(messaging);
         this.clock = clock;

@@ -3,7 +3,6 @@ package io.ternmq.http.messaging;
 import io.ternmq.broker.request.Callback;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Problem;
-import io.ternmq.node.messaging.Messaging;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
 import java.util.OptionalInt;
@@ -14,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 /** Handles the shard names in messaging requests and responses. A server with a single shard omits the shard name. */
 final class ShardNames {
 
-    private final Messaging messaging;
+    private final HttpMessaging messaging;
 
-    ShardNames(Messaging messaging) {
+    ShardNames(HttpMessaging messaging) {
         this.messaging = messaging;
     }
 

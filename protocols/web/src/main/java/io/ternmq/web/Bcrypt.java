@@ -1,4 +1,4 @@
-package io.ternmq.server;
+package io.ternmq.web;
 
 import at.favre.lib.crypto.bcrypt.BCrypt;
 import at.favre.lib.crypto.bcrypt.LongPasswordStrategies;
@@ -10,7 +10,7 @@ import java.security.SecureRandom;
  * Hashes passwords with bcrypt, which needs little memory even with many concurrent logins. Long passwords are
  * pre-hashed instead of truncated.
  */
-final class Bcrypt implements PasswordHashing {
+public final class Bcrypt implements PasswordHashing {
     /** About 60 ms per hash. */
     private static final int COST = 10;
 

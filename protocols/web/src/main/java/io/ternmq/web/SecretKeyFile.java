@@ -1,26 +1,28 @@
-package io.ternmq.server;
+package io.ternmq.web;
 
 import io.ternmq.broker.account.SecretKeys;
-import io.ternmq.cli.text.OwnerOnlyFile;
-import io.ternmq.cli.text.TextFile;
+import io.ternmq.log.storage.OwnerOnly;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 import java.util.Base64;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The key that encrypts user secrets, in a file readable only by the server's OS user. Thread-safe. */
-final class SecretKeyFile implements SecretKeys {
+public final class SecretKeyFile implements SecretKeys {
     private static final Logger LOG = LoggerFactory.getLogger(SecretKeyFile.class);
 
     private final Path file;
     private volatile byte[] cached = new byte[0];
 
-    SecretKeyFile(Path file) {
+    public SecretKeyFile(Path file) {
         this.file = file;
     }
 
@@ -29,17 +31,20 @@ final class SecretKeyFile implements SecretKeys {
         return cached.length > 0 ? cached : reload();
     }
 
-    Path path() {
+    public Path path() {
         return file;
     }
 
     /** Rereads the file, which may have been replaced. Returns the last known key if the file is missing. */
-    synchronized byte[] reload() {
+    public synchronized byte[] reload() {
         if (!Files.exists(file)) {
             return cached;
         }
         try {
-            byte[] key = Base64.getDecoder().decode(TextFile.read(file).trim());
+            // Base64 is ASCII, so this also reads a file that an editor saved as UTF-16 or with a byte order mark.
+            String text =
+                    Files.readString(file, StandardCharsets.ISO_8859_1).replaceAll("^[\\x80-\\xFF]{2,3}|\\x00", "");
+            byte[] key = Base64.getDecoder().decode(text.trim());
             if (key.length == KEY_BYTES) {
                 cached = key;
                 return key;
@@ -47,7 +52,7 @@ final class SecretKeyFile implements SecretKeys {
         } catch (IllegalArgumentException e) { // omit the cause, which would reveal part of the file
             throw corrupt();
         } catch (IOException e) {
-            throw new UncheckedIOException("key file " + file + ": " + e.getMessage(), e);
+            throw new UncheckedIOException("key file " + file + ": " + e, e);
         }
         throw corrupt();
     }
@@ -64,9 +69,16 @@ final class SecretKeyFile implements SecretKeys {
     }
 
     /** Stores the key unless the file exists, and returns the key now in the file. */
-    synchronized byte[] storeIfAbsent(byte[] key) {
+    public synchronized byte[] storeIfAbsent(byte[] key) {
         try {
-            OwnerOnlyFile.create(file, Base64.getEncoder().encodeToString(key) + "\n");
+            Path unused = OwnerOnly.createDirectories(file.toAbsolutePath().resolveSibling(""));
+            OwnerOnly.open(file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE))
+                    .close();
+            Files.writeString(
+                    file,
+                    Base64.getEncoder().encodeToString(key) + "\n",
+                    StandardOpenOption.WRITE,
+                    StandardOpenOption.SYNC);
             cached = key;
             LOG.info("Wrote the key file {}: keep a copy of it", file);
             return key;

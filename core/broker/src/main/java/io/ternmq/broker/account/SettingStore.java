@@ -1,0 +1,45 @@
+package io.ternmq.broker.account;
+
+import io.ternmq.shard.catalog.SettingKey;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where users, tokens and alerts are stored: the metadata shard's log, or a database. Changes block until they are
+ * durable and visible in {@link #committed}, and throw {@link io.ternmq.shard.command.RejectedException}.
+ */
+public interface SettingStore {
+
+    /** Returns a live, read-only view. */
+    Map<SettingKey, String> committed();
+
+    void put(SettingKey key, String value);
+
+    void delete(SettingKey key);
+
+    /** Applies the edits of a rule atomically. The rule may run on another thread, and more than once. */
+    <T> T change(Function<Edit, T> rule);
+
+    /** One atomic change. Its reads need not see its own writes. */
+    interface Edit {
+
+        @Nullable
+        String get(SettingKey key);
+
+        void forEach(BiConsumer<SettingKey, String> action);
+
+        /** Returns whether no more keys can be added. */
+        boolean isFull();
+
+        /** Rejects the change if the disk is full. */
+        void requireSpace();
+
+        void put(SettingKey key, String value);
+
+        void delete(SettingKey key);
+
+        long nowMs();
+    }
+}

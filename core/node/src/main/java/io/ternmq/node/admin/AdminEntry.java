@@ -1,0 +1,22 @@
+package io.ternmq.node.admin;
+
+import io.ternmq.admin.ServerAdmin;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** Where the admin requests of clients enter, to be authorized and audited. Thread-safe. */
+public interface AdminEntry {
+
+    /** Returns the caller's view of the server, for a thread that may block. */
+    ServerAdmin as(AdminCaller caller);
+
+    /**
+     * Runs a request on an admin thread.
+     *
+     * @return completes on that thread; fails with an {@link io.ternmq.admin.AdminException} if the request is rejected
+     */
+    <T> CompletableFuture<T> submit(AdminCaller caller, Function<ServerAdmin, T> request);
+
+    /** Returns whether any shard accepts requests. Does not block. */
+    boolean isReady();
+}

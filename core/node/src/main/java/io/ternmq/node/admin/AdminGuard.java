@@ -1,0 +1,68 @@
+package io.ternmq.node.admin;
+
+import io.ternmq.admin.AdminAreas;
+import io.ternmq.admin.AdminCall;
+import io.ternmq.admin.AdminException;
+import io.ternmq.admin.Audited;
+import io.ternmq.broker.account.Authentication;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Checks roles and writes the audit log, for every engine. */
+public final class AdminGuard {
+
+    /** The interval at which {@link #failedLogins} should be called. */
+    public static final long LOGIN_REPORT_MS = 10_000;
+
+    /**
+     * The maximum number of audit entries per report of failed logins, so that an attacker who guesses user names
+     * cannot fill the disk.
+     */
+    private static final int LOGIN_ENTRIES_MAX = 20;
+
+    private AdminGuard() {}
+
+    /**
+     * Executes a call if the caller's role allows it, and audits the outcome. Throws only {@link AdminException}.
+     *
+     * @param broker names the target in the audit entry; null if the target is every shard
+     */
+    public static @Nullable Object invoke(
+            AdminCaller caller,
+            AdminCall call,
+            AdminAreas target,
+            @Nullable String broker,
+            Consumer<AuditRequest> audit) {
+        String outcome = "failed";
+        try {
+            AdminDispatcher.authorize(caller.principal(), call.operation());
+            Object result = call.applyTo(target);
+            outcome = "done";
+            return result;
+        } catch (RuntimeException failure) {
+            AdminException rejection = AdminThreads.translate(failure);
+            outcome = "refused: " + rejection.detail();
+            throw rejection;
+        } finally {
+            Audited audited = call.operation().audited();
+            // unauthenticated callers are not audited, so that they cannot fill the disk
+            if (audited != null && caller.principal().isAuthenticated()) {
+                audit.accept(AuditRequest.of(call, audited, caller, broker, outcome));
+            }
+        }
+    }
+
+    /** Returns the audit entries of the logins that failed since the last call, by address and user name. */
+    public static List<AuditRequest> failedLogins(Authentication authentication) {
+        return authentication.loginThrottle().report().stream()
+                .limit(LOGIN_ENTRIES_MAX)
+                .map(failure -> new AuditRequest(
+                        "login failed",
+                        failure.name(),
+                        AuditRequest.ip(failure.address()),
+                        Map.of("count", Integer.toString(failure.count()))))
+                .toList();
+    }
+}

@@ -1,0 +1,39 @@
+package io.ternmq.http;
+
+import io.ternmq.broker.account.Authentication;
+import io.ternmq.http.messaging.HttpMessaging;
+import io.ternmq.http.messaging.NodeMessaging;
+import io.ternmq.node.Node;
+import io.ternmq.node.admin.AdminEntry;
+import io.ternmq.node.messaging.Messaging;
+import io.ternmq.shard.memory.MemoryAccount;
+import java.util.concurrent.Executor;
+import org.agrona.concurrent.EpochClock;
+
+/**
+ * Everything that the HTTP server needs from a queue.
+ *
+ * @param clock the wall clock, which stamps messages
+ * @param time the queue's time, against which relative times are resolved
+ * @param offload runs work that is too slow for an event loop
+ */
+public record HttpBackend(
+        HttpMessaging messaging,
+        AdminEntry admin,
+        Authentication authentication,
+        MemoryAccount memory,
+        EpochClock clock,
+        EpochClock time,
+        Executor offload) {
+
+    public static HttpBackend of(Node node, Messaging messaging, AdminEntry admin) {
+        return new HttpBackend(
+                new NodeMessaging(messaging),
+                admin,
+                node.authentication(),
+                node.memory(),
+                node.clock(),
+                node::timeMs,
+                node::offload);
+    }
+}

@@ -1,0 +1,65 @@
+package io.ternmq.http.messaging;
+
+import io.ternmq.admin.MessageView;
+import io.ternmq.broker.member.TopicSubscription;
+import io.ternmq.broker.receive.Settlement;
+import io.ternmq.broker.request.Callback;
+import io.ternmq.http.call.Problem;
+import io.ternmq.http.call.ProblemException;
+import io.ternmq.node.Caller;
+import io.ternmq.node.messaging.PollingMember;
+import io.ternmq.node.messaging.Send;
+import io.ternmq.node.messaging.Sent;
+import io.ternmq.shard.lease.LeaseStatus;
+import java.util.List;
+import java.util.OptionalInt;
+
+/**
+ * Sends, receives and settles for the REST API, and checks the caller's rights. Thread-safe. Call each method on the
+ * caller's event loop, where its callback then runs once.
+ */
+public interface HttpMessaging {
+
+    int shardCount();
+
+    /** @throws io.ternmq.shard.command.RejectedException if no shard has that broker name */
+    int shardNumber(String brokerName);
+
+    void send(Caller caller, Send send, Callback<Sent> callback);
+
+    /** Returns an action that cancels the receive, and releases the messages that it still leases. */
+    Runnable receive(Caller caller, Take take, Callback<Taken> callback);
+
+    /** @param shard the shard of a lease that names none */
+    void settle(
+            Caller caller,
+            String lease,
+            int shard,
+            Settlement settlement,
+            PollingMember member,
+            Callback<Settled> callback);
+
+    /** @param shard empty for all shards */
+    record Take(
+            String group,
+            TopicSubscription subscription,
+            int count,
+            long waitMs,
+            long leaseMs,
+            PollingMember member,
+            OptionalInt shard) {}
+
+    /** @param missing if there are no messages, the broker names of the shards that could not be asked */
+    record Taken(List<Leased> messages, List<String> missing) {}
+
+    /** @param attempt the delivery count, including this delivery */
+    record Leased(String lease, long untilMs, int attempt, MessageView message) {}
+
+    /** The lease and its expiry are meaningful only after an extension. */
+    record Settled(LeaseStatus status, String lease, long untilMs) {}
+
+    /** Returns the rejection of a text that is no lease. */
+    static RuntimeException invalidLease(String text) {
+        return new ProblemException(Problem.invalidValue("lease", text, "the lease of a received message"));
+    }
+}
