@@ -1,14 +1,9 @@
 package io.ternmq.cli;
 
-import io.ternmq.cli.admin.HttpAdminChannel;
-import io.ternmq.cli.terminal.UsageException;
-import io.ternmq.client.admin.AdminChannel;
-import io.ternmq.client.admin.RemoteAdmin;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -36,36 +31,21 @@ final class AlertOptions {
                     + DEFAULT_URL + ")")
     private @Nullable String url;
 
-    @Option(
-            names = "--token",
-            paramLabel = "TOKEN",
-            description = "for HTTP: a user's token, or the content of the file http-token in the server's data "
-                    + "directory (default: $TERN_HTTP_TOKEN)")
-    private @Nullable String token;
-
+    /**
+     * Uses HTTP if {@code --http} or {@code --token} is given, or if {@code TERN_HTTP} or {@code TERN_HTTP_TOKEN} is set
+     * and {@code --connect} is not given.
+     */
     int administer(CommandContext context, ServerOptions.AdminWork work) throws IOException {
         Duration timeout = Collections.max(List.of(server.timeout(), TIMEOUT_MIN));
-        Optional<AdminChannel> http = httpChannel(timeout);
-        return http.isPresent()
-                ? work.run(new RemoteAdmin(http.get()))
-                : server.administer(context, false, timeout, work);
-    }
-
-    /**
-     * Returns a channel over HTTP if {@code --http} or {@code --token} is given. Also returns one if {@code TERN_HTTP}
-     * or {@code TERN_HTTP_TOKEN} is set and {@code --connect} is not given. Otherwise returns empty.
-     */
-    private Optional<AdminChannel> httpChannel(Duration timeout) {
         String address = url != null ? url : System.getenv("TERN_HTTP");
-        String bearer = token != null ? token : System.getenv().getOrDefault("TERN_HTTP_TOKEN", "");
-        boolean isGiven = url != null || token != null;
-        if (!isGiven && (server.isConnectGiven() || (address == null && bearer.isEmpty()))) {
-            return Optional.empty();
+        boolean isImplied =
+                !server.isConnectGiven() && (address != null || !server.token().isEmpty());
+        if (url != null || (!server.isHttp() && (server.isTokenGiven() || isImplied))) {
+            return ServerOptions.complete(
+                    server.http("--http", address == null ? DEFAULT_URL : address, timeout)
+                            .admin(),
+                    work);
         }
-        try {
-            return Optional.of(new HttpAdminChannel(address == null ? DEFAULT_URL : address, bearer, timeout));
-        } catch (IllegalArgumentException invalid) {
-            throw new UsageException("--http: '" + address + "' (expected: an address such as " + DEFAULT_URL + ")");
-        }
+        return server.administer(context, false, timeout, work);
     }
 }

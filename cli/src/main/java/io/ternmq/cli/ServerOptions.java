@@ -13,6 +13,8 @@ import io.ternmq.cli.client.QueueAccess;
 import io.ternmq.cli.client.ServerQueue;
 import io.ternmq.cli.database.DatabaseAdmin;
 import io.ternmq.cli.database.DatabaseQueueAccess;
+import io.ternmq.cli.rest.RestConnection;
+import io.ternmq.cli.rest.RestQueue;
 import io.ternmq.cli.terminal.UsageException;
 import io.ternmq.client.ServerAddress;
 import io.ternmq.client.route.ServerList;
@@ -42,9 +44,10 @@ public final class ServerOptions {
     @Option(
             names = "--connect",
             paramLabel = "ADDRESS",
-            description = "the server, HOST:PORT or tern://HOST:PORT; a service registry, such as "
-                    + "tern+consul://HOST:PORT; or the JDBC URL of a database (default: $TERN_CONNECT, else "
-                    + "127.0.0.1:9876)")
+            description =
+                    "the server, HOST:PORT or tern://HOST:PORT; an HTTP port or an application's console, http://HOST:PORT; a service registry, such as "
+                            + "tern+consul://HOST:PORT; or the JDBC URL of a database (default: $TERN_CONNECT, else "
+                            + "127.0.0.1:9876)")
     private @Nullable String connect;
 
     @Option(
@@ -86,6 +89,13 @@ public final class ServerOptions {
                     + "trust store (default: $TERN_TRUST, else plaintext)")
     private @Nullable String trust;
 
+    @Option(
+            names = "--token",
+            paramLabel = "TOKEN",
+            description = "for HTTP: a user's token, or the content of the file http-token in the server's data "
+                    + "directory (default: $TERN_HTTP_TOKEN)")
+    private @Nullable String token;
+
     /** Returns whether {@code --connect} is on the command line. */
     public boolean isConnectGiven() {
         return connect != null;
@@ -93,6 +103,28 @@ public final class ServerOptions {
 
     private String connect() {
         return connect != null ? connect : Objects.requireNonNullElse(System.getenv("TERN_CONNECT"), DEFAULT_ADDRESS);
+    }
+
+    boolean isHttp() {
+        return RestConnection.isHttp(connect());
+    }
+
+    /** Returns whether {@code --token} is on the command line. */
+    boolean isTokenGiven() {
+        return token != null;
+    }
+
+    String token() {
+        return token != null ? token : System.getenv().getOrDefault("TERN_HTTP_TOKEN", "");
+    }
+
+    /** @param option names the URL in the error message */
+    RestConnection http(String option, String url, Duration callTimeout) {
+        try {
+            return new RestConnection(url, token(), credentials(), tls(), callTimeout);
+        } catch (IllegalArgumentException invalid) {
+            throw new UsageException(option + ": " + invalid.getMessage());
+        }
     }
 
     boolean isDatabase() {
@@ -159,6 +191,10 @@ public final class ServerOptions {
             throw new UsageException(
                     "only for a server, and --connect names a database (docs/databases.md lists the commands "
                             + "for databases)");
+        }
+        if (isHttp()) {
+            throw new UsageException(
+                    "--connect: '" + connect() + "' (expected: HOST:PORT; this command does not work over HTTP)");
         }
         boolean hasScheme = connect().startsWith(ServerAddress.SCHEME + "://") || ServerAddress.isRegistry(connect());
         if (!hasScheme && HostPort.parse(connect()).isEmpty()) {
@@ -251,6 +287,9 @@ public final class ServerOptions {
      * @param createTables whether to create missing tables in a database
      */
     QueueAccess queue(CommandContext context, boolean createTables) {
+        if (isHttp()) {
+            return new RestQueue(http("--connect", connect(), timeout()), context.clock(), context.nanoClock());
+        }
         return isDatabase() ? database(context, createTables) : new ServerQueue(open(context));
     }
 
@@ -293,15 +332,22 @@ public final class ServerOptions {
                 return work.run(new DatabaseAdmin(database));
             }
         }
-        try (CliConnection connection = open(context)) {
-            ServerAdmin admin = connection.serverAdmin(callTimeout);
-            int status = work.run(admin);
-            if (!admin.missingShards().isEmpty()) {
-                throw new UnavailableException("the result is incomplete: " + String.join(", ", admin.missingShards())
-                        + " has no reachable leader; see 'tern cluster status'");
-            }
-            return status;
+        if (isHttp()) {
+            return complete(http("--connect", connect(), callTimeout).admin(), work);
         }
+        try (CliConnection connection = open(context)) {
+            return complete(connection.serverAdmin(callTimeout), work);
+        }
+    }
+
+    /** Runs the work, and fails if its result lacks a shard. */
+    static int complete(ServerAdmin admin, AdminWork work) throws IOException {
+        int status = work.run(admin);
+        if (!admin.missingShards().isEmpty()) {
+            throw new UnavailableException("the result is incomplete: " + String.join(", ", admin.missingShards())
+                    + " has no reachable leader; see 'tern cluster status'");
+        }
+        return status;
     }
 
     private CliConnection open(CommandContext context) {

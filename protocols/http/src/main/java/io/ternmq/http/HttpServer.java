@@ -4,6 +4,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.ternmq.broker.core.CannotListenException;
 import io.ternmq.broker.core.RateLimitedLog;
+import io.ternmq.http.api.AdminCallResource;
 import io.ternmq.http.api.AlertResource;
 import io.ternmq.http.api.AuditResource;
 import io.ternmq.http.api.ClusterResource;
@@ -232,6 +233,7 @@ public final class HttpServer implements AutoCloseable {
         Stream.of(
                         DefinitionResource.operations(),
                         KeyValueResource.operations(),
+                        AdminCallResource.operations(),
                         UserResource.operations(),
                         ClusterResource.operations(),
                         ScheduleResource.operations(),

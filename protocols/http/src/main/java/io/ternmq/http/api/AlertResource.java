@@ -8,10 +8,8 @@ import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
-import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.call.ResponseSchema;
 import io.ternmq.http.call.TimeText;
-import io.ternmq.node.admin.ClientAdminCall;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -20,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 
 /** REST resource for active alerts, alert rules, notification channels and silences. */
 public final class AlertResource {
-    private static final String BINARY = "application/octet-stream";
     private static final String ALERTS = HttpCall.BASE + "/alerts";
     private static final String RULE = ALERTS + "/rules/{rule}";
     private static final String CHANNEL = ALERTS + "/channels/{channel}";
@@ -102,13 +99,6 @@ public final class AlertResource {
                                 ResponseSchema.of(Reading.class),
                                 httpCall -> httpCall.respond(
                                         admin -> admin.monitor().reading(Set.of(AlertMetric.values())))),
-                Operation.post(
-                                ALERTS + "/calls",
-                                "Carries the calls of 'tern alert --http' in the command line's binary encoding; not for other clients.")
-                        .accepts(Object.class)
-                        .orRawBody()
-                        .requires(RequiredRole.READER)
-                        .responds(ResponseSchema.text(BINARY), AlertResource::call),
                 Operation.get(ALERTS, "Lists active alerts, oldest first.")
                         .responds(
                                 ResponseSchema.list(AlertAdmin.ActiveAlert.class),
@@ -205,19 +195,5 @@ public final class AlertResource {
             throw new ProblemException(Problem.invalidValue(field, text, "a duration such as 5m or PT1H30M"));
         }
         return duration.toMillis();
-    }
-
-    private static void call(HttpCall httpCall) {
-        ClientAdminCall call;
-        try {
-            call = ClientAdminCall.parse(httpCall.bodyBytes());
-        } catch (IllegalArgumentException malformed) {
-            throw new ProblemException(
-                    Problem.invalidValue("body", String.valueOf(malformed.getMessage()), "an encoded call"));
-        }
-        if (!call.operation().startsWith("alerts.")) {
-            throw new ProblemException(Problem.invalidValue("operation", call.operation(), "one on alerts"));
-        }
-        httpCall.respondBytes(BINARY, call::execute);
     }
 }

@@ -298,9 +298,13 @@ public final class HttpCall {
         executeOnServer(isPaced, all -> request.apply(broker == null ? all : all.shard(broker)), next, otherwise);
     }
 
-    /** Runs an admin request and responds with the bytes that it returns, which must be few. */
-    public void respondBytes(String type, Function<ServerAdmin, byte[]> request) {
-        executeOnServer(false, request, result -> bytes(type, Buffer.buffer(result)), this::problem);
+    /**
+     * Runs an admin request and responds with the bytes that it returns.
+     *
+     * @param isLarge whether the request must wait until the results of earlier ones have been consumed
+     */
+    public void respondBytes(String type, boolean isLarge, Function<ServerAdmin, byte[]> request) {
+        executeOnServer(isLarge, request, result -> bytes(type, Buffer.buffer(result)), this::problem);
     }
 
     private <T> void executeOnServer(

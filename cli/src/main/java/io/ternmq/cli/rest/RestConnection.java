@@ -1,0 +1,171 @@
+package io.ternmq.cli.rest;
+
+import io.ternmq.Credentials;
+import io.ternmq.InvalidRequestException;
+import io.ternmq.OutcomeUnknownException;
+import io.ternmq.TernMQException;
+import io.ternmq.Tls;
+import io.ternmq.UnavailableException;
+import io.ternmq.admin.AdminException;
+import io.ternmq.admin.ServerAdmin;
+import io.ternmq.client.admin.RemoteAdmin;
+import io.ternmq.client.json.JsonObject;
+import io.ternmq.client.json.JsonText;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.ConnectException;
+import java.net.CookieManager;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.net.http.HttpClient;
+import java.net.http.HttpConnectTimeoutException;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateFactory;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLHandshakeException;
+import javax.net.ssl.TrustManagerFactory;
+import org.jspecify.annotations.Nullable;
+
+/** A command's requests to an HTTP port. Failures are thrown as a {@link TernMQException}. Not thread-safe. */
+public final class RestConnection {
+
+    private static final String JSON = "application/json";
+
+    private final String url;
+    private final String token;
+    private final Duration timeout;
+    private final HttpClient client;
+    private @Nullable Credentials pendingLogin;
+
+    /**
+     * @param token the bearer token; empty for none
+     * @param credentials used to log in if there is no token
+     * @param tls the certificates to trust for {@code https}; empty for the JVM's
+     * @throws IllegalArgumentException if the URL or the certificates are invalid
+     */
+    public RestConnection(
+            String url, String token, Optional<Credentials> credentials, Optional<Tls> tls, Duration timeout) {
+        this.url = url.replaceAll("/+$", "");
+        this.token = token;
+        this.timeout = timeout;
+        this.pendingLogin = token.isEmpty() ? credentials.orElse(null) : null;
+        URI parsed = URI.create(this.url);
+        if (!isHttp(url) || parsed.getHost() == null || parsed.getUserInfo() != null || parsed.getQuery() != null) {
+            throw new IllegalArgumentException("'" + url + "' (expected: an address such as http://127.0.0.1:8080)");
+        }
+        if (!token.chars().allMatch(c -> c >= ' ' && c <= '~')) {
+            throw new IllegalArgumentException(
+                    "a token with a control or non-ASCII character (expected: printable ASCII)");
+        }
+        HttpClient.Builder builder = HttpClient.newBuilder()
+                .version(HttpClient.Version.HTTP_1_1)
+                .connectTimeout(timeout)
+                .cookieHandler(new CookieManager());
+        tls.flatMap(Tls::trusted).ifPresent(pem -> builder.sslContext(trusting(pem)));
+        this.client = builder.build();
+    }
+
+    public static boolean isHttp(String address) {
+        return address.toLowerCase(Locale.ROOT).matches("https?://.*");
+    }
+
+    private static SSLContext trusting(Path pem) {
+        try (InputStream file = Files.newInputStream(pem)) {
+            KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
+            trusted.load(null, null);
+            for (Certificate certificate :
+                    CertificateFactory.getInstance("X.509").generateCertificates(file)) {
+                trusted.setCertificateEntry("trusted-" + trusted.size(), certificate);
+            }
+            var trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+            trust.init(trusted);
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(null, trust.getTrustManagers(), null);
+            return context;
+        } catch (IOException | GeneralSecurityException invalid) {
+            throw new IllegalArgumentException("--trust " + pem + " (expected: certificates in PEM)", invalid);
+        }
+    }
+
+    public ServerAdmin admin() {
+        return new RemoteAdmin(
+                (request, isChange) -> post("/admin/calls", "application/octet-stream", request, isChange));
+    }
+
+    /** @param path below {@code /api/v1}, with its query */
+    JsonObject post(String path, Map<String, ?> body) {
+        byte[] response = post(path, JSON, JsonText.line(body).getBytes(StandardCharsets.UTF_8), true);
+        return JsonObject.read(new String(response, StandardCharsets.UTF_8));
+    }
+
+    static String encode(String part) {
+        return URLEncoder.encode(part, StandardCharsets.UTF_8).replace("+", "%20");
+    }
+
+    private byte[] post(String path, String type, byte[] body, boolean isChange) {
+        Credentials login = pendingLogin;
+        if (login != null) {
+            String json = JsonText.line(Map.of("user", login.accessKey(), "password", login.secretKey()));
+            byte[] unused = send("/login", JSON, json.getBytes(StandardCharsets.UTF_8), false);
+            pendingLogin = null;
+        }
+        return send(path, type, body, isChange);
+    }
+
+    private byte[] send(String path, String type, byte[] body, boolean isChange) {
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url + "/api/v1" + path))
+                .header("Content-Type", type)
+                .timeout(timeout.plus(RestMember.WAIT_MAX))
+                .POST(HttpRequest.BodyPublishers.ofByteArray(body));
+        if (!token.isEmpty()) {
+            request.header("Authorization", "Bearer " + token);
+        }
+        try {
+            HttpResponse<byte[]> response = client.send(request.build(), HttpResponse.BodyHandlers.ofByteArray());
+            if (response.statusCode() / 100 != 2) {
+                throw rejection(response.statusCode(), new String(response.body(), StandardCharsets.UTF_8));
+            }
+            return response.body();
+        } catch (ConnectException | HttpConnectTimeoutException unreachable) {
+            throw new UnavailableException(
+                    "cannot connect to " + url
+                            + " (expected: the HTTP port of a server or of an application's console)",
+                    unreachable);
+        } catch (SSLHandshakeException untrusted) {
+            throw new InvalidRequestException(
+                    "TLS with " + url + " failed: " + untrusted.getMessage()
+                            + " (expected: a certificate that --trust names)",
+                    untrusted);
+        } catch (IOException lost) {
+            String detail = "no response from " + url + ": " + lost;
+            throw isChange ? new OutcomeUnknownException(detail, lost) : new UnavailableException(detail, lost);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new OutcomeUnknownException("interrupted", interrupted);
+        }
+    }
+
+    private TernMQException rejection(int status, String body) {
+        String otherwise = "HTTP " + status + " from " + url;
+        JsonObject problem = JsonObject.read(body.startsWith("{") ? body : "{}");
+        String detail = problem.text("detail", otherwise + " (expected: a response of TernMQ)");
+        if (status == 429 || status >= 500) {
+            return new UnavailableException(detail);
+        }
+        String code = problem.text("type", "").replace("urn:ternmq:problem:", "");
+        return new InvalidRequestException(
+                code.equals("token-missing") ? detail + "; give --token or --credentials" : detail,
+                status == 404 ? new AdminException(AdminException.Kind.NOT_FOUND, code, detail) : null);
+    }
+}

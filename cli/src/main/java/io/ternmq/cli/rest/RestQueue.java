@@ -1,0 +1,215 @@
+package io.ternmq.cli.rest;
+
+import io.ternmq.Health;
+import io.ternmq.Partition;
+import io.ternmq.SendReceipt;
+import io.ternmq.TernMQException;
+import io.ternmq.UnavailableException;
+import io.ternmq.admin.AdminException;
+import io.ternmq.admin.MessageQuery;
+import io.ternmq.admin.MessageView;
+import io.ternmq.admin.MonitorAdmin;
+import io.ternmq.admin.Page;
+import io.ternmq.admin.ServerAdmin;
+import io.ternmq.admin.TopicAdmin;
+import io.ternmq.admin.TopicView;
+import io.ternmq.broker.member.Member;
+import io.ternmq.cli.client.CliConsumer;
+import io.ternmq.cli.client.CliMessage;
+import io.ternmq.cli.client.MessageDetails;
+import io.ternmq.cli.client.QueueAccess;
+import io.ternmq.client.json.JsonObject;
+import io.ternmq.client.offset.PullClient;
+import io.ternmq.client.send.RawSendResult;
+import io.ternmq.engine.OffsetRange;
+import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.runtime.message.MessageIds;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.agrona.concurrent.EpochClock;
+import org.agrona.concurrent.NanoClock;
+import org.jspecify.annotations.Nullable;
+
+/** {@link QueueAccess} over an HTTP port. Not thread-safe. */
+public final class RestQueue implements QueueAccess {
+
+    private final RestConnection connection;
+    private final ServerAdmin admin;
+    private final MessageIds ids;
+    private final NanoClock nanoClock;
+
+    public RestQueue(RestConnection connection, EpochClock clock, NanoClock nanoClock) {
+        this.connection = connection;
+        this.admin = connection.admin();
+        this.ids = new MessageIds(() -> Instant.ofEpochMilli(clock.time()));
+        this.nanoClock = nanoClock;
+    }
+
+    @Override
+    public Health health() {
+        MonitorAdmin.Health health = admin.monitor().health();
+        return new Health(Health.Status.valueOf(health.status().name()), health.reasons());
+    }
+
+    @Override
+    public List<String> topics() {
+        var ofApplications = new TopicAdmin.Selection("", false);
+        return Page.all(page ->
+                admin.topics().list(ofApplications, TopicAdmin.Sort.NAME, page).map(TopicView::name));
+    }
+
+    @Override
+    public List<Partition> find(String topic) {
+        return ifFound(() -> Page.all(page -> admin.topics().partitions(topic, page))).orElse(List.of()).stream()
+                .map(view -> new Partition(topic, broker(view.broker()), view.partition()))
+                .toList();
+    }
+
+    private String broker(@Nullable String label) {
+        return label == null ? admin.shards().get(0) : label;
+    }
+
+    @Override
+    public OffsetRange range(Partition queue) {
+        TopicAdmin topics = admin.shard(queue.broker()).topics();
+        return Page.all(page -> topics.partitions(queue.topic(), page)).stream()
+                .filter(view -> view.partition() == queue.id())
+                .map(view -> new OffsetRange(view.firstOffset(), view.endOffset()))
+                .findFirst()
+                .orElseGet(() -> new OffsetRange(0, 0));
+    }
+
+    @Override
+    public long offsetAt(Partition queue, Instant time) {
+        List<MessageView> first = browse(queue, time, null, 1);
+        return first.isEmpty() ? range(queue).end() : first.get(0).offset();
+    }
+
+    @Override
+    public PullClient.Found<MessageDetails> read(Partition queue, long offset, int countMax) {
+        List<MessageView> found = browse(queue, null, offset, countMax);
+        return new PullClient.Found<>(
+                found.stream().map(MessageDetails::of).toList(),
+                found.isEmpty() ? offset : found.get(found.size() - 1).offset() + 1);
+    }
+
+    private List<MessageView> browse(Partition queue, @Nullable Instant from, @Nullable Long offset, int countMax) {
+        var query = new MessageQuery(
+                queue.topic(), queue.id(), false, from, null, offset, MessageQuery.Filter.ALL, Integer.MAX_VALUE);
+        Page<MessageView> page = new Page<>(List.of(), "");
+        while (page.items().isEmpty() && page.next() != null) {
+            page = admin.shard(queue.broker()).messages().browse(query, new Page.Request(page.next(), countMax));
+        }
+        return page.items();
+    }
+
+    @Override
+    public List<MessageDetails> byKey(String topic, String key, int countMax) {
+        return admin.messages().byKey(topic, key, Math.min(countMax, Page.LIMIT_MAX), Integer.MAX_VALUE).stream()
+                .map(MessageDetails::of)
+                .toList();
+    }
+
+    @Override
+    public Optional<MessageDetails> byId(String topic, String id) {
+        return ifFound(() -> admin.messages().get(topic, id)).map(MessageDetails::of);
+    }
+
+    static <T> Optional<T> ifFound(Supplier<T> lookup) {
+        try {
+            return Optional.of(lookup.get());
+        } catch (AdminException rejection) {
+            if (rejection.kind() != AdminException.Kind.NOT_FOUND) {
+                throw rejection;
+            }
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public Function<CliMessage, PreparedSend> sender(String topic) {
+        return message ->
+                new RestSend(message, message.properties().getOrDefault(PropertyNames.UNIQUE_KEY, ids.next()));
+    }
+
+    /** Completes before it returns, because concurrent HTTP requests could overtake each other. */
+    private final class RestSend implements PreparedSend {
+        private final CliMessage message;
+        private final String id;
+
+        RestSend(CliMessage message, String id) {
+            this.message = message;
+            this.id = id;
+        }
+
+        @Override
+        public CompletableFuture<RawSendResult> send() {
+            return attempt(this::post);
+        }
+
+        @Override
+        public CompletableFuture<RawSendResult> sendUnlessStored() {
+            return attempt(() -> ifFound(() -> admin.messages().get(message.topic(), id))
+                    .map(stored -> result(stored.broker(), stored.partition(), stored.offset(), Optional.empty()))
+                    .orElseGet(this::post));
+        }
+
+        private CompletableFuture<RawSendResult> attempt(Supplier<RawSendResult> sending) {
+            try {
+                return CompletableFuture.completedFuture(sending.get());
+            } catch (TernMQException failure) {
+                return CompletableFuture.failedFuture(failure);
+            } catch (AdminException rejection) {
+                boolean isTransient = rejection.kind() == AdminException.Kind.UNAVAILABLE
+                        || rejection.kind() == AdminException.Kind.BUSY;
+                return CompletableFuture.failedFuture(
+                        isTransient ? new UnavailableException(rejection.detail()) : rejection);
+            }
+        }
+
+        private RawSendResult post() {
+            JsonObject receipt = connection.post(
+                    "/topics/" + RestConnection.encode(message.topic()) + "/messages",
+                    Map.of(
+                            "id",
+                            id,
+                            "properties",
+                            message.properties(),
+                            "encoding",
+                            "base64",
+                            "body",
+                            Base64.getEncoder().encodeToString(message.body())));
+            return result(
+                    text(receipt, "broker").orElse(null),
+                    (int) receipt.number("partition", 0),
+                    receipt.number("offset", -1),
+                    text(receipt, "handle"));
+        }
+
+        private RawSendResult result(@Nullable String broker, int partition, long offset, Optional<String> handle) {
+            return new RawSendResult(
+                    new SendReceipt(id, new Partition(message.topic(), broker(broker), partition), offset, handle), "");
+        }
+    }
+
+    private static Optional<String> text(JsonObject json, String name) {
+        return Optional.of(json.text(name, "")).filter(value -> !value.isEmpty());
+    }
+
+    @Override
+    public Member member(CliConsumer.Subscription subscription, Consumer<String> notices) {
+        return new RestMember(connection, subscription, notices, nanoClock);
+    }
+
+    @Override
+    public void close() {
+        // an HttpClient cannot be closed before Java 21, and its threads are daemons
+    }
+}

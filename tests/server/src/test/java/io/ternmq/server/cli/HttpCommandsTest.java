@@ -1,0 +1,99 @@
+package io.ternmq.server.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ternmq.Receiver;
+import io.ternmq.TernMQ;
+import io.ternmq.server.ServerFixture;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The commands with {@code --connect http://...}. */
+class HttpCommandsTest {
+
+    @TempDir
+    private Path folder;
+
+    @Test
+    void onAServer() throws IOException {
+        try (var server = ServerFixture.start(folder.resolve("data"));
+                TernMQ mq = TernMQ.open("tern://" + server.address())) {
+            var tern = new ServerCommands(
+                    "http://127.0.0.1:" + server.server().httpPorts().get(0) + "/");
+            everydayCommandsWork(tern, mq);
+
+            Path admin = folder.resolve("admin.credentials");
+            Path shop = folder.resolve("shop.credentials");
+            tern.succeed("user create admin --role admin --save " + admin);
+            tern.fail("topic list");
+            assertThat(tern.err()).contains("--token or --credentials");
+            tern.succeed("user create shop --save " + shop + " --credentials " + admin);
+            tern.fail("topic delete orders --credentials " + shop);
+            tern.fail("list orders --credentials " + shop);
+            tern.fail("pub orders --body x --credentials " + shop);
+            tern.succeed("audit --credentials " + admin);
+            assertThat(tern.out()).contains("admin  user put shop");
+            tern.succeed("topic describe orders --credentials " + admin);
+        }
+    }
+
+    @Test
+    void aWrongAddressIsNamed() throws IOException {
+        var invalid = new ServerCommands("http://");
+        invalid.misuse("topic list");
+        assertThat(invalid.err()).contains("--connect");
+
+        String url;
+        try (var server = ServerFixture.start(folder.resolve("data"))) {
+            url = "http://127.0.0.1:" + server.server().httpPorts().get(0);
+            new ServerCommands(url).misuse("bench");
+            var elsewhere = new ServerCommands(url + "/elsewhere");
+            elsewhere.fail("topic list");
+            assertThat(elsewhere.err()).contains("/elsewhere");
+        }
+        var stopped = new ServerCommands(url);
+        stopped.fail("health");
+        assertThat(stopped.out()).contains("down", "cannot connect to " + url);
+    }
+
+    private static void everydayCommandsWork(ServerCommands tern, TernMQ mq) {
+        tern.succeed("health");
+        assertThat(tern.out()).isEqualTo("up\n");
+        tern.succeed("topic create orders --queues 1");
+        tern.succeed("pub orders --tag paid --key 42 --property colour=red --body first --json");
+        String id = tern.json().text("id", "");
+        tern.succeed("pub orders --body second");
+        tern.succeed("pub orders --body later --delay 1h --json");
+        assertThat(tern.json().text("recallHandle", "")).isNotEmpty();
+        tern.succeed("timer list --json");
+        assertThat(tern.out()).contains("orders");
+
+        tern.succeed("list orders --from-time 2020-01-01 --json");
+        assertThat(tern.bodies()).containsExactly("first", "second");
+        tern.succeed("list orders --from-offset 1 --json");
+        assertThat(tern.bodies()).containsExactly("second");
+        tern.succeed("list orders --key 42 --json");
+        assertThat(tern.json().text("id", "")).isEqualTo(id);
+        tern.succeed("list orders --json --id " + id);
+        assertThat(tern.json().object("properties").text("colour", "")).isEqualTo("red");
+        tern.fail("list order");
+        assertThat(tern.err()).contains("did you mean 'orders'?");
+
+        tern.succeed("sub orders --group billing --from earliest --tag paid --count 1 --wait 30 --json");
+        assertThat(tern.json().text("id", "")).isEqualTo(id);
+        assertThat(tern.json().text("tag", "")).isEqualTo("paid");
+        tern.fail("sub orders --group newcomer --count 1 --wait 100ms");
+        tern.succeed("pub orders --body third");
+        tern.succeed("sub orders --group newcomer --count 1 --wait 30 --json");
+        assertThat(tern.bodies()).containsExactly("third");
+
+        try (Receiver receiver = mq.receiver("failing", "orders").open()) {
+            receiver.receive(1, Duration.ofMinutes(1)).get(0).deadLetter();
+        }
+        tern.succeed("dlq show failing --json");
+        assertThat(tern.json().text("id", "")).isEqualTo(id);
+    }
+}
