@@ -27,6 +27,7 @@
     <module>core/log</module>
     <module>core/shard</module>
     <module>core/cluster</module>
+    <module>core/schedule</module>
     <module>core/broker</module>
     <module>core/node</module>
     <module>engine/embedded</module>
@@ -162,6 +163,11 @@
         <version>${project.version}</version>
         <type>test-jar</type>
         <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.ternmq</groupId>
+        <artifactId>ternmq-schedule</artifactId>
+        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.ternmq</groupId>

@@ -20,6 +20,10 @@
     </dependency>
     <dependency>
       <groupId>io.ternmq</groupId>
+      <artifactId>ternmq-schedule</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.ternmq</groupId>
       <artifactId>ternmq-shard</artifactId>
     </dependency>
     <dependency>
@@ -37,18 +41,6 @@
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework</groupId>
-      <artifactId>spring-context</artifactId>
-      <version>${spring.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.quartz-scheduler</groupId>
-      <artifactId>quartz</artifactId>
-      <version>2.5.1</version>
-      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.ternmq</groupId>

@@ -24,6 +24,10 @@
       <artifactId>ternmq-engine</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.ternmq</groupId>
+      <artifactId>ternmq-schedule</artifactId>
+    </dependency>
+    <dependency>
       <!-- Names of properties and SQL filters, which need none of what the rest of it needs: an application has neither Netty nor Agrona for this. -->
       <groupId>io.ternmq</groupId>
       <artifactId>ternmq-protocol</artifactId>

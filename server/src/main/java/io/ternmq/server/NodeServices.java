@@ -1,7 +1,6 @@
 package io.ternmq.server;
 
 import io.ternmq.alert.NodeAlerts;
-import io.ternmq.broker.schedule.ScheduleService;
 import io.ternmq.cluster.config.ShardSpec;
 import io.ternmq.http.HttpBackend;
 import io.ternmq.http.HttpGate;
@@ -14,6 +13,7 @@ import io.ternmq.node.admin.NodeAdmin;
 import io.ternmq.node.admin.local.AdminSettings;
 import io.ternmq.node.messaging.Messaging;
 import io.ternmq.node.pubsub.PubSub;
+import io.ternmq.schedule.ScheduleService;
 import io.ternmq.tls.ServerTls;
 import java.nio.file.Path;
 

@@ -86,6 +86,8 @@ class ArchitectureTest {
             .definedBy("io.ternmq.broker..", "io.ternmq.shard..")
             .layer("admin")
             .definedBy("io.ternmq.admin..")
+            .layer("schedule")
+            .definedBy("io.ternmq.schedule..")
             .layer("node")
             .definedBy("io.ternmq.node..")
             .layer("alert")
@@ -119,11 +121,11 @@ class ArchitectureTest {
             .whereLayer("engine")
             .mayOnlyAccessLayers("admin", "api", "protocol")
             .whereLayer("embedded")
-            .mayOnlyAccessLayers("node", "admin", "engine", "api", "broker", "log", "protocol")
+            .mayOnlyAccessLayers("schedule", "node", "admin", "engine", "api", "broker", "log", "protocol")
             .whereLayer("client")
             .mayOnlyAccessLayers("admin", "registry", "engine", "api", "protocol")
             .whereLayer("jdbc")
-            .mayOnlyAccessLayers("engine", "api", "protocol")
+            .mayOnlyAccessLayers("schedule", "admin", "engine", "api", "protocol")
             .whereLayer("junit")
             .mayOnlyAccessLayers("embedded", "engine", "api")
             .whereLayer("protocol")
@@ -131,11 +133,13 @@ class ArchitectureTest {
             .whereLayer("log")
             .mayOnlyAccessLayers("protocol")
             .whereLayer("broker")
-            .mayOnlyAccessLayers("admin", "log", "protocol")
+            .mayOnlyAccessLayers("schedule", "admin", "log", "protocol")
             .whereLayer("admin")
             .mayNotAccessAnyLayer()
+            .whereLayer("schedule")
+            .mayOnlyAccessLayers("admin", "protocol")
             .whereLayer("node")
-            .mayOnlyAccessLayers("admin", "broker", "log", "protocol")
+            .mayOnlyAccessLayers("schedule", "admin", "broker", "log", "protocol")
             .whereLayer("alert")
             .mayOnlyAccessLayers("node", "admin", "broker", "log", "protocol")
             .whereLayer("registry")
@@ -161,6 +165,7 @@ class ArchitectureTest {
             .mayOnlyAccessLayers("admin", "client", "jdbc", "engine", "api", "protocol")
             .whereLayer("server")
             .mayOnlyAccessLayers(
+                    "schedule",
                     "cli",
                     "node",
                     "admin",
@@ -239,7 +244,6 @@ class ArchitectureTest {
             "broker.traffic.ClientThrottles",
             "log.RecordSink",
             "log.storage.OwnerOnly",
-            "shard.catalog.MessageType",
             "shard.catalog.Names",
             "shard.catalog.Rate",
             "shard.claim.Connection",

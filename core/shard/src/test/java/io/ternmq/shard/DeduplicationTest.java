@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.FaultyDisk;
+import io.ternmq.protocol.attribute.Deduplication;
 import io.ternmq.protocol.message.PropertyNames;
-import io.ternmq.shard.catalog.Deduplication;
 import io.ternmq.shard.catalog.Permission;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;

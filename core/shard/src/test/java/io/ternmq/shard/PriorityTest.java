@@ -3,12 +3,12 @@ package io.ternmq.shard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.log.storage.FaultyDisk;
+import io.ternmq.protocol.attribute.MessageType;
+import io.ternmq.protocol.attribute.Priority;
 import io.ternmq.shard.Consuming.Held;
 import io.ternmq.shard.catalog.GroupConfig;
-import io.ternmq.shard.catalog.MessageType;
 import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.catalog.Permission;
-import io.ternmq.shard.catalog.Priority;
 import io.ternmq.shard.catalog.RetryPolicy;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;

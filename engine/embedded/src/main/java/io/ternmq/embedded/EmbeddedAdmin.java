@@ -3,29 +3,29 @@ package io.ternmq.embedded;
 import io.ternmq.Health;
 import io.ternmq.Lag;
 import io.ternmq.TopicDescription;
+import io.ternmq.admin.AdminException;
 import io.ternmq.admin.OffsetAdmin;
 import io.ternmq.admin.PartitionOffsets;
 import io.ternmq.admin.TopicAdmin.Change;
 import io.ternmq.broker.admin.AdminExecutor;
 import io.ternmq.broker.admin.AdminService;
 import io.ternmq.broker.request.Client;
-import io.ternmq.broker.schedule.ScheduleRequests;
-import io.ternmq.broker.schedule.ScheduleService;
 import io.ternmq.engine.EngineAdmin;
-import io.ternmq.runtime.message.Awaiting;
+import io.ternmq.schedule.ScheduleRequests;
+import io.ternmq.schedule.ScheduleService;
 import io.ternmq.shard.ShardStats;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
-import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.command.ErrorCode;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
@@ -61,13 +61,14 @@ final class EmbeddedAdmin implements EngineAdmin {
     @Override
     public CompletableFuture<List<Map<String, String>>> schedules(
             String action, String name, Map<String, String> fields) {
-        return new ScheduleRequests(node.service(ScheduleService.class))
-                .handle(action, name, fields)
-                .exceptionally(failure -> {
-                    throw Awaiting.cause(failure) instanceof RejectedException rejected
-                            ? ApiExceptions.of(rejected.errorCode(), rejected.detail())
-                            : new CompletionException(Awaiting.cause(failure));
-                });
+        try {
+            return CompletableFuture.completedFuture(
+                    ScheduleRequests.execute(node.service(ScheduleService.class), action, name, fields));
+        } catch (AdminException rejection) {
+            ErrorCode code =
+                    ErrorCode.valueOf(rejection.code().toUpperCase(Locale.ROOT).replace('-', '_'));
+            return CompletableFuture.failedFuture(ApiExceptions.of(code, rejection.detail()));
+        }
     }
 
     @Override

@@ -6,7 +6,7 @@ import io.ternmq.admin.MetricsSnapshot;
 import io.ternmq.broker.admin.AdminExecutor;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.CreationRules;
-import io.ternmq.broker.schedule.ScheduleService;
+import io.ternmq.broker.schedule.ShardScheduleStore;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.Node;
 import io.ternmq.node.ShardIdentity;
@@ -14,6 +14,7 @@ import io.ternmq.node.admin.NodeAdmin;
 import io.ternmq.node.admin.history.History;
 import io.ternmq.node.admin.local.AdminSettings;
 import io.ternmq.runtime.EngineMQ;
+import io.ternmq.schedule.ScheduleService;
 import io.ternmq.shard.catalog.SettingKey;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -117,7 +118,7 @@ public final class EmbeddedNode {
 
     /** Unlike a server's schedules, these follow the queue's clock, which a test may advance. */
     private ScheduleService openSchedules(LocalShard shard) {
-        var opened = new ScheduleService(
+        var opened = ShardScheduleStore.service(
                 broker,
                 shard.identity().produceOptions(),
                 (delayMs, call) -> time.schedule(Duration.ofMillis(delayMs), call)::cancel);

@@ -59,6 +59,7 @@ public final class DatabaseTools implements AutoCloseable {
 
     private DatabaseTools(JdbcEngine engine) {
         this.engine = engine;
+        engine.schedules().leaveToOthers();
         this.queue = EngineMQ.of(engine, OpenOptions.NONE);
         this.components = engine.parts();
     }

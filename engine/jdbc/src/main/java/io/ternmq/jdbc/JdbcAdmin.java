@@ -4,7 +4,6 @@ import io.ternmq.Health;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Partition;
 import io.ternmq.TopicDescription;
-import io.ternmq.UnsupportedException;
 import io.ternmq.engine.EngineAdmin;
 import io.ternmq.engine.OffsetRange;
 import io.ternmq.jdbc.consume.JdbcConsumers;
@@ -86,11 +85,8 @@ final class JdbcAdmin implements EngineAdmin {
 
     @Override
     public CompletableFuture<Void> putTopic(String name, int partitions, Map<String, String> attributes) {
-        if (!attributes.isEmpty()) {
-            return CompletableFuture.failedFuture(new UnsupportedException(
-                    "attributes: " + attributes + " (expected: none, topics in a database have no attributes)"));
-        }
-        return jdbcTopics.put(name, partitions).thenAccept(jdbcTopic -> {});
+
+        return jdbcTopics.put(name, partitions, attributes).thenAccept(jdbcTopic -> {});
     }
 
     @Override

@@ -25,6 +25,7 @@ import io.ternmq.jdbc.message.MessageRows;
 import io.ternmq.jdbc.message.RowOrigin;
 import io.ternmq.jdbc.read.LogPoller;
 import io.ternmq.jdbc.read.LogTableReader;
+import io.ternmq.jdbc.schedule.DatabaseSchedules;
 import io.ternmq.jdbc.send.Appender;
 import io.ternmq.jdbc.send.OutboxRelay;
 import io.ternmq.jdbc.send.PreparedMessages;
@@ -37,6 +38,7 @@ import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.NewMessage;
 import io.ternmq.jdbc.sql.PooledConnections;
 import io.ternmq.jdbc.sql.Session;
+import io.ternmq.jdbc.state.SharedState;
 import io.ternmq.jdbc.topic.JdbcPartition;
 import io.ternmq.jdbc.topic.JdbcTopic;
 import io.ternmq.jdbc.topic.JdbcTopics;
@@ -96,6 +98,8 @@ final class JdbcEngine implements Engine {
     private final GroupLag lag;
     private final EngineAdmin admin;
     private final OnceRows once;
+    private final SharedState state;
+    private final DatabaseSchedules schedules;
     private final JdbcRecalls jdbcRecalls;
     private final DatabaseTools.Components tools;
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -163,8 +167,12 @@ final class JdbcEngine implements Engine {
                 jdbcConsumers,
                 new DatabaseHealth(appending, checkpointing, dialect, failures));
         this.once = new OnceRows(dialect);
+        this.state = new SharedState(checkpointing, dialect, process);
         DelayedMessages delayed = new DelayedMessages(checkpointing, dialect, databaseClock);
         this.jdbcRecalls = new JdbcRecalls(recalling, dialect, delayed, log, jdbcTopics, this::schedule);
+        this.schedules = new DatabaseSchedules(
+                checkpointing, dialect, state, jdbcTopics, outboxRelay, databaseClock, settings.heartbeat());
+        every(settings.heartbeat(), schedules::poll);
         outboxRelay.start();
         this.tools = new DatabaseTools.Components(checkpointing, dialect, jdbcTopics, jdbcConsumers, waiting, delayed);
         if (settings.deletes()) {
@@ -188,6 +196,14 @@ final class JdbcEngine implements Engine {
 
     DatabaseTools.Components parts() {
         return tools;
+    }
+
+    DatabaseSchedules schedules() {
+        return schedules;
+    }
+
+    SharedState state() {
+        return state;
     }
 
     private void every(Duration pause, Runnable task) {
@@ -471,6 +487,7 @@ final class JdbcEngine implements Engine {
                 pool) {
             try (jdbcRequestReply;
                     offsetReads) {
+                schedules.close();
                 jdbcConsumers.close();
                 appender.close();
             } finally {

@@ -1,7 +1,10 @@
 package io.ternmq.jdbc;
 
 import io.ternmq.TernMQ;
+import io.ternmq.engine.Engine;
 import io.ternmq.jdbc.sql.SqlFailures;
+import io.ternmq.jdbc.state.ProcessIds;
+import io.ternmq.jdbc.state.SharedState;
 import io.ternmq.runtime.EngineMQ;
 import io.ternmq.spi.Address;
 import io.ternmq.spi.EngineProvider;
@@ -9,7 +12,6 @@ import io.ternmq.spi.OpenOptions;
 import java.sql.SQLException;
 import java.time.InstantSource;
 import java.util.Set;
-import java.util.UUID;
 import javax.sql.DataSource;
 
 /**
@@ -19,8 +21,6 @@ import javax.sql.DataSource;
 public final class JdbcProvider implements EngineProvider {
 
     private static final String SCHEME = "jdbc";
-    private static final int RANDOM_CHARS = 12;
-    private static final int INSTANCE_CHARS_MAX = 40;
 
     public JdbcProvider() {}
 
@@ -43,17 +43,23 @@ public final class JdbcProvider implements EngineProvider {
         try {
             Database database = Database.open(DatabaseAddress.of(address, options), settings);
             return new JdbcEngine(
-                    database, process(options.instance()), settings, options, InstantSource.system(), System::nanoTime);
+                    database,
+                    ProcessIds.create(options.instance()),
+                    settings,
+                    options,
+                    InstantSource.system(),
+                    System::nanoTime);
         } catch (SQLException e) {
             throw SqlFailures.of("the queue could not be opened", e);
         }
     }
 
-    /** Returns a unique id, so that a restarted process is not mistaken for its predecessor. */
-    private static String process(String instance) {
-        String random = UUID.randomUUID().toString().replace("-", "").substring(0, RANDOM_CHARS);
-        String name = instance.replaceAll("[^A-Za-z0-9_.-]", "_");
-        String begin = name.isEmpty() ? "process" : name.substring(0, Math.min(name.length(), INSTANCE_CHARS_MAX));
-        return begin + '-' + random;
+    /**
+     * Returns the values and leases that the processes of a queue share.
+     *
+     * @param engine one that this provider has opened
+     */
+    public static SharedState state(Engine engine) {
+        return ((JdbcEngine) engine).state();
     }
 }

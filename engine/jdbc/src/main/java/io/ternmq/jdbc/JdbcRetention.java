@@ -3,6 +3,7 @@ package io.ternmq.jdbc;
 import io.ternmq.TernMQException;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.Session;
+import io.ternmq.jdbc.sql.Statements;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -190,11 +191,6 @@ final class JdbcRetention {
     }
 
     private int update(Connection connection, String text, Object... values) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(dialect.sql(text))) {
-            for (int i = 0; i < values.length; i++) {
-                statement.setObject(i + 1, values[i]);
-            }
-            return statement.executeUpdate();
-        }
+        return Statements.update(connection, dialect.sql(text), values);
     }
 }

@@ -10,7 +10,6 @@ import io.ternmq.ReceivedMessage;
 import io.ternmq.Receiver;
 import io.ternmq.SendReceipt;
 import io.ternmq.TernMQ;
-import io.ternmq.UnsupportedException;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
 import java.sql.Connection;
@@ -18,7 +17,6 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -145,26 +143,6 @@ class JoiningTest {
             });
             transaction.executeWithoutResult(status -> mq.joining(source).send(message.body("committed")));
             await().untilAsserted(() -> assertThat(handled).containsExactly("k committed"));
-        }
-    }
-
-    @ParameterizedTest
-    @EnumSource(DatabaseKind.class)
-    void whatADatabaseCannotDoYetIsNamed(DatabaseKind kind) {
-        try (TernMQ mq = open(DatabaseServer.shared(kind))) {
-            assertThatThrownBy(() ->
-                            mq.consumer("g").on("t", message -> {}).lane("blue").start())
-                    .isInstanceOf(UnsupportedException.class)
-                    .hasMessageContaining("lane 'blue'");
-            assertThatThrownBy(() -> mq.send(Message.to("t").priority(3)))
-                    .isInstanceOf(UnsupportedException.class)
-                    .hasMessageContaining("priority: 3");
-            assertThatThrownBy(() -> mq.send(Message.to("t").id("order-42")))
-                    .isInstanceOf(UnsupportedException.class)
-                    .hasMessageContaining("order-42");
-            assertThatThrownBy(() -> mq.admin().putTopic("t", 4, Map.of("message.type", "PRIORITY")))
-                    .isInstanceOf(UnsupportedException.class)
-                    .hasMessageContaining("message.type");
         }
     }
 }

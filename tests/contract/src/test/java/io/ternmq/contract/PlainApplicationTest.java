@@ -24,15 +24,26 @@ class PlainApplicationTest {
 
     /** The library's modules under {@code mem:}, by the folder where each is built. */
     private static final Map<String, String> MODULES = Map.of(
-            "api", "ternmq-api",
-            "runtime", "ternmq-engine",
-            "protocol", "ternmq-protocol",
-            "log", "ternmq-log",
-            "shard", "ternmq-shard",
-            "broker", "ternmq-broker",
-            "admin", "ternmq-admin",
-            "node", "ternmq-node",
-            "embedded", "ternmq-embedded");
+            "api",
+            "ternmq-api",
+            "runtime",
+            "ternmq-engine",
+            "protocol",
+            "ternmq-protocol",
+            "log",
+            "ternmq-log",
+            "shard",
+            "ternmq-shard",
+            "broker",
+            "ternmq-broker",
+            "schedule",
+            "ternmq-schedule",
+            "admin",
+            "ternmq-admin",
+            "node",
+            "ternmq-node",
+            "embedded",
+            "ternmq-embedded");
 
     private static final List<String> LIBRARIES = List.of(
             "slf4j-api",

@@ -4,9 +4,9 @@ import io.ternmq.broker.send.ProduceRequest;
 import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.schedule.ScheduleStore;
 import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.command.AppendRule;
-import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -14,22 +14,15 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * The message of one tick.
  *
- * @param tickMs the fire time
- * @param nowMs the creation time
  * @param alongside records the tick as done, atomically with the message
  */
-record ScheduledMessage(ScheduleDefinition schedule, String id, long tickMs, long nowMs, AppendRule alongside)
-        implements ProduceRequest {
-    /** The property that holds the schedule's name. */
-    static final String SCHEDULE = "SCHEDULE";
-    /** The property that holds the fire time in ISO 8601. */
-    static final String SCHEDULED_FOR = "SCHEDULED_FOR";
+record ScheduledMessage(ScheduleStore.TickMessage tick, AppendRule alongside) implements ProduceRequest {
 
     private static final int QUEUES_OF_NEW_TOPIC = 8;
 
     @Override
     public String topic() {
-        return schedule.topic();
+        return tick.topic();
     }
 
     @Override
@@ -44,7 +37,7 @@ record ScheduledMessage(ScheduleDefinition schedule, String id, long tickMs, lon
 
     @Override
     public long contentBytes() {
-        return schedule.body().length;
+        return tick.body().length;
     }
 
     @Override
@@ -64,11 +57,12 @@ record ScheduledMessage(ScheduleDefinition schedule, String id, long tickMs, lon
 
     @Override
     public void next(MessageFields message) {
-        Map<String, String> properties = new LinkedHashMap<>(schedule.properties());
-        properties.put(PropertyNames.UNIQUE_KEY, id);
-        properties.put(SCHEDULE, schedule.name());
-        properties.put(SCHEDULED_FOR, Instant.ofEpochMilli(tickMs).toString());
-        UnsafeBuffer body = new UnsafeBuffer(schedule.body());
-        message.bornTimestamp(nowMs).body(body, 0, body.capacity()).properties(MessageProperties.format(properties));
+        Map<String, String> properties = new LinkedHashMap<>(tick.properties());
+        properties.put(PropertyNames.UNIQUE_KEY, tick.id());
+
+        UnsafeBuffer body = new UnsafeBuffer(tick.body());
+        message.bornTimestamp(tick.sentMs())
+                .body(body, 0, body.capacity())
+                .properties(MessageProperties.format(properties));
     }
 }

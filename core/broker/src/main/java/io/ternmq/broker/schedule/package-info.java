@@ -1,8 +1,4 @@
-/**
- * Recurring messages, sent on a cron or interval schedule. Start at {@link io.ternmq.broker.schedule.ScheduleService}.
- * A tick is one fire time of a schedule. A schedule and its progress are stored as settings of the shard. Each message
- * is stored atomically with the progress update that marks its tick as done, so a crash never duplicates the message.
- */
+/** Stores schedules in a shard's settings. Start at {@link io.ternmq.broker.schedule.ShardScheduleStore}. */
 @NullMarked
 package io.ternmq.broker.schedule;
 

@@ -7,16 +7,16 @@ import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.LoopCallback;
 import io.ternmq.broker.send.SendCommand.Request;
 import io.ternmq.log.CommandLimits;
+import io.ternmq.protocol.attribute.MessageType;
+import io.ternmq.protocol.attribute.Priority;
 import io.ternmq.protocol.message.MalformedMessageException;
 import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.catalog.GroupConfig;
-import io.ternmq.shard.catalog.MessageType;
 import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.catalog.Partitioner;
 import io.ternmq.shard.catalog.Permission;
-import io.ternmq.shard.catalog.Priority;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.catalog.TopicTemplate;
@@ -291,7 +291,7 @@ public final class ProduceService {
                     PropertyNames.LITE_TOPIC + ": set (expected: none, there are no lite topics)");
         }
         if (produceRequest.enforcesMessageType()) {
-            Set<MessageType> accepted = MessageType.acceptedBy(topic.config());
+            Set<MessageType> accepted = MessageType.acceptedBy(topic.config().attributes());
             if (!accepted.contains(properties.kind())) {
                 throw new RejectedException(
                         ErrorCode.WRONG_KIND,

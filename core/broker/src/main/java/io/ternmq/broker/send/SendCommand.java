@@ -2,7 +2,7 @@ package io.ternmq.broker.send;
 
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.Completion;
-import io.ternmq.shard.catalog.MessageType;
+import io.ternmq.protocol.attribute.MessageType;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.AppendCommand;
 import io.ternmq.shard.command.AppendRule;

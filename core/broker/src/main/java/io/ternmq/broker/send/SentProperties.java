@@ -1,9 +1,9 @@
 package io.ternmq.broker.send;
 
+import io.ternmq.protocol.attribute.MessageType;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.PropertyScanner;
 import io.ternmq.protocol.message.TagHash;
-import io.ternmq.shard.catalog.MessageType;
 import io.ternmq.shard.command.KeyHashes;
 import org.agrona.DirectBuffer;
 

@@ -1,6 +1,6 @@
 package io.ternmq.broker.send;
 
-import io.ternmq.shard.catalog.MessageType;
+import io.ternmq.protocol.attribute.MessageType;
 
 /** Notified of stored messages, on the sender's event loop. */
 @FunctionalInterface

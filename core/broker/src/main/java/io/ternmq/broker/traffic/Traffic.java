@@ -1,6 +1,6 @@
 package io.ternmq.broker.traffic;
 
-import io.ternmq.shard.catalog.MessageType;
+import io.ternmq.protocol.attribute.MessageType;
 import io.ternmq.shard.catalog.SettingKey;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;

@@ -1,8 +1,11 @@
 package io.ternmq.broker.schedule;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ternmq.broker.admin.ShardAccess;
+import io.ternmq.admin.CronForm;
+import io.ternmq.admin.MissedTicks;
+import io.ternmq.admin.ScheduleAdmin;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.member.Membership;
 import io.ternmq.broker.request.CommittedReplies;
@@ -10,6 +13,9 @@ import io.ternmq.broker.send.ProduceOptions;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.DiskDirectory;
 import io.ternmq.protocol.message.HostAddress;
+import io.ternmq.protocol.message.MessageProperties;
+import io.ternmq.schedule.ScheduleService;
+import io.ternmq.schedule.ScheduleStore;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.ShardListener;
 import io.ternmq.shard.ShardSettings;
@@ -44,29 +50,36 @@ class StoredSchedulesTest {
                 Shard.open(settings, DiskDirectory.open(directory), CLOCK, SystemNanoClock.INSTANCE, listener)) {
             shard.start();
             try (Broker broker = new Broker(shard, new Membership(SystemNanoClock.INSTANCE), replies, CLOCK);
-                    ScheduleService scheduleService = new ScheduleService(broker, terms)) {
-                ScheduleStore store = new ScheduleStore(new ShardAccess(broker));
-                String progress = ScheduleProgress.from(CLOCK.time()).format();
-                store.put(schedule("malformed", "0 0 8 3L * ?"), progress);
-                store.put(schedule("workday", "0 0 8 30W * ?"), progress);
+                    ScheduleService scheduleService = ShardScheduleStore.service(broker, terms, null)) {
+                ScheduleStore store = new ShardScheduleStore(broker, terms);
+                store.put("malformed", stored("0 0 8 3L * ?"));
+                store.put("workday", stored("0 0 8 30W * ?"));
 
-                List<ScheduleView> all = scheduleService.list().join();
+                List<ScheduleAdmin.Status> all = scheduleService.list();
 
                 assertThat(all.get(0).next()).isEmpty();
                 assertThat(all.get(0).waiting()).contains("day '3L' is not");
                 assertThat(all.get(1).next())
                         .startsWith(Instant.parse("2027-01-29T08:00:00Z"), Instant.parse("2027-03-30T08:00:00Z"));
-                ScheduleView replaced = scheduleService
-                        .put(schedule("malformed", "0 0 8 L-3 * ?"))
-                        .join();
+                ScheduleAdmin.Status replaced = scheduleService.put(new ScheduleAdmin.Schedule(
+                        "malformed",
+                        new ScheduleAdmin.CronTiming("0 0 8 L-3 * ?", CronForm.QUARTZ, "UTC"),
+                        0,
+                        0,
+                        MissedTicks.LATEST,
+                        null,
+                        "t",
+                        Map.of(),
+                        new byte[1]));
                 assertThat(replaced.waiting()).isNull();
                 assertThat(replaced.next()).startsWith(Instant.parse("2027-01-28T08:00:00Z"));
             }
         }
     }
 
-    private static ScheduleDefinition schedule(String name, String cron) {
-        return ScheduleText.schedule(
-                name, Map.of("cron", cron, "form", "quartz", "timeZone", "UTC", "topic", "t", "body", "eA=="));
+    private static ScheduleStore.Stored stored(String cron) {
+        byte[] fields = MessageProperties.format(
+                Map.of("cron", cron, "form", "quartz", "timeZone", "UTC", "topic", "t", "body", "eA=="));
+        return ScheduleStore.Stored.startingAt(new String(fields, UTF_8), CLOCK.time());
     }
 }

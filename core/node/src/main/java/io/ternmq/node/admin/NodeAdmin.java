@@ -2,12 +2,13 @@ package io.ternmq.node.admin;
 
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.broker.admin.AdminExecutor;
-import io.ternmq.broker.schedule.ScheduleService;
+import io.ternmq.broker.schedule.ShardScheduleStore;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.Node;
 import io.ternmq.node.ShardHandle;
 import io.ternmq.node.admin.history.History;
 import io.ternmq.node.admin.local.AdminSettings;
+import io.ternmq.schedule.ScheduleService;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -38,7 +39,8 @@ public final class NodeAdmin implements AdminEntry, AutoCloseable {
                         shard.identity().creation()));
         node.provide(
                 ScheduleService.class,
-                shard -> new ScheduleService(shard.broker(), shard.identity().produceOptions()));
+                shard -> ShardScheduleStore.service(
+                        shard.broker(), shard.identity().produceOptions(), null));
         node.provide(
                 History.class,
                 shard -> new History(

@@ -6,9 +6,9 @@ import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.admin.AdminExecutor;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.ShardIdentity;
-import io.ternmq.node.admin.local.ScheduleFields;
 import io.ternmq.node.admin.local.ShardDiagnostics;
 import io.ternmq.protocol.message.HostAddress;
+import io.ternmq.schedule.ScheduleRequests;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -72,7 +72,7 @@ public final class ShardPortAdmin {
                 principal,
                 from,
                 "",
-                server -> encoder.apply(ScheduleFields.execute(server.schedules(), action, name, fields)));
+                server -> encoder.apply(ScheduleRequests.execute(server.schedules(), action, name, fields)));
     }
 
     /** Returns the shard's settings as a RocketMQ broker's properties file. */

@@ -6,7 +6,7 @@ import io.ternmq.broker.core.PeerShard;
 import io.ternmq.node.Caller;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.ShardIdentity;
-import io.ternmq.shard.catalog.MessageType;
+import io.ternmq.protocol.attribute.MessageType;
 import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.catalog.Permission;
 import io.ternmq.shard.catalog.SettingKey;
@@ -136,7 +136,7 @@ public final class TopicRoutes {
     /** Returns the message types that the topic accepts; empty if this shard lacks it. */
     public Set<MessageType> acceptedTypes(String name) {
         Topic topic = broker.catalog().topic(name);
-        return topic == null ? Set.of() : MessageType.acceptedBy(topic.config());
+        return topic == null ? Set.of() : MessageType.acceptedBy(topic.config().attributes());
     }
 
     /** Returns the partition order that RocketMQ's tools have stored for the topic, or null. */

@@ -1,7 +1,9 @@
 package io.ternmq.shard.catalog;
 
+import io.ternmq.protocol.attribute.Deduplication;
+import io.ternmq.protocol.attribute.MessageType;
+import io.ternmq.protocol.attribute.Priority;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -22,8 +24,6 @@ public final class Attributes {
             GroupRates.CLIENT_MESSAGES,
             GroupRates.CLIENT_BYTES,
             Priority.FACTOR);
-    /** RocketMQ's names for "any message type". */
-    private static final Set<String> ANY_TYPE = Set.of("UNSPECIFIED", "MIXED");
 
     private Attributes() {}
 
@@ -68,7 +68,7 @@ public final class Attributes {
             case CleanupPolicy.ATTRIBUTE -> null; // validated separately, together with the topic name
             case QUEUE_TYPE -> // every queue supports batches
                 QUEUE_TYPES.contains(value) ? null : name + ": " + value + " (expected: SimpleCQ or BatchCQ)";
-            case MessageType.ATTRIBUTE -> typeProblem(value);
+            case MessageType.ATTRIBUTE -> MessageType.problem(value);
             case Deduplication.WINDOW -> Deduplication.problem(value);
             case RESERVE_TIME ->
                 value.equals(RESERVE_TIME_DEFAULT)
@@ -85,12 +85,6 @@ public final class Attributes {
             return Priority.problem(value);
         }
         return GROUP_ATTRIBUTES.contains(name) ? null : unknown(name, GROUP_ATTRIBUTES);
-    }
-
-    private static @Nullable String typeProblem(String value) {
-        return MessageType.parse(value) != null || ANY_TYPE.contains(value.toUpperCase(Locale.ROOT))
-                ? null
-                : MessageType.ATTRIBUTE + ": " + value + " (expected: NORMAL, FIFO, DELAY, TRANSACTION or PRIORITY)";
     }
 
     private static String unknown(String name, List<String> expected) {

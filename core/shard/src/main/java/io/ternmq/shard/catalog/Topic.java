@@ -1,5 +1,7 @@
 package io.ternmq.shard.catalog;
 
+import io.ternmq.protocol.attribute.Deduplication;
+
 /** A topic's configuration and the shard-wide numbers of its queues. Immutable. */
 public final class Topic {
     private final TopicConfig config;
@@ -34,7 +36,7 @@ public final class Topic {
         return compacted;
     }
 
-    /** Returns whether the queues represent priorities; see {@link Priority}. */
+    /** Returns whether the queues represent priorities; see {@link io.ternmq.protocol.attribute.Priority}. */
     public boolean isPrioritized() {
         return prioritized;
     }

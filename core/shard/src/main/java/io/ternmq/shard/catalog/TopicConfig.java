@@ -1,5 +1,6 @@
 package io.ternmq.shard.catalog;
 
+import io.ternmq.protocol.attribute.Priority;
 import java.util.Map;
 
 /**
@@ -42,8 +43,7 @@ public record TopicConfig(
 
     /** Returns whether the queues represent priorities; see {@link Priority}. */
     public boolean isPrioritized() {
-        String declared = attributes.get(MessageType.ATTRIBUTE);
-        return declared != null && MessageType.parse(declared) == MessageType.PRIORITY;
+        return Priority.isDeclared(attributes);
     }
 
     /** Returns the minimum number of queues that the topic needs. */

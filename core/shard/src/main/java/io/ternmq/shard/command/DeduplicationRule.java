@@ -1,8 +1,8 @@
 package io.ternmq.shard.command;
 
+import io.ternmq.protocol.attribute.Deduplication;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.PropertyNames;
-import io.ternmq.shard.catalog.Deduplication;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.memory.MemoryUse;
 import io.ternmq.shard.record.DeduplicationEntry;

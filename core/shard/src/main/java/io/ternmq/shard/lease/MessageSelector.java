@@ -2,9 +2,9 @@ package io.ternmq.shard.lease;
 
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.index.IndexEntries;
+import io.ternmq.protocol.attribute.Priority;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Names;
-import io.ternmq.shard.catalog.Priority;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.lease.ReceiveAttemptCache.Attempt;
@@ -155,7 +155,7 @@ final class MessageSelector {
 
     private static int priorityFactor(TopicLeases topic, Decision decision) {
         GroupConfig group = decision.state().groups().get(topic.group());
-        return group == null ? Priority.FACTOR_MAX : Priority.factor(group);
+        return group == null ? Priority.FACTOR_MAX : Priority.factor(group.attributes());
     }
 
     private static void choose(DeliveryBatch batch, Search search, TopicLeases topic, List<QueueLeases> queues) {

@@ -1,6 +1,6 @@
 package io.ternmq.shard.lease;
 
-import io.ternmq.shard.catalog.Priority;
+import io.ternmq.protocol.attribute.Priority;
 import io.ternmq.shard.delivery.Deadlines;
 import java.util.ArrayDeque;
 import java.util.Arrays;

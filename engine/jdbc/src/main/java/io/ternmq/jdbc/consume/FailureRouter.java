@@ -39,7 +39,8 @@ final class FailureRouter {
 
     /** @param attemptsMax the consumer's limit; applies only if it exceeds the group's */
     boolean isExhausted(StoredMessage message, Group group, int attemptsMax) {
-        return message.attempt() >= Math.max(attemptsMax, group.attempts());
+        return message.attempt()
+                >= Math.max(attemptsMax, jdbcTopics.current(group).attempts());
     }
 
     /** @param reason why the handler failed; empty if unknown */

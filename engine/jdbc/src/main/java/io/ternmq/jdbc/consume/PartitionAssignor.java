@@ -258,6 +258,7 @@ public final class PartitionAssignor {
         jdbcTopics.refresh(connection);
         boolean isBelowShare = false;
         for (GroupTopic each : consumed.values()) {
+            Group unused = jdbcTopics.refresh(connection, each.group());
             isBelowShare |= balance(connection, each);
             each.serve(); // resume delivery, which is paused while heartbeats fail
         }

@@ -74,7 +74,7 @@ public final class MessageRows {
         return create(stored.id(), stored.sentAt().toEpochMilli(), properties, stored.body());
     }
 
-    private static NewMessage create(String id, long nowMs, Map<String, String> properties, byte[] body) {
+    public static NewMessage create(String id, long nowMs, Map<String, String> properties, byte[] body) {
         if (body.length > BODY_BYTES_MAX) {
             throw new InvalidRequestException(
                     "body: " + body.length + " bytes (expected: at most " + BODY_BYTES_MAX + ")");

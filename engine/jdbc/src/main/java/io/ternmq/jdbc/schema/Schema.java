@@ -81,16 +81,25 @@ public final class Schema {
                         version,
                         prefix,
                         newest,
-                        isPostgres
-                                ? "consuming slows down while a transaction stays open for hours"
-                                : "its stored procedures are missing or may not be executed, so the queue needs"
-                                        + " allowMultiQueries",
+                        drawback(version),
                         printCommand(version));
             }
             return version;
         } catch (SQLException e) {
             throw failure(e);
         }
+    }
+
+    private String drawback(int version) {
+        String lacking = "it has no schedules, lanes or topic attributes";
+        if (version > 1) {
+            return lacking;
+        }
+        return lacking
+                + (isPostgres
+                        ? ", and consuming slows down while a transaction stays open for hours"
+                        : ", and its stored procedures are missing or may not be executed, so the queue needs"
+                                + " allowMultiQueries");
     }
 
     private RuntimeException failure(SQLException e) {
@@ -103,12 +112,24 @@ public final class Schema {
     }
 
     /**
-     * Returns the recorded schema version, or 1 if a MySQL database lacks the procedures of version 2. This happens
-     * when the database was restored from a dump made without {@code --routines}.
+     * Returns the recorded schema version, or a lower one if a MySQL database lacks that version's procedures. This
+     * happens when the database was restored from a dump made without {@code --routines}.
      */
     private int usableVersion(Connection connection) throws SQLException {
         int version = version(connection);
-        return !isPostgres && version > 1 && !hasProcedures(connection) ? 1 : version;
+        if (isPostgres || version < 2) {
+            return version;
+        }
+        if (!canCall(connection, "tern_append_#(0, '', '[]', '')", "tern_move_#(0, '', '[]', 0)")) {
+            return 1;
+        }
+        return version == 2
+                        || canCall(
+                                connection,
+                                "tern_append_unique_#(0, '', '[]', '')",
+                                "tern_put_and_send('', '', 0, 0, '', 0, '', 0, '', '')")
+                ? version
+                : 2;
     }
 
     private int version(Connection connection) throws SQLException {
@@ -123,12 +144,17 @@ public final class Schema {
         }
     }
 
-    /** Calls each stored procedure with an empty batch, which also checks the EXECUTE privilege. */
-    private boolean hasProcedures(Connection connection) throws SQLException {
+    /**
+     * Calls stored procedures with nothing to do, which also checks the EXECUTE privilege.
+     *
+     * @param calls {@code #} stands for the number of each log table
+     */
+    private boolean canCall(Connection connection, String... calls) throws SQLException {
         try (Statement statement = connection.createStatement()) {
-            for (int log = 0; log < Dialect.LOG_TABLES; log++) {
-                statement.execute(dialect.sql("CALL tern_append_" + log + "(0, '', '[]', '')"));
-                statement.execute(dialect.sql("CALL tern_move_" + log + "(0, '', '[]', 0)"));
+            for (String call : calls) {
+                for (int log = 0; log < (call.contains("#") ? Dialect.LOG_TABLES : 1); log++) {
+                    statement.execute(dialect.sql("CALL " + call.replace("#", Integer.toString(log))));
+                }
             }
             return true;
         } catch (SQLException e) {

@@ -18,7 +18,7 @@ final class SchemaScripts {
     static final int VERSION_MIN = 1;
 
     /** The newest version for each family of databases. */
-    private static final Map<String, Integer> NEWEST = new TreeMap<>(Map.of("mysql", 2, "postgresql", 2));
+    private static final Map<String, Integer> NEWEST = new TreeMap<>(Map.of("mysql", 3, "postgresql", 3));
 
     static final Set<String> FAMILIES = NEWEST.keySet();
 

@@ -1,5 +1,6 @@
 package io.ternmq.jdbc.sql;
 
+import io.ternmq.UnsupportedException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -25,6 +26,22 @@ public interface Dialect {
 
     /** Returns the schema script family: {@code postgresql} or {@code mysql}. */
     String family();
+
+    /** Returns the version of the schema that this process uses. */
+    int version();
+
+    /**
+     * Rejects a feature that older schemas lack.
+     *
+     * @throws UnsupportedException with the command that upgrades the schema
+     */
+    default void requireVersion3(String feature) {
+        if (version() < 3) {
+            throw new UnsupportedException(feature + ": the schema has version " + version()
+                    + " (expected: 3; run the script that this prints, and restart: tern schema " + family()
+                    + " --prefix " + sql(PREFIX) + " --from " + version() + ")");
+        }
+    }
 
     /**
      * Translates a portable statement for this database.

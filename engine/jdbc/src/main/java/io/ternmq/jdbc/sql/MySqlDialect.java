@@ -29,6 +29,7 @@ public final class MySqlDialect implements Dialect {
     private static final long CHECKPOINT_BYTES = 256;
 
     private final String prefix;
+    private final int version;
     private final MySqlLogWriter writer;
     private final PacketLimit packet = new PacketLimit();
 
@@ -49,12 +50,18 @@ public final class MySqlDialect implements Dialect {
      */
     public MySqlDialect(String prefix, int version) {
         this.prefix = prefix;
+        this.version = version;
         this.writer = version > 1 ? new MySqlProcedures(this::sql) : new MySqlStatementStrings(this::sql);
     }
 
     @Override
     public String family() {
         return "mysql";
+    }
+
+    @Override
+    public int version() {
+        return version;
     }
 
     @Override

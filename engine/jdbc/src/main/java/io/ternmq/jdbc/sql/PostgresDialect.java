@@ -16,6 +16,7 @@ import java.util.function.IntFunction;
 public final class PostgresDialect implements Dialect {
 
     private final String prefix;
+    private final int version;
     private final PostgresCheckpoints checkpoints;
 
     /**
@@ -24,12 +25,18 @@ public final class PostgresDialect implements Dialect {
      */
     public PostgresDialect(String prefix, int version) {
         this.prefix = prefix;
+        this.version = version;
         this.checkpoints = new PostgresCheckpoints(version > 1, this::sql);
     }
 
     @Override
     public String family() {
         return "postgresql";
+    }
+
+    @Override
+    public int version() {
+        return version;
     }
 
     @Override

@@ -22,7 +22,8 @@ public final class JdbcNames {
 
     private JdbcNames() {}
 
-    static void checkTopic(String topic) {
+    /** Throws {@link InvalidRequestException} if the name is invalid. */
+    public static void checkTopic(String topic) {
         boolean derived = topic.startsWith(RETRY_PREFIX) || topic.startsWith(DEAD_LETTER_PREFIX);
         check("topic", topic, derived ? DERIVED_CHARS_MAX : TOPIC_CHARS_MAX);
     }

@@ -1,9 +1,12 @@
 package io.ternmq.jdbc.topic;
 
+import static io.ternmq.jdbc.sql.Statements.update;
+
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Partition;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.Session;
+import io.ternmq.jdbc.sql.Statements;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -33,12 +36,11 @@ public final class JdbcTopics {
     private static final int PARTITIONS_MAX = 1_024;
     private static final int CACHED_MAX = 10_000;
 
-    private static final String SELECT = "SELECT t.id, t.name, t.partitions, p.id, p.no, p.log, p.first, p.earlier"
-            + " FROM tern_topic t JOIN tern_part p ON p.topic = t.id WHERE ";
-
     private final Session session;
     private final Dialect dialect;
     private final int partitions;
+    private final StoredAttributes topicAttributes;
+    private final StoredAttributes groupAttributes;
     private final Map<String, JdbcTopic> known = new ConcurrentHashMap<>();
     private final Map<String, CompletableFuture<List<Partition>>> writable = new ConcurrentHashMap<>();
     private final Map<String, Group> groups = new ConcurrentHashMap<>();
@@ -48,6 +50,8 @@ public final class JdbcTopics {
         this.session = session;
         this.dialect = dialect;
         this.partitions = partitions;
+        this.topicAttributes = new StoredAttributes(dialect, StoredAttributes.TOPICS);
+        this.groupAttributes = new StoredAttributes(dialect, StoredAttributes.GROUPS);
     }
 
     /** Returns a topic's writable partitions in order, creating the topic if needed. */
@@ -103,7 +107,7 @@ public final class JdbcTopics {
             int count = name.startsWith(JdbcNames.DEAD_LETTER_PREFIX) || name.startsWith(JdbcNames.RETRY_PREFIX)
                     ? 1
                     : partitions;
-            return put(connection, name, count);
+            return put(connection, name, count, Map.of());
         });
     }
 
@@ -116,8 +120,10 @@ public final class JdbcTopics {
     /**
      * Creates a topic or changes its partition count. If the count is reduced, the surplus partitions accept no more
      * sends but remain readable.
+     *
+     * @param attributes the attributes to change; an empty value removes one
      */
-    public CompletableFuture<JdbcTopic> put(String name, int count) {
+    public CompletableFuture<JdbcTopic> put(String name, int count, Map<String, String> attributes) {
         try {
             JdbcNames.checkTopic(name);
             if (count < 1 || count > PARTITIONS_MAX) {
@@ -126,11 +132,14 @@ public final class JdbcTopics {
         } catch (InvalidRequestException e) {
             return CompletableFuture.failedFuture(e);
         }
-        return session.submit("putting topic '" + name + "'", connection -> put(connection, name, count));
+        return session.submit("putting topic '" + name + "'", connection -> put(connection, name, count, attributes));
     }
 
-    private JdbcTopic put(Connection connection, String name, int count) throws SQLException {
+    private JdbcTopic put(Connection connection, String name, int count, Map<String, String> attributes)
+            throws SQLException {
         JdbcTopic existing = load(connection, name);
+        Map<String, String> changes =
+                topicAttributes.checked(connection, existing == null ? Map.of() : existing.attributes(), attributes);
         if (existing == null
                 // insert only if needed: even an ignored INSERT uses up ids, and they have only 31 bits
                 || existing.parts().size() < count) {
@@ -138,6 +147,10 @@ public final class JdbcTopics {
         }
         update(connection, dialect.sql("UPDATE tern_topic SET partitions = ? WHERE name = ?"), count, name);
         JdbcTopic jdbcTopic = load(connection, name);
+        if (jdbcTopic != null && !changes.isEmpty()) {
+            topicAttributes.change(connection, jdbcTopic.id(), changes);
+            jdbcTopic = load(connection, name);
+        }
         if (jdbcTopic == null) {
             throw new InvalidRequestException("topic: '" + name + "' was deleted while it was being created");
         }
@@ -186,6 +199,7 @@ public final class JdbcTopics {
                 dialect.deleteUnlocked(connection, "tern_waiting", List.of("seq"), "part = " + jdbcPartition.id());
                 deleteProgress(connection, "part", jdbcPartition.id());
             }
+            topicAttributes.delete(connection, jdbcTopic.id());
             evict(name);
             return deleted;
         });
@@ -230,16 +244,20 @@ public final class JdbcTopics {
     }
 
     private @Nullable JdbcTopic load(Connection connection, String name) throws SQLException {
-        try (PreparedStatement statement =
-                connection.prepareStatement(dialect.sql(SELECT + "t.name = ? ORDER BY p.no"))) {
+        String select = "SELECT t.id, t.name, t.partitions, p.id, p.no, p.log, p.first, p.earlier, "
+                + topicAttributes.column("t.id")
+                + " FROM tern_topic t JOIN tern_part p ON p.topic = t.id WHERE t.name = ? ORDER BY p.no";
+        try (PreparedStatement statement = connection.prepareStatement(dialect.sql(select))) {
             statement.setString(1, name);
             try (ResultSet rows = statement.executeQuery()) {
                 List<JdbcPartition> parts = new ArrayList<>();
                 int id = 0;
                 int count = 0;
+                Map<String, String> attributes = Map.of();
                 while (rows.next()) {
                     id = rows.getInt(1);
                     count = rows.getInt(3);
+                    attributes = StoredAttributes.read(rows, 9);
                     Partition partition = new Partition(name, BROKER, rows.getInt(5));
                     parts.add(JdbcPartition.of(
                             rows.getInt(4), partition, rows.getLong(6), rows.getLong(7), rows.getString(8)));
@@ -248,7 +266,7 @@ public final class JdbcTopics {
                     evict(name);
                     return null;
                 }
-                return cache(new JdbcTopic(id, name, count, parts));
+                return cache(new JdbcTopic(id, name, count, parts, attributes));
             }
         }
     }
@@ -304,20 +322,54 @@ public final class JdbcTopics {
                 "loading group '" + name + "'", connection -> Optional.ofNullable(loadGroup(connection, name)));
     }
 
+    /**
+     * Creates or changes a group.
+     *
+     * @param attempts the maximum number of deliveries of a message; 0 keeps it
+     * @param attributes the attributes to change; an empty value removes one
+     */
+    public CompletableFuture<Group> putGroup(String name, int attempts, Map<String, String> attributes) {
+        String operation = "putting group '" + name + "'";
+        return session.submit(operation, connection -> {
+                    Group stored = loadGroup(connection, name);
+                    return groupAttributes.checked(
+                            connection, stored == null ? Map.of() : stored.attributes(), attributes);
+                })
+                .thenCompose(changes -> getOrCreateGroup(name)
+                        .thenCompose(group -> session.submit(operation, connection -> {
+                            if (attempts > 0) {
+                                update(
+                                        connection,
+                                        dialect.sql("UPDATE tern_grp SET attempts = ? WHERE id = ?"),
+                                        attempts,
+                                        group.id());
+                            }
+                            groupAttributes.change(connection, group.id(), changes);
+                            return refresh(connection, group);
+                        })));
+    }
+
+    /** Reloads a group, on the thread that holds the connection, and returns it like {@link #current}. */
+    public Group refresh(Connection connection, Group group) throws SQLException {
+        Group unused = loadGroup(connection, group.name());
+        return current(group);
+    }
+
+    /** Returns a group with its latest known settings; the group itself if it has been deleted. */
+    public Group current(Group group) {
+        Group cached = groups.get(group.name());
+        return cached != null && cached.id() == group.id() ? cached : group;
+    }
+
     private @Nullable Group loadGroup(Connection connection, String name) throws SQLException {
-        try (PreparedStatement statement =
-                connection.prepareStatement(dialect.sql("SELECT id, attempts FROM tern_grp WHERE name = ?"))) {
-            statement.setString(1, name);
-            try (ResultSet row = statement.executeQuery()) {
-                if (!row.next()) {
-                    groups.remove(name);
-                    return null;
-                }
-                Group group = new Group(row.getInt(1), name, row.getInt(2));
-                groups.put(name, group);
-                return group;
-            }
-        }
+        String select =
+                "SELECT g.id, g.attempts, " + groupAttributes.column("g.id") + " FROM tern_grp g WHERE g.name = ?";
+        List<Group> found = Statements.query(
+                connection,
+                dialect.sql(select),
+                row -> new Group(row.getInt(1), name, row.getInt(2), StoredAttributes.read(row, 3)),
+                name);
+        return groups.compute(name, (same, cached) -> found.isEmpty() ? null : found.get(0));
     }
 
     /** Lists the group names in order. */
@@ -339,6 +391,7 @@ public final class JdbcTopics {
             groups.remove(name);
             boolean deleted = update(connection, dialect.sql("DELETE FROM tern_grp WHERE id = ?"), group.id()) == 1;
             deleteProgress(connection, "grp", group.id());
+            groupAttributes.delete(connection, group.id());
             return deleted;
         });
     }
@@ -350,17 +403,11 @@ public final class JdbcTopics {
         if (dialect.appendsCheckpoints()) {
             tables.add("tern_note");
         }
+        if (dialect.version() >= 3) {
+            tables.add("tern_offer");
+        }
         for (String table : tables) {
             update(connection, dialect.sql("DELETE FROM " + table + " WHERE " + column + " = ?"), number);
-        }
-    }
-
-    private static int update(Connection connection, String sql, Object... values) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(sql)) {
-            for (int i = 0; i < values.length; i++) {
-                statement.setObject(i + 1, values[i]);
-            }
-            return statement.executeUpdate();
         }
     }
 }

@@ -46,7 +46,7 @@ class MigrationToolsTest {
 
         for (String prefix : List.of("tern_", "old_")) {
             assertThat(Queries.number(url, "SELECT max(number) FROM " + prefix + "version"))
-                    .isEqualTo(2);
+                    .isEqualTo(3);
             List<String> handled = new CopyOnWriteArrayList<>();
             // A DataSource without allowMultiQueries cannot fall back to version 1.
             try (TernMQ mq = TernMQ.at("jdbc:")

@@ -55,7 +55,7 @@ class MySqlUpgradeTest {
             try (TernMQ updated =
                     TernMQ.at("jdbc:").using(new DriverManagerDataSource(url)).open()) {
                 assertThat(Queries.number(url, "SELECT max(number) FROM tern_version"))
-                        .isEqualTo(2);
+                        .isEqualTo(3);
                 for (int round = 0; round < 5; round++) {
                     send(updated, sent);
                     send(old, sent);

@@ -38,7 +38,7 @@ class UpgradeTest {
         run(dba, PrintSchema.script("schema", "postgresql", "--from", "1"));
         consume(shop, "check", "second");
         consume(shop, "auto", "third");
-        assertThat(version(dba)).isEqualTo(2);
+        assertThat(version(dba)).isEqualTo(3);
         assertThat(handled).containsExactly("first", "second", "third");
     }
 
@@ -49,7 +49,7 @@ class UpgradeTest {
         run(url, String.join("\n\n", SchemaScripts.statements("postgresql", 1, "tern_")));
         consume(url, "check", "first");
         consume(url, "auto", "second");
-        assertThat(version(url)).isEqualTo(2);
+        assertThat(version(url)).isEqualTo(3);
         assertThat(handled).containsExactly("first", "second");
     }
 

@@ -1,6 +1,6 @@
 package io.ternmq.grpc.convert;
 
-import io.ternmq.shard.catalog.MessageType;
+import io.ternmq.protocol.attribute.MessageType;
 
 /** Converts message types to their protobuf equivalents. */
 public final class MessageTypes {

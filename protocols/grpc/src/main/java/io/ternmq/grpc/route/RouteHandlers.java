@@ -21,7 +21,7 @@ import io.ternmq.grpc.convert.NameRules;
 import io.ternmq.node.messaging.GroupMembers;
 import io.ternmq.node.messaging.ShardMessaging;
 import io.ternmq.node.messaging.TopicRoutes;
-import io.ternmq.shard.catalog.MessageType;
+import io.ternmq.protocol.attribute.MessageType;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;

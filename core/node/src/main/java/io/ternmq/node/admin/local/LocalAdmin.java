@@ -15,13 +15,12 @@ import io.ternmq.admin.MemberAdmin;
 import io.ternmq.admin.MessageAdmin;
 import io.ternmq.admin.MonitorAdmin;
 import io.ternmq.admin.OffsetAdmin;
-import io.ternmq.admin.ScheduleAdmin;
 import io.ternmq.admin.TimerAdmin;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.TransactionAdmin;
 import io.ternmq.broker.admin.AdminService;
-import io.ternmq.broker.schedule.ScheduleService;
 import io.ternmq.node.LocalShard;
+import io.ternmq.schedule.ScheduleService;
 
 /** The operations of one local shard for one principal, whose role was checked already. Admin threads only. */
 public final class LocalAdmin implements AdminAreas {
@@ -94,8 +93,8 @@ public final class LocalAdmin implements AdminAreas {
     }
 
     @Override
-    public ScheduleAdmin schedules() {
-        return new ShardSchedules(ofMetadataShard("schedules", ScheduleService.class));
+    public ScheduleService schedules() {
+        return ofMetadataShard("schedules", ScheduleService.class);
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.ternmq.admin.AlertRule;
 import io.ternmq.admin.DefinitionAdmin;
 import io.ternmq.admin.ScheduleAdmin;
 import io.ternmq.broker.admin.Definitions;
+import io.ternmq.schedule.ScheduleService;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,10 +15,10 @@ import java.util.Map;
 /** Exports and imports the definitions of the metadata shard. Admin threads only. */
 final class ShardDefinitions implements DefinitionAdmin {
     private final Definitions definitions;
-    private final ScheduleAdmin schedules;
+    private final ScheduleService schedules;
     private final ShardAlerts alerts;
 
-    ShardDefinitions(Definitions definitions, ScheduleAdmin schedules, ShardAlerts alerts) {
+    ShardDefinitions(Definitions definitions, ScheduleService schedules, ShardAlerts alerts) {
         this.definitions = definitions;
         this.schedules = schedules;
         this.alerts = alerts;
@@ -41,7 +42,7 @@ final class ShardDefinitions implements DefinitionAdmin {
         if (document.version() != VERSION) {
             throw AdminException.invalid("version: " + document.version() + " (expected: " + VERSION + ")");
         }
-        document.schedules().forEach(ShardSchedules::definition);
+        document.schedules().forEach(schedules::check);
         List<String> skipped = new ArrayList<>();
         Map<String, AlertAdmin.ChannelChange> channels = new LinkedHashMap<>();
         for (AlertAdmin.ChannelChange channel : document.alertChannels()) {

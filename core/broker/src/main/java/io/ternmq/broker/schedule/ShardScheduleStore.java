@@ -1,0 +1,146 @@
+package io.ternmq.broker.schedule;
+
+import io.ternmq.admin.AdminException;
+import io.ternmq.broker.admin.AdminErrors;
+import io.ternmq.broker.admin.InternalProducer;
+import io.ternmq.broker.admin.ShardAccess;
+import io.ternmq.broker.core.Broker;
+import io.ternmq.broker.send.ProduceOptions;
+import io.ternmq.schedule.Alarm;
+import io.ternmq.schedule.ScheduleDefinition;
+import io.ternmq.schedule.ScheduleService;
+import io.ternmq.schedule.ScheduleStore;
+import io.ternmq.shard.catalog.Names;
+import io.ternmq.shard.catalog.SettingKey;
+import io.ternmq.shard.command.Decision;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.command.StateCommand;
+import io.ternmq.shard.memory.MemoryUse;
+import io.ternmq.shard.record.SettingDeleted;
+import io.ternmq.shard.record.SettingPut;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.agrona.concurrent.EpochClock;
+import org.jspecify.annotations.Nullable;
+
+/** Stores schedules and their progress in the shard's settings. This process is their only writer. */
+public final class ShardScheduleStore implements ScheduleStore {
+
+    private static final String SCHEDULES = SettingKey.SCHEDULES;
+    private static final String PROGRESS = SettingKey.SCHEDULES + "_PROGRESS";
+
+    private final ShardAccess shard;
+    private final InternalProducer producer;
+    private final EpochClock clock;
+
+    /** True at first, and after a failed write, which may have taken effect nevertheless. */
+    private boolean mayHaveChanged = true;
+
+    ShardScheduleStore(Broker broker, ProduceOptions options) {
+        this.shard = new ShardAccess(broker);
+        this.producer = new InternalProducer(broker, options);
+        this.clock = broker.clock();
+    }
+
+    /** @param alarm the timer of a manual clock; null to use system time */
+    public static ScheduleService service(Broker broker, ProduceOptions options, @Nullable Alarm alarm) {
+        return new ScheduleService(new ShardScheduleStore(broker, options), broker.clock()::time, alarm);
+    }
+
+    @Override
+    public boolean isEmpty() {
+        return shard.catalog().settings().keySet().stream()
+                .noneMatch(key -> key.namespace().equals(SCHEDULES));
+    }
+
+    @Override
+    public boolean isLeader() {
+        return true;
+    }
+
+    @Override
+    public void checkTopic(String topic) {
+        try {
+            Names.checkTopic(topic);
+        } catch (IllegalArgumentException invalid) {
+            throw AdminException.invalid(String.valueOf(invalid.getMessage()));
+        }
+        if (Names.isWrittenByBroker(topic)) {
+            throw AdminException.invalid("topic: " + topic + " (expected: one that applications write to)");
+        }
+    }
+
+    @Override
+    public Optional<Map<String, Stored>> readIfChanged() {
+        if (!mayHaveChanged) {
+            return Optional.empty();
+        }
+        mayHaveChanged = false;
+        Map<String, Stored> found = new HashMap<>();
+        shard.catalog().settings().forEach((key, definition) -> {
+            if (key.namespace().equals(SCHEDULES)) {
+                String progress = shard.catalog().setting(new SettingKey(PROGRESS, key.key()));
+                found.put(
+                        key.key(),
+                        progress == null
+                                ? Stored.startingAt(definition, clock.time())
+                                : new Stored(definition, progress));
+            }
+        });
+        return Optional.of(found);
+    }
+
+    @Override
+    public boolean put(String name, Stored schedule) {
+        return change(decision -> {
+            SettingKey key = new SettingKey(SCHEDULES, name);
+            if (!schedule.definition().equals(decision.state().settings().get(key))) {
+                decision.requireMemory(
+                        MemoryUse.METADATA, decision.state().settings().growthBytes(key, schedule.definition()));
+                decision.append(new SettingPut(key, schedule.definition()));
+            }
+            decision.append(new SettingPut(new SettingKey(PROGRESS, name), schedule.progress()));
+        });
+    }
+
+    @Override
+    public boolean send(String name, Stored before, Stored after, TickMessage message) {
+        TickDone done = new TickDone(new SettingKey(PROGRESS, name), before.progress(), after.progress());
+        return write(() -> producer.send(new ScheduledMessage(message, done)));
+    }
+
+    @Override
+    public boolean delete(String name) {
+        return change(decision -> {
+            decision.append(new SettingDeleted(new SettingKey(SCHEDULES, name)));
+            decision.append(new SettingDeleted(new SettingKey(PROGRESS, name)));
+        });
+    }
+
+    private boolean change(Consumer<Decision> change) {
+        return write(() -> shard.<Boolean>execute(outcome -> new StateCommand<>(
+                true,
+                decision -> {
+                    decision.requireSpace(Decision.RECORDS_BYTES + ScheduleDefinition.BODY_BYTES_MAX * 2L);
+                    change.accept(decision);
+                    return true;
+                },
+                outcome)));
+    }
+
+    private boolean write(Supplier<?> write) {
+        try {
+            Object unused = write.get();
+            return true;
+        } catch (RejectedException rejection) {
+            mayHaveChanged = true;
+            if (rejection.detail().startsWith(TickDone.REPEATED)) {
+                return false;
+            }
+            throw AdminErrors.of(rejection);
+        }
+    }
+}

@@ -1,0 +1,124 @@
+package io.ternmq.schedule;
+
+import io.ternmq.admin.ScheduleAdmin;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The runtime state of a schedule, including its next tick. Schedule thread only. */
+final class ActiveSchedule {
+    /** A tick that is this late counts as missed. */
+    static final long LATE_MS = 60_000;
+    /** The maximum number of missed ticks to catch up on; older ones are skipped. */
+    static final int CATCH_UP_MAX = 1_000;
+
+    private static final int NEXT_SHOWN = 5;
+    /**
+     * If the stored progress is further in the future than this, the clock is assumed to have been wrong when the
+     * progress was stored, and ticks restart from the current time.
+     */
+    private static final long CLOCK_BACK_MS_MAX = 3_600_000;
+
+    private final ScheduleDefinition scheduleDefinition;
+    private final Ticks ticks;
+    private ScheduleProgress scheduleProgress;
+    private ScheduleStore.Stored stored;
+    private long dueMs;
+    private boolean catchingUp;
+    private @Nullable String waiting;
+
+    ActiveSchedule(ScheduleDefinition scheduleDefinition, Ticks ticks, ScheduleStore.Stored stored, long nowMs) {
+        this.scheduleDefinition = scheduleDefinition;
+        this.ticks = ticks;
+        this.stored = stored;
+        this.scheduleProgress = ScheduleProgress.parse(stored.progress());
+        if (scheduleProgress.doneMs() > nowMs + CLOCK_BACK_MS_MAX) {
+            scheduleProgress = new ScheduleProgress(nowMs, scheduleProgress.sent(), scheduleProgress.last());
+        }
+        planNext();
+    }
+
+    ScheduleDefinition schedule() {
+        return scheduleDefinition;
+    }
+
+    ScheduleProgress progress() {
+        return scheduleProgress;
+    }
+
+    ScheduleStore.Stored stored() {
+        return stored;
+    }
+
+    /** Returns the time of the next send attempt, or {@link Ticks#NEVER}. */
+    long dueMs() {
+        return dueMs;
+    }
+
+    /** Returns the tick to send now, possibly a missed one; {@link Ticks#NEVER} if none is due. */
+    long tick(long nowMs) {
+        long first = ticks.after(scheduleProgress.doneMs());
+        if (first >= nowMs - LATE_MS) {
+            catchingUp = false;
+        } else if (!catchingUp) {
+            first = afterOutage(nowMs);
+        }
+        if (first > nowMs) {
+            dueMs = first;
+            return Ticks.NEVER;
+        }
+        return first;
+    }
+
+    private long afterOutage(long nowMs) {
+        long recent = ticks.after(nowMs - LATE_MS - 1);
+        return switch (scheduleDefinition.missed()) {
+            case NONE -> recent;
+            case LATEST ->
+                recent <= nowMs ? recent : PastTicks.firstOfLatest(ticks, scheduleProgress.doneMs(), nowMs, 1);
+            case ALL -> {
+                catchingUp = true;
+                yield PastTicks.firstOfLatest(ticks, scheduleProgress.doneMs(), nowMs, CATCH_UP_MAX);
+            }
+        };
+    }
+
+    ScheduleStore.Stored storedWith(ScheduleProgress next) {
+        return new ScheduleStore.Stored(stored.definition(), next.format());
+    }
+
+    /** Applies progress that has been stored. */
+    void onStored(ScheduleProgress next) {
+        scheduleProgress = next;
+        stored = storedWith(next);
+        waiting = null;
+        planNext();
+    }
+
+    /** Schedules a retry after a temporary send failure. */
+    void retryAt(long timeMs, String reason) {
+        dueMs = timeMs;
+        waiting = reason;
+    }
+
+    private void planNext() {
+        dueMs = scheduleDefinition.paused() ? Ticks.NEVER : ticks.after(scheduleProgress.doneMs());
+    }
+
+    ScheduleAdmin.Status view(long nowMs) {
+        List<Instant> next = scheduleDefinition.paused()
+                ? List.of()
+                : next(ticks, Math.max(nowMs, scheduleProgress.doneMs()), NEXT_SHOWN);
+        return new ScheduleAdmin.Status(
+                scheduleDefinition.schedule(true), next, scheduleProgress.sent(), scheduleProgress.last(), waiting);
+    }
+
+    static List<Instant> next(Ticks ticks, long nowMs, int count) {
+        List<Instant> next = new ArrayList<>();
+        for (long tick = ticks.after(nowMs); tick != Ticks.NEVER && next.size() < count; tick = ticks.after(tick)) {
+            next.add(Instant.ofEpochMilli(tick));
+        }
+        return next;
+    }
+}

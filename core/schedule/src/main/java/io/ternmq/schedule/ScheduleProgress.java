@@ -1,0 +1,75 @@
+package io.ternmq.schedule;
+
+import io.ternmq.admin.LastRun;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The progress of a schedule.
+ *
+ * @param doneMs all ticks up to this time, in epoch milliseconds, have been handled
+ * @param sent the number of messages sent
+ * @param last the latest run; null before the first
+ */
+record ScheduleProgress(long doneMs, long sent, @Nullable LastRun last) {
+    private static final int ERROR_CHARS_MAX = 300;
+
+    static ScheduleProgress from(long nowMs) {
+        return new ScheduleProgress(nowMs, 0, null);
+    }
+
+    ScheduleProgress sent(long tickMs, long nowMs, String messageId) {
+        return new ScheduleProgress(
+                Math.max(doneMs, tickMs),
+                sent + 1,
+                new LastRun(Instant.ofEpochMilli(tickMs), Instant.ofEpochMilli(nowMs), messageId, null));
+    }
+
+    ScheduleProgress failed(long tickMs, long nowMs, String error) {
+        String text = error.isEmpty() ? "unknown" : error.substring(0, Math.min(error.length(), ERROR_CHARS_MAX));
+        return new ScheduleProgress(
+                Math.max(doneMs, tickMs),
+                sent,
+                new LastRun(Instant.ofEpochMilli(tickMs), Instant.ofEpochMilli(nowMs), null, text));
+    }
+
+    /** Records a manual run, which does not affect the ticks. */
+    ScheduleProgress manualRun(long nowMs, String messageId) {
+        return new ScheduleProgress(doneMs, sent + 1, sent(nowMs, nowMs, messageId).last);
+    }
+
+    ScheduleProgress upTo(long tickMs) {
+        return new ScheduleProgress(Math.max(doneMs, tickMs), sent, last);
+    }
+
+    String format() {
+        Map<String, String> fields = new LinkedHashMap<>();
+        fields.put("doneMs", Long.toString(doneMs));
+        fields.put("sent", Long.toString(sent));
+        if (last != null) {
+            fields.put("tick", last.scheduledFor().toString());
+            fields.put("at", last.at().toString());
+            if (last.messageId() != null) {
+                fields.put("id", last.messageId());
+            }
+            if (last.error() != null) {
+                fields.put("error", last.error().replace('\u0002', ' '));
+            }
+        }
+        return TextFields.format(fields);
+    }
+
+    static ScheduleProgress parse(String text) {
+        Map<String, String> fields = TextFields.parse(text);
+        String tick = fields.get("tick");
+        String at = fields.get("at");
+        return new ScheduleProgress(
+                Long.parseLong(fields.getOrDefault("doneMs", "0")),
+                Long.parseLong(fields.getOrDefault("sent", "0")),
+                tick == null || at == null
+                        ? null
+                        : new LastRun(Instant.parse(tick), Instant.parse(at), fields.get("id"), fields.get("error")));
+    }
+}

@@ -1,0 +1,242 @@
+package io.ternmq.schedule;
+
+import io.ternmq.admin.AdminException;
+import io.ternmq.admin.ScheduleAdmin.Status;
+import io.ternmq.schedule.ScheduleStore.Stored;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The schedules of a store, and the rules for changing and firing them. Schedule thread only. */
+final class ScheduleTable {
+
+    static final long RETRY_MS = 1_000;
+
+    private static final int COUNT_MAX = 1_000;
+
+    /** The limit on the total body size of all schedules. */
+    private static final long BODIES_BYTES_MAX = 8L * 1024 * 1024;
+
+    private static final Logger LOG = LoggerFactory.getLogger(ScheduleTable.class);
+
+    private final ScheduleStore store;
+    private final Map<String, ActiveSchedule> running = new TreeMap<>();
+
+    /** What could not be loaded, so that it is logged only once. */
+    private final Map<String, Stored> unreadable = new HashMap<>();
+
+    /** Another process has changed the schedule; the operation must be repeated after {@link #refresh}. */
+    static final class StaleException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        StaleException() {
+            super("changed by another process", null, false, false);
+        }
+    }
+
+    ScheduleTable(ScheduleStore store) {
+        this.store = store;
+    }
+
+    /** Loads the schedules that have changed in the store. */
+    void refresh(long nowMs) {
+        store.readIfChanged().ifPresent(all -> {
+            running.keySet().retainAll(all.keySet());
+            unreadable.keySet().retainAll(all.keySet());
+            all.forEach((name, stored) -> {
+                ActiveSchedule known = running.get(name);
+                if (!stored.equals(known == null ? unreadable.get(name) : known.stored())) {
+                    load(name, stored, nowMs);
+                }
+            });
+        });
+    }
+
+    private void load(String name, Stored stored, long nowMs) {
+        try {
+            running.put(
+                    name, restore(ScheduleText.schedule(name, TextFields.parse(stored.definition())), stored, nowMs));
+        } catch (RuntimeException e) { // for example, a time zone unknown to this JVM
+            LOG.error("Cannot load schedule {}, so it sends nothing: {}", name, e.toString());
+            running.remove(name);
+            unreadable.put(name, stored);
+        }
+    }
+
+    /**
+     * Restores a stored schedule. Older TernMQ versions accepted some malformed cron expressions. Such a schedule
+     * never fires, but is listed with its error so that it can be replaced.
+     */
+    private static ActiveSchedule restore(ScheduleDefinition definition, Stored stored, long nowMs) {
+        try {
+            return new ActiveSchedule(definition, definition.ticks(), stored, nowMs);
+        } catch (AdminException invalid) {
+            LOG.error("Schedule {} sends nothing until it is replaced: {}", definition.name(), invalid.detail());
+            ActiveSchedule stopped = new ActiveSchedule(definition, timeMs -> Ticks.NEVER, stored, nowMs);
+            stopped.retryAt(Ticks.NEVER, invalid.detail());
+            return stopped;
+        }
+    }
+
+    List<Status> list(long nowMs) {
+        return running.values().stream().map(active -> active.view(nowMs)).toList();
+    }
+
+    ActiveSchedule find(String name) {
+        ActiveSchedule active = running.get(name);
+        if (active == null) {
+            throw new AdminException(
+                    AdminException.Kind.NOT_FOUND,
+                    "unknown-name",
+                    "schedule: " + name + " (expected: the name of one that exists)");
+        }
+        return active;
+    }
+
+    /**
+     * @param mayResume false leaves a paused schedule paused, because applications register their schedules again at
+     *     every start
+     */
+    Status put(ScheduleDefinition definition, boolean mayResume, long nowMs) {
+        ActiveSchedule before = running.get(definition.name());
+        checkLimits(definition, before);
+        boolean staysPaused = !mayResume && before != null && before.schedule().paused();
+        return store(withStartTime(staysPaused ? definition.with(true) : definition, before, nowMs), before, nowMs);
+    }
+
+    private void checkLimits(ScheduleDefinition definition, @Nullable ActiveSchedule before) {
+        if (before == null && running.size() >= COUNT_MAX) {
+            throw new AdminException(
+                    AdminException.Kind.BUSY,
+                    "busy",
+                    "schedules: " + running.size() + " (expected: at most " + COUNT_MAX + ")");
+        }
+        long bytes = (long) definition.body().length
+                - (before == null ? 0 : before.schedule().body().length);
+        for (ActiveSchedule active : running.values()) {
+            bytes += active.schedule().body().length;
+        }
+        if (bytes > BODIES_BYTES_MAX) {
+            throw new AdminException(
+                    AdminException.Kind.INVALID,
+                    "too-large",
+                    "body: " + bytes + " bytes in all schedules (expected: at most " + BODIES_BYTES_MAX + ")");
+        }
+    }
+
+    /** An interval without a start time starts now, unless it replaces the same interval. */
+    private static ScheduleDefinition withStartTime(
+            ScheduleDefinition definition, @Nullable ActiveSchedule before, long nowMs) {
+        if (!(definition.timing() instanceof Timing.Interval interval) || interval.startMs() != 0) {
+            return definition;
+        }
+        if (before != null
+                && before.schedule().timing() instanceof Timing.Interval known
+                && known.everyMs() == interval.everyMs()) {
+            return definition.with(known);
+        }
+        return definition.with(new Timing.Interval(interval.everyMs(), nowMs));
+    }
+
+    private Status store(ScheduleDefinition definition, @Nullable ActiveSchedule before, long nowMs) {
+        Ticks ticks = definition.ticks();
+        if (ticks.after(nowMs) == Ticks.NEVER && definition.timing() instanceof Timing.Cron cron) {
+            throw AdminException.invalid("cron: " + cron.expression() + " (expected: one with a future fire time)");
+        }
+        ScheduleProgress progress = before == null ? ScheduleProgress.from(nowMs) : before.progress();
+        boolean continues = before != null
+                && before.schedule().timing().equals(definition.timing())
+                && !before.schedule().paused();
+        Stored stored = new Stored(
+                TextFields.format(ScheduleText.fields(definition)),
+                (continues ? progress : progress.upTo(nowMs)).format());
+        require(store.put(definition.name(), stored));
+        ActiveSchedule now = new ActiveSchedule(definition, ticks, stored, nowMs);
+        running.put(definition.name(), now);
+        return now.view(nowMs);
+    }
+
+    private static void require(boolean isStored) {
+        if (!isStored) {
+            throw new StaleException();
+        }
+    }
+
+    Status setPaused(String name, boolean paused, long nowMs) {
+        ActiveSchedule active = find(name);
+        return active.schedule().paused() == paused
+                ? active.view(nowMs)
+                : store(active.schedule().with(paused), active, nowMs);
+    }
+
+    Status delete(String name, long nowMs) {
+        Status last = find(name).view(nowMs);
+        require(store.delete(name));
+        running.remove(name);
+        return last;
+    }
+
+    Status run(String name, long nowMs) {
+        ActiveSchedule active = find(name);
+        String id = TickIds.of(name + "/run/" + active.progress().sent(), nowMs);
+        send(active, nowMs, nowMs, id, active.progress().manualRun(nowMs, id));
+        return active.view(nowMs);
+    }
+
+    /** Returns the time of the next send attempt, or {@link Ticks#NEVER}. */
+    long dueMs() {
+        return running.values().stream().mapToLong(ActiveSchedule::dueMs).min().orElse(Ticks.NEVER);
+    }
+
+    /** Sends at most one due message per schedule, so that other tasks can run in between. */
+    void sendDue(long nowMs) {
+        for (ActiveSchedule active : running.values()) {
+            long tickMs = active.dueMs() <= nowMs ? active.tick(nowMs) : Ticks.NEVER;
+            try {
+                if (tickMs != Ticks.NEVER) {
+                    sendTick(active, tickMs, nowMs);
+                }
+            } catch (AdminException | StaleException e) { // a refresh precedes the retry, and shows what was stored
+                active.retryAt(nowMs + RETRY_MS, String.valueOf(e.getMessage()));
+            } catch (RuntimeException e) { // otherwise the other schedules would stop too
+                LOG.error(
+                        "Failed to send the message of schedule {}, retrying",
+                        active.schedule().name(),
+                        e);
+                active.retryAt(nowMs + RETRY_MS, e.toString());
+            }
+        }
+    }
+
+    private void sendTick(ActiveSchedule active, long tickMs, long nowMs) {
+        String name = active.schedule().name();
+        String id = TickIds.of(name, tickMs);
+        try {
+            send(active, tickMs, nowMs, id, active.progress().sent(tickMs, nowMs, id));
+        } catch (AdminException rejection) {
+            boolean isFinal = switch (rejection.kind()) {
+                case INVALID, FORBIDDEN, NOT_FOUND -> true;
+                case BUSY, READ_ONLY, UNAVAILABLE -> false;
+            };
+            if (!isFinal) {
+                throw rejection;
+            }
+            LOG.warn("The message of schedule {} was rejected: {}", name, rejection.detail());
+            ScheduleProgress next = active.progress().failed(tickMs, nowMs, rejection.detail());
+            require(store.put(name, active.storedWith(next)));
+            active.onStored(next);
+        }
+    }
+
+    private void send(ActiveSchedule active, long tickMs, long nowMs, String id, ScheduleProgress next) {
+        ScheduleDefinition schedule = active.schedule();
+        ScheduleStore.TickMessage message = new ScheduleStore.TickMessage(
+                schedule.topic(), id, nowMs, schedule.propertiesAt(tickMs), schedule.body());
+        require(store.send(schedule.name(), active.stored(), active.storedWith(next), message));
+        active.onStored(next);
+    }
+}

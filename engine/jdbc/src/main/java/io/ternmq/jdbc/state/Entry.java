@@ -1,0 +1,18 @@
+package io.ternmq.jdbc.state;
+
+import java.util.concurrent.ThreadLocalRandom;
+
+/**
+ * A stored value.
+ *
+ * @param version a positive random number that changes with each write
+ */
+public record Entry(String name, String value, long version) {
+
+    /** The version of an entry that does not exist. */
+    public static final long ABSENT = 0;
+
+    public static long newVersion() {
+        return ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+    }
+}

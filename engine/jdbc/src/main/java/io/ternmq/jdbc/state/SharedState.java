@@ -1,0 +1,121 @@
+package io.ternmq.jdbc.state;
+
+import io.ternmq.jdbc.sql.Dialect;
+import io.ternmq.jdbc.sql.Session;
+import io.ternmq.jdbc.sql.Statements;
+import io.ternmq.runtime.message.Awaiting;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/**
+ * Text values by space and name, and named leases. Thread-safe. The methods block, so they must
+ * not be called from an event loop or a session's thread. Failures are {@link io.ternmq.TernMQException}s.
+ */
+public final class SharedState {
+
+    private static final int LEASE_BYTES_MAX = 64;
+
+    private final Session session;
+    private final Dialect dialect;
+    private final EntryRows rows;
+    private final String process;
+
+    /** @param process the holder of the leases that this object acquires */
+    public SharedState(Session session, Dialect dialect, String process) {
+        this.session = session;
+        this.dialect = dialect;
+        this.rows = new EntryRows(dialect);
+        this.process = process;
+    }
+
+    /** Returns an entry; empty if it does not exist. */
+    public Optional<Entry> get(String space, String name) {
+        return call(space, connection -> rows.get(connection, space, name));
+    }
+
+    /** Returns an entry's version without reading its value, or {@link Entry#ABSENT}. */
+    public long version(String space, String name) {
+        return call(space, connection -> rows.version(connection, space, name));
+    }
+
+    /** Lists entries in the order of their names' bytes, after a name; the empty name is before all. */
+    public List<Entry> list(String space, String after, int countMax) {
+        return call(space, connection -> rows.list(connection, space, after, countMax));
+    }
+
+    /** Lists entries in descending order, before a name; the empty name is after all. */
+    public List<Entry> listBackwards(String space, String before, int countMax) {
+        return call(space, connection -> rows.listBackwards(connection, space, before, countMax));
+    }
+
+    /** Returns a number that differs after any change of a space; 0 if the space is empty. */
+    public long stamp(String space) {
+        return call(space, connection -> rows.stamp(connection, space));
+    }
+
+    /**
+     * Stores a value if the entry has the expected version, and returns whether it had.
+     *
+     * @param space up to 64 bytes
+     * @param name up to 512 bytes
+     * @param value up to 4 MiB
+     * @param expected {@link Entry#ABSENT} to create the entry
+     */
+    public boolean put(String space, String name, String value, long expected) {
+        Entry entry = new Entry(name, value, Entry.newVersion());
+        return call(space, connection -> rows.put(connection, space, entry, expected));
+    }
+
+    /** Deletes an entry if it has the expected version, and returns whether it had. */
+    public boolean delete(String space, String name, long expected) {
+        return call(space, connection -> rows.delete(connection, space, name, expected));
+    }
+
+    /** Deletes the entries that sort before a name, and returns their number. */
+    public int deleteBefore(String space, String name) {
+        return call(space, connection -> rows.deleteBefore(connection, space, name));
+    }
+
+    /**
+     * Changes a value atomically, and returns the new one. Empty stands for no entry.
+     *
+     * @param change runs on the session's thread, again after a conflict or a lost connection; must not block
+     */
+    public Optional<String> update(String space, String name, UnaryOperator<Optional<String>> change) {
+        return call(space, connection -> rows.update(connection, space, name, change));
+    }
+
+    /** Takes or renews a lease for a time on the database's clock. Returns false if another process holds it. */
+    public boolean acquire(String lease, Duration time) {
+        return call(lease, connection -> acquire(connection, lease, time));
+    }
+
+    /** Like {@link #acquire(String, Duration)}, on the thread that holds the connection. */
+    public boolean acquire(Connection connection, String lease, Duration time) throws SQLException {
+        EntryRows.checkName("lease", lease, LEASE_BYTES_MAX);
+        String update = dialect.sql(
+                "UPDATE tern_chore SET owner = ?, until = $now + ? WHERE name = ? AND (owner = ? OR until <= $now)");
+        String insert = dialect.insertIgnore("INSERT INTO tern_chore (owner, until, name) VALUES (?, $now + ?, ?)");
+        return Statements.update(connection, update, process, time.toMillis(), lease, process) == 1
+                || Statements.update(connection, insert, process, time.toMillis(), lease) == 1;
+    }
+
+    /** Ends a lease early, if this process holds it. */
+    public void release(String lease) {
+        boolean unused = call(lease, connection -> release(connection, lease));
+    }
+
+    /** Like {@link #release(String)}, on the thread that holds the connection. Returns whether the lease was held. */
+    public boolean release(Connection connection, String lease) throws SQLException {
+        String update = dialect.sql("UPDATE tern_chore SET owner = NULL, until = 0 WHERE name = ? AND owner = ?");
+        return Statements.update(connection, update, lease, process) == 1;
+    }
+
+    private <T> T call(String what, Session.Work<T> work) {
+        return Awaiting.get(session.submit("accessing '" + what + "'", work));
+    }
+}

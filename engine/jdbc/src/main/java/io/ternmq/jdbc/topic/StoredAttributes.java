@@ -1,0 +1,138 @@
+package io.ternmq.jdbc.topic;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.ternmq.InvalidRequestException;
+import io.ternmq.jdbc.sql.Dialect;
+import io.ternmq.jdbc.state.EntryRows;
+import io.ternmq.jdbc.state.ProcessIds;
+import io.ternmq.protocol.attribute.Deduplication;
+import io.ternmq.protocol.attribute.MessageType;
+import io.ternmq.protocol.attribute.Priority;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The attributes of topics or groups. Each has an entry under its id, with a line {@code name=value} for each
+ * attribute. Immutable; runs on the thread that holds the connection.
+ */
+public final class StoredAttributes {
+
+    /** The space of the topics' entries. */
+    public static final String TOPICS = "topic";
+
+    /** The space of the groups' entries. */
+    public static final String GROUPS = "group";
+
+    private final Dialect dialect;
+    private final EntryRows rows;
+    private final String space;
+
+    /** @param space {@link #TOPICS} or {@link #GROUPS} */
+    public StoredAttributes(Dialect dialect, String space) {
+        this.dialect = dialect;
+        this.rows = new EntryRows(dialect);
+        this.space = space;
+    }
+
+    /** Returns an SQL expression that {@link #read} decodes, so that loading attributes takes no extra statement. */
+    String column(String id) {
+        return dialect.version() < 3
+                ? "NULL"
+                : "(SELECT e.value FROM tern_entry e WHERE e.space = '" + space + "' AND e.name = concat(" + id + "))";
+    }
+
+    static Map<String, String> read(ResultSet row, int column) throws SQLException {
+        byte[] text = row.getBytes(column);
+        return text == null ? Map.of() : parse(new String(text, UTF_8));
+    }
+
+    private static Map<String, String> parse(String text) {
+        Map<String, String> attributes = new TreeMap<>();
+        text.lines()
+                .map(line -> line.split("=", 2))
+                .filter(pair -> pair.length == 2)
+                .forEach(pair -> attributes.put(pair[0], pair[1]));
+        return attributes;
+    }
+
+    /** Returns the attributes by id, of all that have any. */
+    public Map<Integer, Map<String, String>> all(Connection connection) throws SQLException {
+        Map<Integer, Map<String, String>> all = new HashMap<>();
+        if (dialect.version() >= 3) {
+            rows.list(connection, space, "", Integer.MAX_VALUE)
+                    .forEach(entry -> all.put(Integer.parseInt(entry.name()), parse(entry.value())));
+        }
+        return all;
+    }
+
+    /**
+     * Returns those changes that differ from the current attributes.
+     *
+     * @param changes an empty value removes an attribute
+     * @throws InvalidRequestException if a name or a value is invalid
+     * @throws io.ternmq.UnsupportedException if the schema or a running process is too old for them
+     */
+    Map<String, String> checked(Connection connection, Map<String, String> current, Map<String, String> changes)
+            throws SQLException {
+        Map<String, String> differing = new TreeMap<>();
+        changes.forEach((name, value) -> {
+            String problem = value.isEmpty() ? null : problem(name, value);
+            if (problem != null) {
+                throw new InvalidRequestException(problem);
+            }
+            String plain = value.replaceAll("[\\x00- ]", "");
+            if (!plain.equals(current.getOrDefault(name, ""))) {
+                differing.put(name, plain);
+            }
+        });
+        if (differing.values().stream().anyMatch(value -> !value.isEmpty())) {
+            dialect.requireVersion3("attributes " + differing);
+            ProcessIds.requireNoPreviousRelease(connection, dialect, "attributes " + differing);
+        }
+        return differing;
+    }
+
+    private @Nullable String problem(String name, String value) {
+        if (space.equals(TOPICS)) {
+            return switch (name) {
+                case MessageType.ATTRIBUTE -> MessageType.problem(value);
+                case Deduplication.WINDOW -> Deduplication.problem(value);
+                default ->
+                    "attribute: " + name + " (expected: " + MessageType.ATTRIBUTE + ", " + Deduplication.WINDOW + ")";
+            };
+        }
+        return switch (name) {
+            case Priority.FACTOR -> Priority.problem(value);
+            case Group.PAUSED -> value.equals("true") ? null : name + ": " + value + " (expected: true)";
+            default -> "attribute: " + name + " (expected: " + Priority.FACTOR + ")";
+        };
+    }
+
+    /** Applies changes that {@link #checked} has returned. */
+    void change(Connection connection, int id, Map<String, String> changes) throws SQLException {
+        if (changes.isEmpty()) {
+            return;
+        }
+        Optional<String> unused = rows.update(connection, space, Integer.toString(id), stored -> {
+            Map<String, String> attributes = parse(stored.orElse(""));
+            attributes.putAll(changes);
+            return attributes.entrySet().stream()
+                    .filter(each -> !each.getValue().isEmpty())
+                    .map(each -> each.getKey() + '=' + each.getValue())
+                    .reduce((first, second) -> first + '\n' + second);
+        });
+    }
+
+    void delete(Connection connection, int id) throws SQLException {
+        if (dialect.version() >= 3) {
+            Optional<String> unused = rows.update(connection, space, Integer.toString(id), stored -> Optional.empty());
+        }
+    }
+}
