@@ -7,6 +7,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Manages dead letters: messages that have used up their retries. An operation throws if the group has never had a
  * dead letter.
+ *
+ * <p>A <em>retry</em> delivers a dead letter again to its own group only. A <em>redrive</em> publishes it to a topic, so
+ * that every group of that topic receives it. Both keep the dead letter and, atomically, mark it as redriven.
  */
 public interface DeadLetterAdmin {
     /** The maximum number of ids in one {@link Redrive}. */
@@ -35,6 +38,27 @@ public interface DeadLetterAdmin {
     /** @param id the producer's message id or the offset id */
     @Requires(Role.APPLICATION)
     DeadLetter get(String group, String id);
+
+    /**
+     * Delivers a dead letter to its group again, under its original topic and with all its attempts. Returns the dead
+     * letter as it was before this call.
+     *
+     * @param edit must not name a topic
+     */
+    @Audited(
+            value = "dlq retry",
+            parameters = {"subject", "id", "*"})
+    DeadLetter retry(String group, String id, MessageAdmin.Edit edit);
+
+    /** Like {@link #startRedrive}, but retries. */
+    @Audited("dlq retry")
+    JobAdmin.Job startRetry(String group, Redrive options);
+
+    /** Like {@link #redriveAt}, but retries. */
+    @Audited(
+            value = "dlq retry",
+            parameters = {"subject", "offsets"})
+    List<JobAdmin.StepOutcome> retryAt(String group, Batch batch);
 
     /**
      * Sends a dead letter to its original topic again and marks it as redriven. Returns the dead letter as it was
@@ -87,7 +111,7 @@ public interface DeadLetterAdmin {
      * A group's dead-letter counts.
      *
      * @param count the retained dead letters
-     * @param left those not yet redriven
+     * @param left those neither retried nor redriven yet
      */
     record Summary(String group, long count, long left) {
         public Summary merge(Summary other) {
@@ -99,12 +123,13 @@ public interface DeadLetterAdmin {
      * A dead letter.
      *
      * @param originTopic its original topic; null if unknown
+     * @param isRedriven whether it was retried or redriven
      */
     record DeadLetter(
             String group, MessageView message, @Nullable String originTopic, boolean isRedriven) {}
 
     /**
-     * The options of a redrive job.
+     * The options of a retry or redrive job.
      *
      * @param ids the dead letters to redrive, in this order; null for all that were not redriven yet, oldest first
      * @param perSecond the rate limit in each shard

@@ -54,7 +54,7 @@ final class CommandTree {
                         arguments));
         commands.put(
                 "dlq",
-                () -> family("Lists, shows, edits, redrives and purges dead letters.", dlqCommands(), arguments));
+                () -> family("Lists, shows, retries, redrives, edits and purges dead letters.", dlqCommands(), arguments));
         commands.put(
                 "timer",
                 () -> family("Lists, reschedules and cancels pending delayed messages.", timerCommands(), arguments));
@@ -109,6 +109,7 @@ final class CommandTree {
         Map<String, Supplier<CommandLine>> commands = new LinkedHashMap<>();
         commands.put("list", () -> new CommandLine(new DlqListCommand(context)));
         commands.put("show", () -> new CommandLine(new DlqShowCommand(context)));
+        commands.put("retry", () -> new CommandLine(new DlqRetryCommand(context)));
         commands.put("redrive", () -> new CommandLine(new DlqRedriveCommand(context)));
         commands.put("edit", () -> new CommandLine(new DlqEditCommand(context)));
         commands.put("purge", () -> new CommandLine(new DlqPurgeCommand(context)));

@@ -5,6 +5,7 @@ import io.ternmq.admin.MessageView;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
+import io.ternmq.cli.terminal.UsageException;
 import io.ternmq.client.json.JsonText;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -14,20 +15,21 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code tern dlq edit}. */
 @Command(
         name = "edit",
         description = {
-            "Resends a modified copy of a dead letter. Without --body or --file it opens the body in "
-                    + "your editor (VISUAL, EDITOR). The original is unchanged and marked as redriven.",
+            "Resends a modified copy of a dead letter: with --retry to its own group only, otherwise to every group of "
+ + "its topic. Without --body or --file it opens the body in your editor (VISUAL, EDITOR). The original is unchanged and marked as redriven.",
             "With --json it prints an object: group, offset, topic, id."
         },
         footer = {
             "",
             "Examples:",
-            "  tern dlq edit billing --offset 4",
+            "  tern dlq edit billing --offset 4 --retry",
             "  tern dlq edit billing --offset 4 --body '{\"amount\": 12}' --property checked=yes",
             "  tern dlq edit billing --id 7F0000010B2018B4AAC2512C4C7E0000 --to orders-repaired"
         })
@@ -47,6 +49,9 @@ final class DlqEditCommand implements Callable<Integer> {
     @Parameters(paramLabel = "GROUP", description = "consumer group")
     private String group = "";
 
+    @Option(names = "--retry", description = "deliver it to this group only")
+    private boolean isRetry;
+
     DlqEditCommand(CommandContext context) {
         this.context = context;
     }
@@ -55,6 +60,9 @@ final class DlqEditCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         NameArguments.checkGroup(group);
         change.check(context.console().terminal());
+        if (isRetry && change.topic().isPresent()) {
+            throw new UsageException("--retry together with --to (expected: one of them)");
+        }
         return server.administer(context, this::edit);
     }
 
@@ -75,8 +83,13 @@ final class DlqEditCommand implements Callable<Integer> {
         if (Lookups.find(() -> admin.topics().get(topic)).isEmpty()) {
             return fail("not sent: topic '" + topic + "' does not exist");
         }
-        var edit = new MessageAdmin.Edit(topic, body.orElse(null), change.properties());
-        var unused = found.shard().admin().edit(group, dead.offsetId(), edit);
+        var edit = new MessageAdmin.Edit(isRetry ? null : topic, body.orElse(null), change.properties());
+        if (isRetry) {
+            var unused = found.shard().admin().retry(group, dead.offsetId(), edit);
+        } else {
+            new OtherGroups(admin, group, context.console().err()).warnAbout(topic);
+            var unused = found.shard().admin().edit(group, dead.offsetId(), edit);
+        }
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("group", group);
         fields.put("offset", dead.offset());
@@ -87,8 +100,7 @@ final class DlqEditCommand implements Callable<Integer> {
                 .println(
                         common.json()
                                 ? JsonText.line(fields)
-                                : "sent dead letter " + dead.offset() + " of group " + group + ", changed, to "
-                                        + topic);
+                                : "sent dead letter " + dead.offset() + " of group " + group + ", changed, to " + (isRetry ? "this group" : topic));
         return ExitStatus.OK;
     }
 

@@ -57,7 +57,7 @@ final class DlqShowCommand implements Callable<Integer> {
             description = "maximum number of messages (default: ${DEFAULT-VALUE})")
     private int countMax;
 
-    @Option(names = "--left", description = "only those that were not redriven")
+    @Option(names = "--left", description = "only those that were neither retried nor redriven")
     private boolean onlyLeft;
 
     @Option(names = "--hex", description = "show bodies in hex")

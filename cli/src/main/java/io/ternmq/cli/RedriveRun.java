@@ -6,6 +6,7 @@ import io.ternmq.admin.AdminException;
 import io.ternmq.admin.DeadLetterAdmin;
 import io.ternmq.admin.DeadLetterAdmin.DeadLetter;
 import io.ternmq.admin.JobAdmin;
+import io.ternmq.admin.ServerAdmin;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.ProgressLine;
 import io.ternmq.client.json.JsonText;
@@ -13,12 +14,28 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Paces the batches of one {@code tern dlq redrive}, and reports the result. Not thread-safe. */
+/** Paces the batches of one {@code tern dlq retry} or {@code redrive}, and reports the result. Not thread-safe. */
 final class RedriveRun {
+    enum Action {
+        RETRY("retried", "retried"),
+        REDRIVE("redrove", "redriven");
+
+        private final String past;
+        private final String participle;
+
+        Action(String past, String participle) {
+            this.past = past;
+            this.participle = participle;
+        }
+    }
+
+    private final Action action;
+    private final OtherGroups otherGroups;
     private final CommandContext context;
     private final String group;
     private final int batchSize;
@@ -28,7 +45,9 @@ final class RedriveRun {
     private final List<Map<String, Object>> failures = new ArrayList<>();
     private long count;
 
-    RedriveRun(CommandContext context, String group, int perSecond) {
+    RedriveRun(CommandContext context, ServerAdmin admin, Action action, String group, int perSecond) {
+        this.action = action;
+        this.otherGroups = new OtherGroups(admin, group, context.console().err());
         this.context = context;
         this.group = group;
         this.batchSize = Math.min(perSecond, DeadLetterAdmin.OFFSETS_MAX);
@@ -37,6 +56,10 @@ final class RedriveRun {
     }
 
     void redrive(DeadLetterShard shard, List<DeadLetter> letters) {
+        if (action == Action.REDRIVE) {
+            progress.clear();
+            letters.stream().map(DeadLetter::originTopic).filter(Objects::nonNull).forEach(otherGroups::warnAbout);
+        }
         int next = 0;
         while (next < letters.size()) {
             limiter.await();
@@ -46,7 +69,7 @@ final class RedriveRun {
             for (JobAdmin.StepOutcome outcome : outcomes) {
                 record(letters.get(next++), outcome.problem());
             }
-            progress.show(() -> String.format("%,d redriven", count));
+            progress.show(() -> String.format("%,d %s", count, action.participle));
         }
     }
 
@@ -54,10 +77,11 @@ final class RedriveRun {
         try {
             List<Long> offsets =
                     batch.stream().map(letter -> letter.message().offset()).toList();
-            return shard.admin().redriveAt(group, new DeadLetterAdmin.Batch(offsets));
+            var chosen = new DeadLetterAdmin.Batch(offsets);
+            return action == Action.RETRY ? shard.admin().retryAt(group, chosen) : shard.admin().redriveAt(group, chosen);
         } catch (AdminException | TernMQException failed) {
             progress.clear();
-            throw new UnavailableException(failed.getMessage() + " (after " + count + " that were redriven)", failed);
+            throw new UnavailableException(failed.getMessage() + " (after " + count + " that were " + action.participle + ")", failed);
         }
     }
 
@@ -85,10 +109,13 @@ final class RedriveRun {
         if (json) {
             Map<String, Object> fields = new LinkedHashMap<>();
             fields.put("group", group);
-            fields.put("redriven", count);
+            fields.put(action.participle, count);
             fields.put("topics", countByTopic);
             fields.put("failed", failures);
             fields.put("left", left);
+            if (action == Action.REDRIVE) {
+ fields.put("otherGroups", otherGroups.names());
+}
             context.console().out().println(JsonText.line(fields));
         } else {
             String topics = countByTopic.entrySet().stream()
@@ -96,11 +123,11 @@ final class RedriveRun {
                     .collect(Collectors.joining(", ", " (", ")"));
             context.console()
                     .out()
-                    .println("redrove " + count + " dead letters of group " + group
+                    .println(action.past + " " + count + " dead letters of group " + group
                             + (namesTopics && count > 0 ? topics : "") + ", " + left + " left");
             failures.forEach(each -> context.console()
                     .err()
-                    .println("offset " + each.get("offset") + "  " + each.get("id") + "  not redriven: "
+                    .println("offset " + each.get("offset") + "  " + each.get("id") + "  not " + action.participle + ": "
                             + each.get("reason")));
         }
         return failures.isEmpty() ? ExitStatus.OK : ExitStatus.FAILED;

@@ -193,6 +193,21 @@ final class DatabaseDeadLetterAdmin implements DeadLetterAdmin {
     }
 
     @Override
+    public DeadLetter retry(String group, String id, MessageAdmin.Edit edit) {
+        throw DatabaseAdmin.unsupported("retrying dead letters");
+    }
+
+    @Override
+    public List<JobAdmin.StepOutcome> retryAt(String group, Batch batch) {
+        throw DatabaseAdmin.unsupported("retrying dead letters");
+    }
+
+    @Override
+    public JobAdmin.Job startRetry(String group, Redrive options) {
+        throw DatabaseAdmin.unsupported("jobs");
+    }
+
+    @Override
     public JobAdmin.Job startRedrive(String group, Redrive redrive) {
         throw DatabaseAdmin.unsupported("jobs");
     }

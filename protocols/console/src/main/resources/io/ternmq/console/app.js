@@ -38,13 +38,13 @@ const Frame = defineComponent(() => {
   const identity = useLoaded(() => 0, (signal) => (isReader ? get('server', {}, signal) : null));
   const issues = useLoaded(() => 0, async (signal) => {
     if (!isReader) return null;
-    const [attention, alerts] = await Promise.all([get('attention', {}, signal), get('alerts', {}, signal)]);
+    const [attention, alerts, dead] = await Promise.all(['attention', 'alerts', 'dead-letters'].map((where) => get(where, {}, signal)));
     const isListed = ({ subject }) => attention.items.some((item) => item.group === subject);
     needs.value = [
       ...attention.items,
       ...alerts.items.filter((alert) => !alert.silenced && !isListed(alert)).slice(0, ALERTS_MAX).map((alert) => ({ kind: 'alert', severity: 'warn', ...alert })),
     ];
-    return { alerts: alerts.items.filter((alert) => !alert.silenced).length };
+    return { alerts: alerts.items.filter((alert) => !alert.silenced).length, deadLettersLeft: dead.items.reduce((sum, { left }) => sum + left, 0) };
   }, { every: 5000 });
   const theme = ref(document.documentElement.dataset.theme);
   if (isReader) onUnmounted(listen());

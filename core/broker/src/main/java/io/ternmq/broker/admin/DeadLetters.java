@@ -17,6 +17,9 @@ import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.catalog.SettingKey;
 import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.catalog.TopicConfig;
+import io.ternmq.shard.catalog.TopicTemplate;
+import io.ternmq.shard.command.AppendRule;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.command.StateCommands;
@@ -24,24 +27,20 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
+
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Function;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists, redrives (sends again) and purges dead letters. A setting in the log holds the redrive marks, which record
- * the dead letters that have already been redriven. Admin threads only.
+ * Lists, retries, redrives and purges dead letters. A setting in the log holds the redrive marks, which record the dead
+ * letters that have been retried or redriven. It is written atomically with each resent message. Admin threads only.
  */
 public final class DeadLetters implements DeadLetterAdmin {
     private static final String NAMESPACE = "TERN_DLQ_REDRIVEN";
-    /**
-     * The redrive marks are saved each time this many messages have been redriven. This bounds the duplicates if a run
-     * is interrupted and repeated.
-     */
-    private static final int SAVE_EVERY = 100;
-
     /** The maximum number of groups in one search. */
     private static final int SEARCHED_MAX = 512;
 
@@ -84,7 +83,8 @@ public final class DeadLetters implements DeadLetterAdmin {
         long begin = shard.shard().queues().minOffset(queueNo);
         long end = shard.shard().queues().maxOffset(queueNo);
         RedriveMarks marks = marks(topic);
-        return new Summary(group, end - begin, Math.max(0, end - Math.max(begin, marks.floor()) - marks.aheadCount()));
+        marks.advanceFloor(begin);
+        return new Summary(group, end - begin, Math.max(0, end - marks.floor() - marks.aheadCount()));
     }
 
     @Override
@@ -145,81 +145,131 @@ public final class DeadLetters implements DeadLetterAdmin {
         return view(messages.get(topic.name(), id), marks(topic));
     }
 
+    /** Who receives a dead letter that is sent again. */
+    private enum Action {
+        RETRY,
+        REDRIVE
+    }
+
+    @Override
+    public DeadLetter retry(String group, String id, Edit edit) {
+        if (edit.topic() != null) {
+            throw AdminErrors.illegal(
+                    "topic: " + edit.topic() + " (expected: none in a retry; a redrive can change the topic)");
+        }
+        return resend(Action.RETRY, group, id, edit);
+    }
+
     @Override
     public DeadLetter redrive(String group, String id, Edit edit) {
+        return resend(Action.REDRIVE, group, id, edit);
+    }
+
+    private DeadLetter resend(Action action, String group, String id, Edit edit) {
         DeadLetter dead = get(group, id);
-        Topic topic = topic(group);
-        redriveLock.lock();
-        try {
-            RedriveMarks marks = marks(topic);
-            if (!redrive(topic, dead.message().offset(), marks, edit)) {
-                throw tooManyMarks(marks);
-            }
-            saveMarks(topic, marks);
-        } finally {
-            redriveLock.unlock();
-        }
+        resendOrThrow(action, group, dead.message().offset(), edit);
         return dead;
     }
 
-    private static RejectedException tooManyMarks(RedriveMarks marks) {
-        return new RejectedException(
-                ErrorCode.BUSY,
-                "individually redriven dead letters: " + marks.aheadCount() + " after offset " + marks.floor()
-                        + " (expected: fewer; redrive the one at that offset, or all)");
+    private void resendOrThrow(Action action, String group, long offset, Edit edit) {
+        RejectedException problem = resend(action, group, offset, edit);
+        if (problem != null) {
+            throw problem;
+        }
+    }
+
+    @Override
+    public List<JobAdmin.StepOutcome> retryAt(String group, Batch batch) {
+        return resendAt(Action.RETRY, group, batch);
     }
 
     @Override
     public List<JobAdmin.StepOutcome> redriveAt(String group, Batch batch) {
+        return resendAt(Action.REDRIVE, group, batch);
+    }
+
+    private List<JobAdmin.StepOutcome> resendAt(Action action, String group, Batch batch) {
         shard.principal().requireOperator();
-        Topic topic = topic(group);
         List<JobAdmin.StepOutcome> outcomes = new ArrayList<>();
-        redriveLock.lock();
+        long deadlineMs = shard.shard().timeMs() + BATCH_MS_MAX;
         try {
-            long deadlineMs = shard.shard().timeMs() + BATCH_MS_MAX;
-            RedriveMarks marks = marks(topic);
-            try {
-                for (long offset : batch.offsets()) {
-                    raiseFloor(topic, marks);
-                    outcomes.add(new JobAdmin.StepOutcome(
-                            Long.toString(offset), redriveIfPossible(topic, offset, marks), null));
-                    if (shard.shard().timeMs() >= deadlineMs) {
-                        break;
-                    }
-                }
-            } catch (RejectedException rejection) {
-                if (outcomes
-                        // if some offsets were processed, return their outcomes instead; the caller gets the rejection
-                        // in its next batch
-                        .isEmpty()) {
-                    throw rejection;
+            for (long offset : batch.offsets()) {
+                RejectedException problem = resend(action, group, offset, Edit.NONE);
+                outcomes.add(new JobAdmin.StepOutcome(
+                        Long.toString(offset), problem == null ? null : problem.detail(), null));
+                if (shard.shard().timeMs() >= deadlineMs) {
+                    break;
                 }
             }
-            raiseFloor(topic, marks);
-            saveMarks(topic, marks);
-        } finally {
-            redriveLock.unlock();
+        } catch (RejectedException rejection) {
+            if (outcomes.isEmpty()) { // otherwise the caller gets the rejection in its next batch
+                throw rejection;
+            }
         }
         return outcomes;
     }
 
     /**
-     * Redrives a dead letter to its original topic. Returns null on success, otherwise the reason why it cannot be
-     * redriven.
+     * Stores a copy of the dead letter together with its mark.
+     *
+     * @return null on success, otherwise why this dead letter cannot be sent
+     * @throws RejectedException for a problem that others would have too
      */
-    private @Nullable String redriveIfPossible(Topic dead, long offset, RedriveMarks marks) {
-        String origin =
-                read(dead.queueNo(0), offset, record -> Objects.requireNonNullElse(originTopic(record::property), ""));
-        if (origin == null || origin.isEmpty()) {
-            return origin == null ? "it no longer exists" : "its original topic is unknown";
+    private @Nullable RejectedException resend(Action action, String group, long offset, Edit edit) {
+        redriveLock.lock();
+        try {
+            Topic dead = topic(group);
+            MessageRecord record = read(dead.queueNo(0), offset);
+            if (record == null) {
+                return new RejectedException(ErrorCode.UNKNOWN_MESSAGE, "it no longer exists");
+            }
+            String topic = edit.topic() == null ? originTopic(record::property) : edit.topic();
+            if (topic == null) {
+                return AdminErrors.illegal("its original topic is unknown");
+            }
+            if (shard.catalog().topic(topic) == null) {
+                return new RejectedException(ErrorCode.UNKNOWN_TOPIC, "topic '" + topic + "' does not exist");
+            }
+            Map<String, String> added = new HashMap<>();
+            added.put(ResendRequest.REDRIVEN_FROM, new OffsetMessageId(record.storeHost(), record.position()).encode());
+            if (action == Action.RETRY) {
+                added.put(PropertyNames.RETRY_TOPIC, topic);
+                added.put(
+                        PropertyNames.ORIGIN_MESSAGE_ID,
+                        Objects.requireNonNullElse(record.property(PropertyNames.ORIGIN_MESSAGE_ID), ""));
+            }
+            SentMessage unused = shard.producer()
+                    .send(ResendRequest.of(record, action == Action.RETRY ? retryTopic(group) : topic)
+                            .with(edit.body(), Objects.requireNonNullElse(edit.properties(), Map.of()))
+                            .with(null, added)
+                            .with(mark(dead, offset, record.position())));
+            return null;
+        } finally {
+            redriveLock.unlock();
         }
-        if (shard.catalog().topic(origin) == null) {
-            return "topic '" + origin + "' does not exist";
+    }
+
+    /** Returns the group's retry topic, which every kind of consumer reads, and creates it if it is missing. */
+    private String retryTopic(String group) {
+        TopicConfig config = TopicTemplate.retryTopic(shard.group(group));
+        if (shard.catalog().topic(config.name()) == null) {
+            Topic unused = shard.execute(outcome -> StateCommands.putTopicIfAbsent(config, outcome));
         }
-        if (!redrive(dead, offset, marks, Edit.NONE)) {
-            throw tooManyMarks(marks);
+        return config.name();
+    }
+
+    private AppendRule mark(Topic dead, long offset, long position) {
+        RedriveMarks marks = marks(dead);
+        raiseFloor(dead, marks);
+        if (offset > marks.floor() && !marks.hasCapacity()) {
+            throw new RejectedException(
+                    ErrorCode.BUSY,
+                    "individually redriven dead letters: " + marks.aheadCount() + " after offset " + marks.floor()
+                            + " (expected: fewer; retry or redrive the one at that offset, or all)");
         }
-        return null;
+        marks.markRedriven(offset, position);
+        raiseFloor(dead, marks);
+        return StateCommands.withSetting(key(dead), marks.text());
     }
 
     /**
@@ -250,28 +300,9 @@ public final class DeadLetters implements DeadLetterAdmin {
                 && !entry.isHole(0);
     }
 
-    /** A message ready to be resent, and the log position that identifies the dead letter in the redrive marks. */
-    private record Found(ResendRequest resent, long position) {}
-
-    /**
-     * Resends a dead letter and marks it as redriven. Returns false, without sending, if there is no room for another
-     * mark. Throws if the message cannot be sent.
-     */
-    private boolean redrive(Topic dead, long offset, RedriveMarks marks, Edit edit) {
-        if (offset > marks.floor() && !marks.hasCapacity()) {
-            return false;
-        }
-        Found found = read(dead.queueNo(0), offset, record -> new Found(resent(record, edit), record.position()));
-        if (found != null) {
-            SentMessage unused = shard.producer().send(found.resent);
-            marks.markRedriven(offset, found.position);
-        }
-        return true;
-    }
-
     /** Returns null if there is no message at the offset. */
-    private <T> @Nullable T read(int queueNo, long offset, Function<MessageRecord, T> reader) {
-        List<T> found = new ArrayList<>(1);
+    private @Nullable MessageRecord read(int queueNo, long offset) {
+        List<MessageRecord> found = new ArrayList<>(1);
         ReadResult unused = shard.shard()
                 .reader()
                 .read(
@@ -281,23 +312,14 @@ public final class DeadLetters implements DeadLetterAdmin {
                         TagFilter.ALL,
                         (buffer, index, length, at) -> {
                             if (at == offset) {
-                                found.add(reader.apply(new MessageRecord().wrap(buffer, index, length)));
+                                byte[] bytes = new byte[length];
+                                buffer.getBytes(index, bytes);
+                                found.add(new MessageRecord().wrap(new UnsafeBuffer(bytes), 0, length));
                             }
                             return true;
                         },
                         shard.scratch());
         return found.isEmpty() ? null : found.get(0);
-    }
-
-    private static ResendRequest resent(MessageRecord record, Edit edit) {
-        String topic = edit.topic() == null ? originTopic(record::property) : edit.topic();
-        if (topic == null) {
-            throw AdminErrors.illegal("topic: none (expected: one, since the dead letter has no origin topic)");
-        }
-        String id = new OffsetMessageId(record.storeHost(), record.position()).encode();
-        return ResendRequest.of(record, topic)
-                .with(edit.body(), edit.properties() == null ? Map.of() : edit.properties())
-                .with(null, Map.of(ResendRequest.REDRIVEN_FROM, id));
     }
 
     private static @Nullable String originTopic(Function<String, @Nullable String> property) {
@@ -306,106 +328,85 @@ public final class DeadLetters implements DeadLetterAdmin {
     }
 
     @Override
+    public JobAdmin.Job startRetry(String group, Redrive options) {
+        return start(Action.RETRY, group, options);
+    }
+
+    @Override
     public JobAdmin.Job startRedrive(String group, Redrive redrive) {
+        return start(Action.REDRIVE, group, redrive);
+    }
+
+    private JobAdmin.Job start(Action action, String group, Redrive options) {
         shard.principal().requireOperator();
         Topic topic = topic(group);
-        return redrive.ids() == null ? redriveAll(group, topic, redrive) : redriveSome(group, redrive.ids(), redrive);
-    }
-
-    private JobAdmin.Job redriveAll(String group, Topic topic, Redrive options) {
+        List<String> ids = options.ids();
         return jobs.start(
-                "redrive dead letters of " + group,
-                summary(group).left(),
+                (action == Action.RETRY ? "retry dead letters of " : "redrive dead letters of ") + group,
+                ids == null ? summary(group).left() : ids.size(),
                 options.perSecond(),
                 options.jobId(),
-                new Jobs.Work() {
-                    private final RedriveMarks marks = marks(topic);
-                    private long offset =
-                            Math.max(marks.floor(), shard.shard().queues().minOffset(topic.queueNo(0)));
-                    private int unsaved;
-
-                    @Override
-                    public String subject() {
-                        return Long.toString(offset - 1);
-                    }
-
-                    @Override
-                    public boolean step() {
-                        redriveLock.lock();
-                        try {
-                            marks.merge(marks(topic)); // some may have been redriven individually in the meantime
-                            return next();
-                        } finally {
-                            redriveLock.unlock();
-                        }
-                    }
-
-                    private boolean next() {
-                        IndexEntries entries = new IndexEntries(1);
-                        while (offset < shard.shard().queues().maxOffset(topic.queueNo(0))) {
-                            long at = offset++;
-                            boolean exists = exists(topic.queueNo(0), at, entries);
-                            if (!exists && marks.floor() == at) {
-                                marks.advanceFloor(offset);
-                            } else if (exists && marks.isRedriven(at, entries.position(0))) {
-                                marks.markRedriven(at, entries.position(0)); // already redriven individually
-                            } else if (exists) {
-                                sendNext(at);
-                                return true;
-                            }
-                        }
-                        return false;
-                    }
-
-                    private void sendNext(long at) {
-                        if (!redrive(topic, at, marks, Edit.NONE)) {
-                            throw new RejectedException(
-                                    ErrorCode.BUSY,
-                                    "offset " + at + ": too many earlier dead letters could not be redriven");
-                        }
-                        if (++unsaved >= SAVE_EVERY) {
-                            unsaved = 0;
-                            saveMarks(topic, marks);
-                        }
-                    }
-
-                    @Override
-                    public void end() {
-                        redriveLock.lock();
-                        try {
-                            marks.merge(marks(topic));
-                            saveMarks(topic, marks);
-                        } finally {
-                            redriveLock.unlock();
-                        }
-                    }
-                });
+                ids == null ? all(action, group, topic) : some(action, group, ids));
     }
 
-    private JobAdmin.Job redriveSome(String group, List<String> ids, Redrive options) {
-        return jobs.start(
-                "redrive dead letters of " + group, ids.size(), options.perSecond(), options.jobId(), new Jobs.Work() {
-                    private int next;
+    /** Ends with the dead letters that exist now, because later ones may be those that this job sent. */
+    private Jobs.Work all(Action action, String group, Topic topic) {
+        int queueNo = topic.queueNo(0);
+        long end = shard.shard().queues().maxOffset(queueNo);
+        return new Jobs.Work() {
+            private long offset = shard.shard().queues().minOffset(queueNo);
 
-                    @Override
-                    public String subject() {
-                        return ids.get(next - 1);
-                    }
+            @Override
+            public String subject() {
+                return Long.toString(offset - 1);
+            }
 
-                    @Override
-                    public boolean step() {
-                        if (next == ids.size()) {
-                            return false;
+            @Override
+            public boolean step() {
+                redriveLock.lock();
+                try {
+                    RedriveMarks marks = marks(topic);
+                    IndexEntries entry = new IndexEntries(1);
+                    offset = Math.max(offset, marks.floor());
+                    while (offset < end) {
+                        long at = offset++;
+                        if (exists(queueNo, at, entry) && !marks.isRedriven(at, entry.position(0))) {
+                            resendOrThrow(action, group, at, Edit.NONE);
+                            return true;
                         }
-                        DeadLetter unused = redrive(group, ids.get(next++), Edit.NONE);
-                        return true;
                     }
+                    return false;
+                } finally {
+                    redriveLock.unlock();
+                }
+            }
 
-                    @Override
-                    public void end() {
-                        // each step has already saved its mark
-                    }
-                });
+            @Override
+            public void end() {}
+        };
+    }
+
+    private Jobs.Work some(Action action, String group, List<String> ids) {
+        return new Jobs.Work() {
+            private int next;
+
+            @Override
+            public String subject() {
+                return ids.get(next - 1);
+            }
+
+            @Override
+            public boolean step() {
+                if (next == ids.size()) {
+                    return false;
+                }
+                DeadLetter unused = resend(action, group, ids.get(next++), Edit.NONE);
+                return true;
+            }
+
+            @Override
+            public void end() {}
+        };
     }
 
     @Override
@@ -454,10 +455,6 @@ public final class DeadLetters implements DeadLetterAdmin {
         return shard.shard().queues().copy(queueNo, marks.fenceOffset(), 1, entries) == 1
                 && entries.firstOffset() == marks.fenceOffset()
                 && entries.position(0) == marks.fencePosition();
-    }
-
-    private void saveMarks(Topic topic, RedriveMarks marks) {
-        String unused = shard.execute(outcome -> StateCommands.putSetting(key(topic), marks.text(), outcome));
     }
 
     private SettingKey key(Topic topic) {

@@ -133,17 +133,6 @@ final class RedriveMarks {
         }
     }
 
-    /** Merges in the marks that other redrives have saved for the same queue since these marks were loaded. */
-    void merge(RedriveMarks others) {
-        if (others.floor > floor) {
-            floor = others.floor;
-            fenceOffset = others.fenceOffset;
-            fencePosition = others.fencePosition;
-        }
-        positionAhead.putAll(others.positionAhead);
-        pruneBelowFloor();
-    }
-
     /** Advances the floor over offsets whose messages no longer exist. */
     void advanceFloor(long offset) {
         floor = Math.max(floor, offset);

@@ -6,6 +6,7 @@ import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.SysFlag;
+import io.ternmq.shard.command.AppendRule;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
@@ -20,10 +21,10 @@ import org.jspecify.annotations.Nullable;
  * @param flag the application-defined flag
  * @param sysFlag the compression flags
  * @param bornMs the original creation time
+ * @param alongside what is stored atomically with the message
  */
 @SuppressWarnings("ArrayRecordComponent") // sent, never compared
-record ResendRequest(String topic, Map<String, String> properties, byte[] body, int flag, int sysFlag, long bornMs)
-        implements ProduceRequest {
+record ResendRequest(String topic, Map<String, String> properties, byte[] body, int flag, int sysFlag, long bornMs, AppendRule alongside) implements ProduceRequest {
 
     /** The property that holds the offset id of the message that this one is a copy of. */
     static final String REDRIVEN_FROM = "REDRIVEN_FROM";
@@ -54,6 +55,10 @@ record ResendRequest(String topic, Map<String, String> properties, byte[] body, 
             PropertyNames.FAILURE,
             PropertyNames.FAILURE_MS);
 
+    ResendRequest(String topic, Map<String, String> properties, byte[] body, int flag, int sysFlag, long bornMs) {
+        this(topic, properties, body, flag, sysFlag, bornMs, AppendRule.NONE);
+    }
+
     static ResendRequest of(MessageRecord record, String topic) {
         Map<String, String> properties = new LinkedHashMap<>();
         record.forEachProperty(properties::put);
@@ -68,8 +73,18 @@ record ResendRequest(String topic, Map<String, String> properties, byte[] body, 
         all.putAll(more);
         all.values().removeIf(String::isEmpty);
         return newBody == null
-                ? new ResendRequest(topic, all, body, flag, sysFlag, bornMs)
-                : new ResendRequest(topic, all, newBody, flag, sysFlag & SysFlag.MULTI_TAGS, bornMs);
+                ? new ResendRequest(topic, all, body, flag, sysFlag, bornMs, alongside)
+                : new ResendRequest(topic, all, newBody, flag, sysFlag & SysFlag.MULTI_TAGS, bornMs, alongside);
+    }
+
+    ResendRequest with(AppendRule rule) {
+        return new ResendRequest(topic, properties, body, flag, sysFlag, bornMs, rule);
+    }
+
+    /** A message resent to a retry topic has not failed yet, whatever its group's limit is. */
+    @Override
+    public int retryMax() {
+        return Integer.MAX_VALUE;
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.ternmq.admin.MessageTrace.Report;
 import io.ternmq.admin.MessageTrace.Standing;
 import io.ternmq.admin.MessageView;
 import io.ternmq.admin.OffsetAdmin;
+import io.ternmq.protocol.message.OffsetMessageId;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.catalog.Topic;
@@ -69,7 +70,9 @@ final class Traces {
     private GroupTrace trace(String group, long nextOffset, MessageView message) {
         List<Failure> failures = new ArrayList<>();
         List<MessageView> retries = copies(Names.retryTopic(group), message);
-        retries.forEach(copy -> failures.add(failure(copy, false)));
+        retries.stream()
+                .filter(copy -> copy.attempts() > 0) // an operator's retry of a dead letter is no failure
+                .forEach(copy -> failures.add(failure(copy, false)));
         List<MessageView> dead = copies(Names.deadLetterTopic(group), message);
         dead.forEach(copy -> failures.add(failure(copy, true)));
         failures.sort(Comparator.comparing(Failure::time));
@@ -89,7 +92,8 @@ final class Traces {
 
     private Standing stateOf(
             String group, long nextOffset, MessageView message, List<MessageView> retries, List<MessageView> dead) {
-        if (!dead.isEmpty()) {
+        if (dead.stream()
+                .anyMatch(letter -> retries.stream().noneMatch(copy -> position(copy) > position(letter)))) {
             return Standing.DEAD;
         }
         QueueRef queue = new QueueRef(group, message.topic(), message.partition());
@@ -98,6 +102,10 @@ final class Traces {
             return Standing.WAITING;
         }
         return retries.stream().anyMatch(copy -> isAhead(group, copy)) ? Standing.RETRYING : Standing.DONE;
+    }
+
+    private static long position(MessageView message) {
+        return OffsetMessageId.decode(message.offsetId()).position();
     }
 
     /** Returns whether the group's committed offset has not yet passed this retry copy of the message. */

@@ -55,15 +55,6 @@ class RedriveMarksTest {
     }
 
     @Test
-    void whatTwoMarkedAtTheSameTimeIsKept() {
-        RedriveMarks all = RedriveMarks.parse("3|2:200|7:700");
-        all.merge(RedriveMarks.parse("1|0:10|2:200,9:900"));
-        assertThat(all.text()).isEqualTo("3|2:200|7:700,9:900");
-        all.merge(RedriveMarks.parse("8|7:700|"));
-        assertThat(all.text()).isEqualTo("8|7:700|9:900");
-    }
-
-    @Test
     void whatIsGoneNeedsNoMark() {
         RedriveMarks marks = RedriveMarks.parse("0||2:200,7:700");
         marks.advanceFloor(5);

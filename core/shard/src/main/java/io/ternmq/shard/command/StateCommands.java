@@ -200,20 +200,45 @@ public final class StateCommands {
         return new StateCommand<>(
                 true,
                 d -> {
-                    Settings settings = d.state().settings();
-                    String problem = settings.problem(key, value);
-                    if (problem != null) {
-                        throw new RejectedException(ErrorCode.BUSY, problem);
-                    }
-                    if (key.namespace().startsWith(INTERNAL_NAMESPACE_PREFIX)) {
-                        d.requireHeadroom(MemoryUse.METADATA, settings.growthBytes(key, value));
-                    } else {
-                        d.requireMemory(MemoryUse.METADATA, settings.growthBytes(key, value));
-                    }
-                    settings.decidePut(key, value).ifPresent(record -> append(d, record));
+                    admitSetting(d, key, value);
+                    d.state().settings().decidePut(key, value).ifPresent(record -> append(d, record));
                     return value;
                 },
                 outcome);
+    }
+
+    /** Returns the rule that sets a key-value setting atomically with a message. */
+    public static AppendRule withSetting(SettingKey key, String value) {
+        return new AppendRule() {
+            @Override
+            public boolean admits(Command command, Decision decision) {
+                try {
+                    admitSetting(decision, key, value);
+                    return true;
+                } catch (RejectedException rejection) {
+                    command.reject(rejection.errorCode(), rejection.detail());
+                    return false;
+                }
+            }
+
+            @Override
+            public void appended(EncodedMessage message, Decision decision) {
+                decision.state().settings().decidePut(key, value).ifPresent(decision::append);
+            }
+        };
+    }
+
+    private static void admitSetting(Decision decision, SettingKey key, String value) {
+        Settings settings = decision.state().settings();
+        String problem = settings.problem(key, value);
+        if (problem != null) {
+            throw new RejectedException(ErrorCode.BUSY, problem);
+        }
+        if (key.namespace().startsWith(INTERNAL_NAMESPACE_PREFIX)) {
+            decision.requireHeadroom(MemoryUse.METADATA, settings.growthBytes(key, value));
+        } else {
+            decision.requireMemory(MemoryUse.METADATA, settings.growthBytes(key, value));
+        }
     }
 
     /** Deletes a key-value setting. The result is whether it existed. */

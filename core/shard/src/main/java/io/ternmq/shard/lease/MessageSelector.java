@@ -110,7 +110,12 @@ final class MessageSelector {
         TopicLeases retries = retries(command.request(), decision);
         if (retries != null) {
             Search search = search(command.request(), tagHash -> true);
-            choose(batch, search, retries, queues(retries, anyOf(retries, command.request()), decision));
+            List<QueueLeases> queues = queues(retries, anyOf(retries, command.request()), decision);
+            if (command.request().ordered()) { // dead letters that an operator retries
+                chooseOrdered(batch, search, queues);
+            } else {
+                choose(batch, search, retries, queues);
+            }
         }
     }
 

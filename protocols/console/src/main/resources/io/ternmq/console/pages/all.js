@@ -23,7 +23,7 @@ const pages = [
   { title: phrase('Overview'), path: [], show: Overview },
   { title: phrase('Topics'), path: ['topics'], role: 'application' },
   { title: phrase('Groups'), path: ['groups'], role: 'application' },
-  { title: phrase('Dead letters'), path: ['dead-letters'], role: 'application', show: DeadLetters, count: (stats) => stats.deadLetters, isBad: true },
+  { title: phrase('Dead letters'), path: ['dead-letters'], role: 'application', show: DeadLetters, count: (stats) => stats.deadLettersLeft, isBad: true },
   { title: phrase('Delayed messages'), path: ['timed'], show: Timed, isApart: true, count: (stats) => stats.timedMessages },
   { title: phrase('Schedules'), path: ['schedules'], show: Schedules },
   { title: phrase('Transactions'), path: ['transactions'], show: Transactions, count: (stats) => stats.undecidedTransactions },

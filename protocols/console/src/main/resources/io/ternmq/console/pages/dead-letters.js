@@ -1,11 +1,11 @@
-// Dead letters: browse, redrive and purge.
+// Dead letters: browse, retry, redrive and purge.
 import { defineComponent, h, reactive, watch } from '../lib/vue.js';
 import { del, get, path, post } from '../core/api.js';
 import { useLoaded } from '../core/load.js';
 import { failureOf } from '../core/message.js';
 import { change, route, to } from '../core/route.js';
 import { hasRole } from '../core/session.js';
-import { fullTime, number, t } from '../core/text.js';
+import { fullTime, number, phrase, t } from '../core/text.js';
 import { button, card, clock, empty, head, link, mono, problemBox, segmented, tag, waiting } from '../parts/basics.js';
 import { ask, say } from '../parts/dialog.js';
 import { exportMessages } from '../parts/export.js';
@@ -16,6 +16,15 @@ import { pager, table } from '../parts/table.js';
 import { messageView } from './messages.js';
 
 const BUTTONS_MAX = 6;
+const OTHERS_SHOWN_MAX = 20;
+const RETRY = {
+  route: 'retry', verb: phrase('Retry'), edit: phrase('Edit and retry'), action: phrase('Retry {n} message{n:s}'),
+  some: phrase('Retry {n} message{n:s}?'), all: phrase('Retry {n} dead letter{n:s} of {group}?'),
+};
+const REDRIVE = {
+  route: 'redrive', verb: phrase('Redrive'), edit: phrase('Edit and redrive'), action: phrase('Redrive {n} message{n:s}'),
+  some: phrase('Redrive {n} message{n:s}?'), all: phrase('Redrive {n} dead letter{n:s} of {group}?'),
+};
 const failure = (dead) => failureOf(dead.reason) || {};
 const reasonOf = (dead) => failure(dead).reason;
 
@@ -43,7 +52,8 @@ export const DeadLetters = defineComponent(() => {
     const alike = list.data.items.filter((dead) => reason && reasonOf(dead) === reasonOf({ reason }));
     return h('div', { class: 'selection' }, [
       h('b', t('{n} selected', { n: chosen.size })),
-      button(t('Redrive'), () => resend([...chosen.values()], done), { kind: 'primary', isSmall: true }),
+      button(t('Retry'), () => resend(RETRY, [...chosen.values()], done), { kind: 'primary', isSmall: true }),
+      button(t('Redrive'), () => resend(REDRIVE, [...chosen.values()], done), { isSmall: true }),
       button(t('Clear selection'), () => chosen.clear(), { isSmall: true }),
       alike.length > chosen.size && button(t('Select all {n} with the same error', { n: alike.length }), () => alike.forEach((dead) => chosen.set(dead.message.offsetId, dead)), { isSmall: true }),
     ]);
@@ -62,7 +72,8 @@ export const DeadLetters = defineComponent(() => {
       head(t('Dead letters'), chooser(summaries, group()), [
         button(t('Export'), () => exportMessages('dead-letters/export', { group: group(), ...filters() })),
         summary && hasRole('operator') && button(t('Purge'), () => purge(summary, done), { kind: 'danger' }),
-        summary && hasRole('operator') && button(t('Redrive all ({n})', { n: summary.left }), () => resendAll(summary, done), { kind: 'primary', isDisabled: summary.left === 0 }),
+        summary && hasRole('operator') && button(t('Redrive all'), () => resendAll(REDRIVE, summary, list.data?.items || [], done), { isDisabled: summary.left === 0 }),
+        summary && hasRole('operator') && button(t('Retry all ({n})', { n: summary.left }), () => resendAll(RETRY, summary, [], done), { kind: 'primary', isDisabled: summary.left === 0 }),
       ]),
       h('div', { class: 'filters' }, [
         filterField(t('Body contains'), 'text', { isWide: true }),
@@ -105,15 +116,17 @@ function columns(chosen, withGroup) {
     { title: t('Key'), class: 'name', cell: (dead) => mono(dead.message.key || dead.message.id) },
     { title: t('Error message'), class: 'text', cell: (dead) => reasonOf(dead) || h('span', { class: 'muted' }, t('not reported')) },
     { title: t('Retries'), num: true, cell: (dead) => (dead.message.attempts > 0 ? number(dead.message.attempts) : '–') },
-    { title: h('span', { class: 'unseen' }, t('Redriven')), class: 'keep', cell: (dead) => dead.redriven && tag(t('redriven'), 'good') },
+    { title: h('span', { class: 'unseen' }, t('Resolved')), class: 'keep', cell: (dead) => dead.redriven && tag(t('resolved'), 'good') },
   ].filter(Boolean);
 }
 
 function deadView(dead, done) {
   return messageView(dead.message, dead.message.topic, {
     actions: !hasRole('operator') ? [] : [
-      button(t('Redrive'), () => resend([dead], done), { kind: 'primary', isSmall: true }),
-      button(t('Edit and redrive'), () => edit(dead, done), { isSmall: true }),
+      button(t('Retry'), () => resend(RETRY, [dead], done), { kind: 'primary', isSmall: true }),
+      button(t('Edit and retry'), () => edit(RETRY, dead, done), { isSmall: true }),
+      button(t('Redrive'), () => resend(REDRIVE, [dead], done), { isSmall: true }),
+      button(t('Edit and redrive'), () => edit(REDRIVE, dead, done), { isSmall: true }),
     ],
     more: [
       [t('Error message'), reasonOf(dead) || h('span', { class: 'muted' }, t('not reported'))],
@@ -121,7 +134,7 @@ function deadView(dead, done) {
       [t('Last consumer'), failure(dead).member && mono(failure(dead).member)],
       [t('Last failed at'), dead.message.properties.FAILURE_MS && fullTime(Number(dead.message.properties.FAILURE_MS))],
       [t('Original topic'), !dead.message.properties.ORIGIN_MESSAGE_ID && dead.originTopic && link(dead.originTopic, to(['topics', dead.originTopic]))],
-      [t('Redriven'), dead.redriven && t('yes')],
+      [t('Resolved'), dead.redriven && t('yes')],
     ],
   });
 }
@@ -130,51 +143,76 @@ const rate = () => ({
   name: 'perSecond', type: 'number', min: 1, max: 100000, value: 100, label: t('Rate limit (messages per second)'), hint: t('Use a low rate if the failed service has only just recovered.'),
 });
 
-function resend(all, done) {
-  const groups = [...new Set(all.map(({ group }) => group))];
+/** Says which groups will receive the dead letters, and names the others that a redrive reaches. */
+async function reach(way, letters) {
+  const group = [...new Set(letters.map((dead) => dead.group))].join(', ');
+  if (way === RETRY) return t('Only {group} will receive the messages.', { group });
+  const routes = new Map(letters.filter((dead) => dead.originTopic).map((dead) => [dead.group + ' ' + dead.originTopic, dead]));
+  const others = new Set();
+  try {
+    for (const dead of routes.values()) {
+      const { items } = await get(path`topics/${dead.originTopic}/groups`);
+      items.filter((one) => one.group !== dead.group).forEach((one) => others.add(one.group));
+    }
+  } catch {
+    others.clear(); // the general warning is true without them
+  }
+  const text = t('Each message is sent to its original topic again. {group} and all other groups of that topic will receive it.', { group });
+  const names = [...others].sort().slice(0, OTHERS_SHOWN_MAX).join(', ') + (others.size > OTHERS_SHOWN_MAX ? ' …' : '');
+  return others.size === 0 ? text : [text, ' ', h('b', t('Other groups: {names}.', { names }))];
+}
+
+async function resend(way, all, done) {
   ask({
-    title: t('Redrive {n} message{n:s}?', { n: all.length }),
-    text: t('Each message is sent to its original topic again. {group} and all other groups of that topic will receive it.', { group: groups.join(', '), n: all.length }),
+    title: t(way.some, { n: all.length }),
+    text: await reach(way, all),
     fields: all.length > 1 ? [rate()] : [],
-    action: t('Redrive {n} message{n:s}', { n: all.length }),
+    action: t(way.action, { n: all.length }),
     async submit({ perSecond }) {
-      for (const group of groups) {
+      for (const group of new Set(all.map((dead) => dead.group))) {
         const ids = all.filter((dead) => dead.group === group).map((dead) => dead.message.offsetId);
-        await post(path`groups/${group}/dead-letters/redrive`, { ids, perSecond: perSecond ? Number(perSecond) : undefined });
+        await post(path`groups/${group}/dead-letters/${way.route}`, { ids, perSecond: perSecond ? Number(perSecond) : undefined });
       }
       done();
     },
   });
 }
 
-function edit(dead, done) {
+async function edit(way, dead, done) {
   const { message } = dead;
   if (message.truncated) {
     say(t('The body is too large to edit here.'));
     return;
   }
   ask({
-    title: t('Edit and redrive'),
+    title: t(way.edit),
+    text: await reach(way, [dead]),
     isWide: true,
-    fields: [{ name: 'topic', label: t('Topic'), value: dead.originTopic, isRequired: true }, ...messageFields(message).filter(({ name }) => name !== 'key' && name !== 'tag')],
-    action: t('Redrive'),
+    fields: [
+      ...(way === RETRY ? [] : [{ name: 'topic', label: t('Topic'), value: dead.originTopic, isRequired: true }]),
+      ...messageFields(message).filter(({ name }) => name !== 'key' && name !== 'tag'),
+    ],
+    action: t(way.verb),
     async submit(values) {
       const encoding = message.encoding === 'base64' ? 'base64' : 'text';
-      await post(path`groups/${dead.group}/dead-letters/${message.offsetId}/redrive`, { topic: values.topic, body: values.body, encoding, properties: propertiesFrom(values.properties) });
-      say(t('Sent to {topic}', values));
+      await post(path`groups/${dead.group}/dead-letters/${message.offsetId}/${way.route}`, { topic: values.topic, body: values.body, encoding, properties: propertiesFrom(values.properties) });
+      say(t('Sent to {topic}', { topic: values.topic || dead.group }));
       done();
     },
   });
 }
 
-function resendAll(summary, done) {
+/** @param listed dead letters on the page, whose topics the group may no longer consume */
+async function resendAll(way, { group, left }, listed, done) {
+  const { topics } = way === RETRY ? { topics: [] } : await get(path`groups/${group}`).catch(() => ({ topics: [] }));
+  const letters = [{ group }, ...topics.map(({ topic }) => ({ group, originTopic: topic })), ...listed.filter((dead) => dead.group === group && !dead.redriven)];
   ask({
-    title: t('Redrive {n} dead letter{n:s} of {group}?', { n: summary.left, group: summary.group }),
-    text: t('Messages that were already redriven are skipped.'),
+    title: t(way.all, { n: left, group }),
+    text: [await reach(way, letters), ' ', t('Resolved dead letters are skipped.')],
     fields: [rate()],
-    action: t('Redrive {n} message{n:s}', { n: summary.left }),
+    action: t(way.action, { n: left }),
     async submit({ perSecond }) {
-      await post(path`groups/${summary.group}/dead-letters/redrive`, { perSecond: Number(perSecond) });
+      await post(path`groups/${group}/dead-letters/${way.route}`, { perSecond: Number(perSecond) });
       done();
     },
   });
@@ -183,7 +221,7 @@ function resendAll(summary, done) {
 function purge(summary, done) {
   ask({
     title: t('Purge the dead letters of {group}?', { group: summary.group }),
-    text: t('This deletes {n} message{n:s}, of which {left} {left:was|were} never redriven. It cannot be undone, so consider exporting first.', { n: summary.count, left: summary.left }),
+    text: t('This deletes {n} message{n:s}, of which {left} {left:was|were} never resolved. It cannot be undone, so consider exporting first.', { n: summary.count, left: summary.left }),
     typed: summary.group,
     isDanger: true,
     action: t('Delete {n} message{n:s}', { n: summary.count }),

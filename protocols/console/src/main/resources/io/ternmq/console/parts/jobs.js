@@ -19,7 +19,7 @@ const Outcomes = defineComponent({
     return () => h('details', { onToggle: (event) => (isOpen.value = event.target.open) }, [
       h('summary', t('Result per message')),
       h('ul', { class: 'outcomes' }, (list.data ? list.data.items : []).map((one) => h('li', { class: 'wrap', key: one.subject }, [
-        h('span', { class: 'mono' }, one.subject), ' ', one.problem ? h('span', { class: 'bad' }, one.problem) : t('redriven'),
+        h('span', { class: 'mono' }, one.subject), ' ', one.problem ? h('span', { class: 'bad' }, one.problem) : t('resolved'),
       ]))),
     ]);
   },
@@ -33,7 +33,7 @@ export function jobCards(jobs) {
     h('div', { class: 'pad', key: job.id }, [
       progress(job.total ? (job.done + job.failed) / job.total : 1, serverText(job.name)),
       h('p', { class: 'muted' }, [
-        t('{done} of {total} redriven', { done: job.done, total: job.total }),
+        t('{done} of {total} resolved', { done: job.done, total: job.total }),
         job.failed > 0 && ' · ' + t('{n} rejected', { n: job.failed }), ' · ', clock(job.started),
       ]),
       h(Outcomes, { job }),

@@ -50,6 +50,7 @@ export default {
 
   // jobs
   'redrive dead letters of {group}': '重投 {group} 的死信',
+  'retry dead letters of {group}': '重试 {group} 的死信',
 
   // audit actions
   'alert channel delete': '删除通知渠道',
@@ -64,6 +65,7 @@ export default {
   'dlq edit': '编辑并重投死信',
   'dlq purge': '清空死信',
   'dlq redrive': '重投死信',
+  'dlq retry': '重试死信',
   'group copy': '复制消费位点',
   'group delete': '删除消费组',
   'group mode': '设置消费模式',

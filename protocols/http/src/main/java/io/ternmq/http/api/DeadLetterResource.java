@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** REST resource for dead letters and the jobs that redrive them in bulk. */
+/** REST resource for dead letters and the jobs that retry or redrive them in bulk. */
 public final class DeadLetterResource {
     private static final String OF_GROUP = HttpCall.BASE + "/groups/{group}/dead-letters";
     private static final int RATE_DEFAULT = 100;
@@ -78,7 +78,7 @@ public final class DeadLetterResource {
     }
 
     /**
-     * Options of a bulk redrive.
+     * Options of a bulk retry or redrive.
      *
      * @param perSecond the rate limit; 100 by default
      * @param ids the dead letters to redrive, in this order; by default all that were not redriven yet
@@ -134,18 +134,32 @@ public final class DeadLetterResource {
                         .requires(RequiredRole.LOGIN)
                         .responds(ResponseSchema.of(DeadLetterJson.class), DeadLetterResource::get),
                 Operation.post(
-                                OF_GROUP + "/{id}/redrive",
-                                "Redrives a dead letter to its original topic, with optional changes.")
+                                OF_GROUP + "/{id}/retry",
+                                "Delivers a dead letter again to this group only, with optional changes.")
                         .accepts(EditBody.class)
                         .audited()
-                        .responds(ResponseSchema.of(DeadLetterJson.class), DeadLetterResource::redrive),
+                        .responds(ResponseSchema.of(DeadLetterJson.class), httpCall -> resend(httpCall, DeadLetterAdmin::retry)),
+                Operation.post(
+                                OF_GROUP + "/retry",
+                                "Starts delivering dead letters again to this group only: the given ones, or all that are "
+                                        + "left. Returns a job that reports progress.")
+                        .accepts(RedriveBody.class)
+                        .audited()
+                        .responds(ResponseSchema.of(JobAdmin.Job.class), httpCall -> start(httpCall, DeadLetterAdmin::startRetry)),
+                Operation.post(
+                                OF_GROUP + "/{id}/redrive",
+                                "Publishes a dead letter to its original topic, with optional changes. Every group of that topic "
+                                        + "receives it.")
+                        .accepts(EditBody.class)
+                        .audited()
+                        .responds(ResponseSchema.of(DeadLetterJson.class), httpCall -> resend(httpCall, DeadLetterAdmin::redrive)),
                 Operation.post(
                                 OF_GROUP + "/redrive",
                                 "Starts redriving a group's dead letters: the given ones, or all that were not redriven "
                                         + "yet. Returns a job that reports progress.")
                         .accepts(RedriveBody.class)
                         .audited()
-                        .responds(ResponseSchema.of(JobAdmin.Job.class), DeadLetterResource::redriveAll),
+                        .responds(ResponseSchema.of(JobAdmin.Job.class), httpCall -> start(httpCall, DeadLetterAdmin::startRedrive)),
                 Operation.delete(OF_GROUP, "Deletes all dead letters of a group.")
                         .audited()
                         .responds(
@@ -212,19 +226,27 @@ public final class DeadLetterResource {
                 dead -> httpCall.json(DeadLetterJson.of(dead, encoding)));
     }
 
-    private static void redrive(HttpCall httpCall) {
+    private interface Resend {
+        DeadLetterAdmin.DeadLetter apply(DeadLetterAdmin admin, String group, String id, MessageAdmin.Edit edit);
+    }
+
+    private interface Start {
+        JobAdmin.Job apply(DeadLetterAdmin admin, String group, DeadLetterAdmin.Redrive options);
+    }
+
+    private static void resend(HttpCall httpCall, Resend resend) {
         MessageAdmin.Edit edit = httpCall.body(EditBody.class, EditBody.NOTHING).edit();
         httpCall.execute(
-                admin -> admin.deadLetters().redrive(httpCall.path("group"), httpCall.path("id"), edit),
+                admin -> resend.apply(admin.deadLetters(), httpCall.path("group"), httpCall.path("id"), edit),
                 dead -> httpCall.json(DeadLetterJson.of(dead, null)));
     }
 
-    private static void redriveAll(HttpCall httpCall) {
+    private static void start(HttpCall httpCall, Start start) {
         RedriveBody options = httpCall.body(RedriveBody.class, RedriveBody.DEFAULT);
         int perSecond = Objects.requireNonNullElse(options.perSecond, RATE_DEFAULT);
         DeadLetterAdmin.Redrive redrive = new DeadLetterAdmin.Redrive(options.ids, perSecond, null);
         httpCall.execute(
-                admin -> admin.deadLetters().startRedrive(httpCall.path("group"), redrive),
+                admin -> start.apply(admin.deadLetters(), httpCall.path("group"), redrive),
                 job -> httpCall.json(202, job));
     }
 }

@@ -154,16 +154,41 @@ class ConsoleTest {
     void aDeadLetterIsMendedAndSentAgain() throws InterruptedException {
         BlockingQueue<String> mails = new LinkedBlockingQueue<>();
         shop.mq().consumer("watcher").on("mail", mail -> mails.add(mail.text())).start();
+        await().until(() -> !mails.isEmpty());
         page.go(console.page("dead-letters?group=mailer"));
         page.tick("Select order-88105");
         page.sees("1 selected");
         page.clickInRow("order-88105");
         page.click("Edit and redrive");
+        page.sees("Other groups: watcher.");
         page.fill("Body", "{\"to\":\"right@example.com\"}");
         page.click("Redrive");
         page.sees("Sent to mail");
         await().atMost(Duration.ofSeconds(WAIT_S_MAX))
                 .until(() -> "{\"to\":\"right@example.com\"}".equals(mails.poll(1, TimeUnit.SECONDS)));
+    }
+
+    @Test
+    void retriedDeadLettersLeaveTheBadge(@TempDir Path other) throws Exception {
+        try (Console own = Console.start(other)) {
+            try (Shop programs = new Shop(own.address())) {
+                programs.failToMail();
+            }
+            page.go(own.page("dead-letters"));
+            String badge = "document.querySelector('.menu a[href=\"#/dead-letters\"] .count')?.innerText ?? 'none'";
+            await().atMost(Duration.ofSeconds(WAIT_S_MAX)).until(() -> page.eval(badge).asText().equals("7"));
+            page.click("Retry all (7)");
+            page.sees("Only mailer will receive the messages.");
+            page.click("Retry 7 messages");
+            page.sees("7 of 7 resolved");
+            await().atMost(Duration.ofSeconds(WAIT_S_MAX)).until(() -> page.eval(badge).asText().equals("none"));
+            page.go(own.page("topics/mail?by=key&q=order-88103"));
+            page.clickInRow("order-88103");
+            page.click("Trace");
+            page.sees("Attempt 3 failed");
+            assertThat(page.text()).doesNotContain("Moved to the dead-letter queue", "Attempt 1 failed");
+            page.leave();
+        }
     }
 
     @Test
@@ -331,7 +356,7 @@ class ConsoleTest {
             page.sees("Last consumer");
             assertThat(page.text())
                     .contains("no address: customer 5512")
-                    .doesNotContain("Edit and redrive", "Redrive all", "Purge", "Created postman");
+                    .doesNotContain("Edit and redrive", "Retry all", "Redrive all", "Purge", "Created postman");
             assertThat(page.complaints()).as("no request was denied").isEmpty();
             page.leave();
         }

@@ -1,7 +1,17 @@
 package io.ternmq.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.ternmq.AllocationStrategies;
+import io.ternmq.ConsumerBuilder;
+import io.ternmq.Lease;
+import io.ternmq.Message;
+import io.ternmq.Receiver;
+import io.ternmq.Retry;
+import io.ternmq.Subscription;
+import io.ternmq.TernMQ;
+import io.ternmq.TopicDescription;
 import io.ternmq.cli.terminal.Console;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.OutputReader;
@@ -24,11 +34,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.agrona.concurrent.SystemNanoClock;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The commands for dead letters against a server in this process; each test has a topic and a group of its own. */
 class DlqCommandsTest {
@@ -91,6 +104,99 @@ class DlqCommandsTest {
         assertThat(tern.json().object("topics").number("all", 0)).isEqualTo(1);
         tern.succeed("dlq list --json");
         assertThat(tern.out()).contains("{\"group\":\"g-all\",\"deadLetters\":6,\"redriven\":6,\"left\":0}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"leased", "ordered", "allocated"})
+    void aRetryReachesOnlyItsGroupAndARedriveNamesTheOthers(String way) {
+        String group = "billing-" + way;
+        List<String> billed = new CopyOnWriteArrayList<>();
+        List<String> mailed = new CopyOnWriteArrayList<>();
+        try (TernMQ mq = TernMQ.open("tern://" + server.address())) {
+            mq.admin().putTopic(way, 2);
+            ConsumerBuilder billing = mq.consumer(group).retry(Retry.every(Duration.ofMillis(10)).attempts(1));
+            switch (way) {
+                case "ordered" -> billing.ordered();
+                case "allocated" -> billing.allocate(AllocationStrategies.average());
+                default -> billing.concurrency(1);
+            }
+            billing.on(way, order -> {
+                        order.property("REDRIVEN_FROM").orElseThrow();
+                        billed.add(order.topic() + " " + order.keys() + " " + order.attempt() + " " + order.text());
+                    })
+                    .start();
+            mq.consumer("mailer-" + way).on(way, order -> mailed.add(order.text())).start();
+            String id = mq.send(Message.to(way).key("42").body("first")).id();
+            await().atMost(TIMEOUT).until(() -> deadLetterCount(mq, group) == 1 && mailed.size() == 1);
+
+            tern.succeed("dlq retry " + group + " --all");
+            assertThat(tern.out()).isEqualTo("retried 1 dead letters of group " + group + " (" + way + " 1), 0 left\n");
+            assertThat(tern.err()).isEmpty();
+            await().atMost(TIMEOUT).until(() -> billed.size() == 1);
+            tern.succeed("dlq retry " + group + " --all --json");
+            assertThat(tern.json().number("retried", -1)).isZero();
+            tern.succeed("dlq edit " + group + " --retry --body edited --id " + id);
+            await().atMost(TIMEOUT).until(() -> billed.size() == 2);
+            assertThat(billed).containsExactly(way + " [42] 1 first", way + " [42] 1 edited");
+            assertThat(mq.admin().topic(way).orElseThrow().messages()).isEqualTo(1);
+
+            tern.succeed("dlq redrive " + group + " --offset 0 --json");
+            assertThat(tern.err()).contains("also reaches the other groups of topic " + way + ": mailer-" + way);
+            assertThat(tern.out()).contains("\"otherGroups\":[\"mailer-" + way + "\"]");
+            await().atMost(TIMEOUT).untilAsserted(() -> assertThat(mailed).containsExactly("first", "first"));
+        }
+    }
+
+    private static long deadLetterCount(TernMQ mq, String group) {
+        return mq.admin()
+                .topic(mq.admin().deadLetterTopic(group))
+                .map(TopicDescription::messages)
+                .orElse(0L);
+    }
+
+    @Test
+    void retriedDeadLettersOfAnOrderingGroupAreDeliveredInOrder() {
+        try (TernMQ mq = TernMQ.open("tern://" + server.address())) {
+            for (String step : List.of("created", "paid", "shipped")) {
+                mq.send(Message.to("steps").orderingGroup("order-7").body(step));
+            }
+            Subscription failing = mq.consumer("g-steps")
+                    .ordered()
+                    .retry(Retry.every(Duration.ofMillis(10)).attempts(1))
+                    .on("steps", step -> {
+                        throw new IllegalStateException("down");
+                    })
+                    .start();
+            await().atMost(TIMEOUT).until(() -> deadLetterCount(mq, "g-steps") == 3);
+            failing.close();
+            tern.succeed("dlq retry g-steps --all --rate 1000");
+
+            try (Receiver receiver = mq.receiver("g-steps", "steps").ordered().open()) {
+                Lease created = receiver.receive(1, TIMEOUT, TIMEOUT).get(0);
+                assertThat(created.message().text()).isEqualTo("created");
+                assertThat(receiver.receive(3, TIMEOUT, Duration.ZERO)).isEmpty();
+                created.ack();
+                assertThat(receiver.receive(3, TIMEOUT, TIMEOUT))
+                        .extracting(lease -> lease.message().text())
+                        .containsExactly("paid", "shipped");
+            }
+        }
+    }
+
+    @Test
+    void aRetryNeedsItsGroupAndItsTopic() {
+        makeDeadLetters("lost", "g-lost", 1);
+        makeDeadLetters("kept", "g-lost", 1);
+        tern.succeed("topic delete lost");
+        tern.fail("dlq retry g-lost --offset 0");
+        assertThat(tern.err()).contains("not retried: topic 'lost' does not exist");
+        tern.misuse("dlq edit g-lost --offset 1 --retry --to other");
+
+        tern.succeed("group delete g-lost");
+        tern.fail("dlq retry g-lost --offset 1");
+        assertThat(tern.err()).contains("g-lost", "after 0 that were retried");
+        tern.succeed("dlq list --json");
+        assertThat(tern.out()).contains("{\"group\":\"g-lost\",\"deadLetters\":2,\"redriven\":0,\"left\":2}");
     }
 
     @Test

@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -48,7 +49,21 @@ record AllDeadLetters(ShardCalls calls, LongSupplier clockMs) implements DeadLet
     }
 
     @Override
+    public DeadLetter retry(String group, String id, MessageAdmin.Edit edit) {
+        return calls.of(find(group, id).shard()).deadLetters().retry(group, id, edit);
+    }
+
+    @Override
+    public JobAdmin.Job startRetry(String group, Redrive options) {
+        return start(group, options, (admin, part) -> admin.startRetry(group, part));
+    }
+
+    @Override
     public JobAdmin.Job startRedrive(String group, Redrive redrive) {
+        return start(group, redrive, (admin, part) -> admin.startRedrive(group, part));
+    }
+
+    private JobAdmin.Job start(String group, Redrive redrive, BiFunction<DeadLetterAdmin, Redrive, JobAdmin.Job> start) {
         long jobId = Jobs.clusterWideId(clockMs.getAsLong());
         Map<ShardHandle, List<String>> ids = new LinkedHashMap<>();
         for (String id : Objects.requireNonNullElse(redrive.ids(), List.<String>of())) {
@@ -58,8 +73,7 @@ record AllDeadLetters(ShardCalls calls, LongSupplier clockMs) implements DeadLet
         return calls
                 .successful(calls.each(
                         targets,
-                        (shard, admin) -> admin.deadLetters()
-                                .startRedrive(group, new Redrive(ids.get(shard), redrive.perSecond(), jobId))))
+                        (shard, admin) -> start.apply(admin.deadLetters(), new Redrive(ids.get(shard), redrive.perSecond(), jobId))))
                 .stream()
                 .map(ShardCalls.Part::value)
                 .reduce(JobAdmin.Job::merge)
@@ -73,6 +87,11 @@ record AllDeadLetters(ShardCalls calls, LongSupplier clockMs) implements DeadLet
 
     @Override
     public List<JobAdmin.StepOutcome> redriveAt(String group, Batch batch) {
+        throw calls.shardRequired();
+    }
+
+    @Override
+    public List<JobAdmin.StepOutcome> retryAt(String group, Batch batch) {
         throw calls.shardRequired();
     }
 

@@ -27,6 +27,7 @@ enum Contract {
     RETRIES(DeliveryScenarios::retries, "attempts [1, 2, 3]"),
     DEAD_LETTER(DeliveryScenarios::deadLetter, "after 3 attempts, and can be redriven"),
 
+    DEAD_LETTER_RETRIED(DeliveryScenarios::retriedDeadLetter, "reaches its own group only"),
     SEND_DELAYED(DeliveryScenarios::sendDelayed, "not early"),
     RECEIVE_DELAYED(DeliveryScenarios::receiveDelayed, "not early"),
 

@@ -17,6 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -176,6 +177,43 @@ final class DeliveryScenarios {
         assertThat(deliveries.get(attempts).attempt())
                 .isEqualTo(deliveries.get(0).attempt());
         return "after " + attempts + " attempts, and can be redriven";
+    }
+
+    /** An MQTT client cannot fail a message for good, so a Java client fails those of its group. */
+    static String retriedDeadLetter(ContractCase test) throws Exception {
+        for (boolean ordered : List.of(false, true)) {
+            Subscription own = test.group("own-" + ordered, ordered, null, null);
+            Subscription other = test.group("other-" + ordered, false, null, null);
+            String body = "poison " + ordered;
+            List<Incoming> others = test.consume(other);
+            boolean isMqtt = test.protocol == Protocol.MQTT;
+            ProtocolClient failing = test.newClient(isMqtt ? Protocol.JAVA : test.protocol, test.deployment.user());
+            AtomicBoolean isFixed = new AtomicBoolean();
+            List<Incoming> deliveries = new CopyOnWriteArrayList<>();
+            Predicate<Incoming> handler =
+                    message -> !message.body().startsWith(body) || (isFixed.get() && deliveries.add(message));
+            failing.subscribe(new Subscription(test.topic, test.protocol.groupOf(own), ordered, null, null), handler);
+            for (String key : KEYS) {
+                test.sender().send(test.message(body + key).withTag("paid").withOrderingKey(key));
+            }
+            eventually(() -> assertThat(deadLetterCount(test, own)).isEqualTo(KEYS.size()));
+            if (isMqtt) {
+                failing.close();
+                test.newClient().subscribe(own, handler);
+            }
+            isFixed.set(true);
+
+            test.operator.call("POST", test.path(own) + "/dead-letters/retry", "{}");
+
+            eventually(() -> assertThat(deliveries).extracting(message -> message.topic() + " " + message.tag() + " " + message.body())
+                    .containsExactlyInAnyOrderElementsOf(KEYS.stream()
+                            .map(key -> test.topic + " paid " + body + key)
+                            .toList()));
+            test.awaitNoLag(own);
+            test.awaitNoLag(other);
+            assertThat(others).filteredOn(message -> message.body().startsWith(body)).hasSize(KEYS.size());
+        }
+        return test.stored().size() == 2 * KEYS.size() ? "reaches its own group only" : "is published";
     }
 
     private static long deadLetterCount(ContractCase test, Subscription group) throws Exception {

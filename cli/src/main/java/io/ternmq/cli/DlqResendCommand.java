@@ -1,0 +1,90 @@
+package io.ternmq.cli;
+
+import io.ternmq.admin.DeadLetterAdmin;
+import io.ternmq.cli.terminal.CommonOptions;
+import io.ternmq.cli.terminal.Ranges;
+import io.ternmq.cli.terminal.UsageException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The options and the work of {@code tern dlq retry} and {@code tern dlq redrive}. */
+abstract class DlqResendCommand implements Callable<Integer> {
+
+    private static final int RATE_MAX = 100_000;
+
+    private final CommandContext context;
+    private final RedriveRun.Action action;
+
+    @Mixin
+    private final ServerOptions server = new ServerOptions();
+
+    @Mixin
+    private final CommonOptions common = new CommonOptions();
+
+    @Parameters(paramLabel = "GROUP", description = "consumer group")
+    private String group = "";
+
+    @Option(names = "--all", description = "all dead letters not yet retried or redriven")
+    private boolean all;
+
+    @Option(names = "--offset", paramLabel = "N", description = "the dead letter at this offset; may be repeated")
+    private List<Long> offsets = List.of();
+
+    @Option(names = "--id", paramLabel = "ID", description = "the dead letter with this id; may be repeated")
+    private List<String> ids = List.of();
+
+    @Option(
+            names = "--rate",
+            paramLabel = "N",
+            defaultValue = "100",
+            description = "maximum messages per second (default: ${DEFAULT-VALUE})")
+    private int rate;
+
+    DlqResendCommand(CommandContext context, RedriveRun.Action action) {
+        this.action = action;
+        this.context = context;
+    }
+
+    @Override
+    public final Integer call() throws IOException {
+        check();
+        return server.administer(context, admin -> {
+            List<DeadLetterShard> shards = DeadLetterShard.all(admin, group);
+            List<DeadLetterShard.Located> chosen = new ArrayList<>();
+            offsets.forEach(offset -> chosen.add(DeadLetterShard.at(shards, offset)));
+            ids.forEach(id -> chosen.add(DeadLetterShard.withId(shards, id)));
+            var run = new RedriveRun(context, admin, action, group, rate);
+            chosen.forEach(one -> run.redrive(one.shard(), List.of(one.letter())));
+            for (DeadLetterShard shard : all ? shards : List.<DeadLetterShard>of()) {
+                shard.read(0, true, 0, letters -> {
+                    run.redrive(shard, letters);
+                    return true;
+                });
+            }
+            long left = admin.deadLetters().summaries().stream()
+                    .filter(summary -> summary.group().equals(group))
+                    .mapToLong(DeadLetterAdmin.Summary::left)
+                    .sum();
+            return run.report(left, common.json(), !server.isDatabase());
+        });
+    }
+
+    private void check() {
+        NameArguments.checkGroup(group);
+        Ranges.check("--rate", rate, 1, RATE_MAX);
+        offsets.forEach(offset -> Ranges.check("--offset", offset, 0, Long.MAX_VALUE));
+        boolean chosen = !offsets.isEmpty() || !ids.isEmpty();
+        if (all == chosen) {
+            throw new UsageException(
+                    all
+                            ? "--all together with --offset or --id (expected: one of them)"
+                            : "nothing is chosen (expected: --all, --offset or --id)");
+        }
+    }
+}
