@@ -63,7 +63,7 @@ public final class Message {
     /**
      * Creates a message.
      *
-     * @param topic the destination topic
+     * @param topic the destination topic: letters and digits of any script, and {@code -_.:@#+|%}
      * @return a message with an empty body
      */
     public static Message to(String topic) {
@@ -115,12 +115,13 @@ public final class Message {
      * Adds a key by which the message can be looked up. The first key also selects the partition, so messages with the
      * same key stay in order.
      *
-     * @param key non-empty, without spaces
+     * @param key not blank; it may contain spaces, but no other white space
      * @return a modified copy
      */
     public Message key(String key) {
-        if (key.isEmpty() || key.chars().anyMatch(Character::isWhitespace)) {
-            throw new IllegalArgumentException("key: '" + key + "' (expected: not empty, without spaces)");
+        if (key.isBlank() || key.chars().anyMatch(c -> c != ' ' && Character.isWhitespace(c))) {
+            throw new IllegalArgumentException(
+                    "key: '" + key + "' (expected: not blank, with no white space but spaces)");
         }
         List<String> more = new ArrayList<>(keys);
         more.add(key);

@@ -40,7 +40,8 @@ class MessageTest {
         assertThatThrownBy(() -> Message.to("")).hasMessage("topic: '' (expected: not empty)");
         assertThatThrownBy(() -> template.property("region", ""))
                 .hasMessage("property region: '' (expected: not empty)");
-        assertThatThrownBy(() -> template.key("two words")).hasMessageContaining("'two words'");
+        assertThatThrownBy(() -> template.key("two\nlines")).hasMessageContaining("'two\nlines'");
+        assertThatThrownBy(() -> template.key(" ")).hasMessageContaining("key: ' '");
         assertThatThrownBy(() -> template.delay(Duration.ZERO)).hasMessageContaining("PT0S");
         assertThatThrownBy(() -> template.delay(Message.DELAY_MAX.plusMillis(1)))
                 .hasMessageContaining("at most");

@@ -81,7 +81,8 @@ public record AlertRule(
      * Matches a glob in which {@code *} is the wildcard. The running time is at most proportional to the glob's length
      * times the text's length.
      */
-    public static boolean matches(String glob, String text) {
+    public static boolean matches(String pattern, String text) {
+        String glob = NameEscaping.unescape(pattern);
         int at = 0;
         int next = 0;
         int star = -1;

@@ -25,7 +25,7 @@ public record ConsumerReport(
      *
      * @param filter tags or an SQL expression; * matches everything
      */
-    public record Wanted(String topic, String filter) {}
+    public record Wanted(@Name String topic, String filter) {}
 
     /**
      * The consumer's state for one partition.
@@ -38,7 +38,7 @@ public record ConsumerReport(
      * @param lastConsumed when it last processed a message; null if never
      */
     public record Held(
-            String topic,
+            @Name String topic,
             int partition,
             @Nullable Long committedOffset,
             long heldMessages,
@@ -55,7 +55,7 @@ public record ConsumerReport(
      * @param answerMs the server's response time, including long polling
      */
     public record Pace(
-            String topic,
+            @Name String topic,
             double gotPerSecond,
             double consumedPerSecond,
             double failedPerSecond,

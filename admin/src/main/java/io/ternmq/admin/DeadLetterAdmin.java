@@ -25,7 +25,7 @@ public interface DeadLetterAdmin {
     /** Returns a page of the group's dead letters, with bodies truncated to {@code bodyBytesMax}. */
     @Requires(Role.APPLICATION)
     Page<DeadLetter> list(
-            String group, boolean newestFirst, MessageQuery.Filter filter, Page.Request page, int bodyBytesMax);
+            @Name String group, boolean newestFirst, MessageQuery.Filter filter, Page.Request page, int bodyBytesMax);
 
     /**
      * Searches dead letters, newest first. With a filter, a page may be empty and still have a next page.
@@ -33,11 +33,11 @@ public interface DeadLetterAdmin {
      * @param group null for all groups, which requires the reader role
      */
     @Requires(Role.APPLICATION)
-    Page<DeadLetter> search(@Nullable String group, MessageQuery.Filter filter, Page.Request page);
+    Page<DeadLetter> search(@Name @Nullable String group, MessageQuery.Filter filter, Page.Request page);
 
     /** @param id the producer's message id or the offset id */
     @Requires(Role.APPLICATION)
-    DeadLetter get(String group, String id);
+    DeadLetter get(@Name String group, String id);
 
     /**
      * Delivers a dead letter to its group again, under its original topic and with all its attempts. Returns the dead
@@ -48,17 +48,17 @@ public interface DeadLetterAdmin {
     @Audited(
             value = "dlq retry",
             parameters = {"subject", "id", "*"})
-    DeadLetter retry(String group, String id, MessageAdmin.Edit edit);
+    DeadLetter retry(@Name String group, String id, MessageAdmin.Edit edit);
 
     /** Like {@link #startRedrive}, but retries. */
     @Audited("dlq retry")
-    JobAdmin.Job startRetry(String group, Redrive options);
+    JobAdmin.Job startRetry(@Name String group, Redrive options);
 
     /** Like {@link #redriveAt}, but retries. */
     @Audited(
             value = "dlq retry",
             parameters = {"subject", "offsets"})
-    List<JobAdmin.StepOutcome> retryAt(String group, Batch batch);
+    List<JobAdmin.StepOutcome> retryAt(@Name String group, Batch batch);
 
     /**
      * Sends a dead letter to its original topic again and marks it as redriven. Returns the dead letter as it was
@@ -67,7 +67,7 @@ public interface DeadLetterAdmin {
     @Audited(
             value = "dlq redrive",
             parameters = {"subject", "id", "*"})
-    DeadLetter redrive(String group, String id, MessageAdmin.Edit edit);
+    DeadLetter redrive(@Name String group, String id, MessageAdmin.Edit edit);
 
     /**
      * The same as {@link #redrive}, but recorded in the audit log as {@code dlq edit}, the action name that the
@@ -76,20 +76,20 @@ public interface DeadLetterAdmin {
     @Audited(
             value = "dlq edit",
             parameters = {"subject", "id", "*"})
-    default DeadLetter edit(String group, String id, MessageAdmin.Edit edit) {
+    default DeadLetter edit(@Name String group, String id, MessageAdmin.Edit edit) {
         return redrive(group, id, edit);
     }
 
     /** Starts a job that redrives many dead letters. Track it through {@link JobAdmin}. */
     @Audited("dlq redrive")
-    JobAdmin.Job startRedrive(String group, Redrive redrive);
+    JobAdmin.Job startRedrive(@Name String group, Redrive redrive);
 
     /**
      * Reads one shard's dead letters from an offset on. The page's cursor is the offset to continue at.
      *
      * @param onlyLeft whether to skip those that were redriven; a page may then be empty and still have a next page
      */
-    Page<DeadLetter> read(String group, long offset, boolean onlyLeft, int countMax, int bodyBytesMax);
+    Page<DeadLetter> read(@Name String group, long offset, boolean onlyLeft, int countMax, int bodyBytesMax);
 
     /**
      * Redrives one shard's dead letters at these offsets, in this order. The call may stop early, but always attempts
@@ -101,11 +101,11 @@ public interface DeadLetterAdmin {
     @Audited(
             value = "dlq redrive",
             parameters = {"subject", "offsets"})
-    List<JobAdmin.StepOutcome> redriveAt(String group, Batch batch);
+    List<JobAdmin.StepOutcome> redriveAt(@Name String group, Batch batch);
 
     /** Deletes all of a group's dead letters and returns the previous counts. */
     @Audited("dlq purge")
-    Summary purge(String group);
+    Summary purge(@Name String group);
 
     /**
      * A group's dead-letter counts.
@@ -113,7 +113,7 @@ public interface DeadLetterAdmin {
      * @param count the retained dead letters
      * @param left those neither retried nor redriven yet
      */
-    record Summary(String group, long count, long left) {
+    record Summary(@Name String group, long count, long left) {
         public Summary merge(Summary other) {
             return new Summary(group, count + other.count, left + other.left);
         }
@@ -126,7 +126,10 @@ public interface DeadLetterAdmin {
      * @param isRedriven whether it was retried or redriven
      */
     record DeadLetter(
-            String group, MessageView message, @Nullable String originTopic, boolean isRedriven) {}
+            @Name String group,
+            MessageView message,
+            @Name @Nullable String originTopic,
+            boolean isRedriven) {}
 
     /**
      * The options of a retry or redrive job.

@@ -35,7 +35,7 @@ public interface DefinitionAdmin {
      * @param attributes its settings by name
      */
     record TopicDefinition(
-            String name,
+            @Name String name,
             @Nullable Integer partitions,
             @Nullable Integer permission,
             @Nullable Map<String, String> attributes) {}
@@ -51,7 +51,7 @@ public interface DefinitionAdmin {
      * @param attributes its settings by name
      */
     record GroupDefinition(
-            String name,
+            @Name String name,
             @Nullable Boolean consumeEnabled,
             @Nullable Boolean broadcastEnabled,
             @Nullable Boolean ordered,

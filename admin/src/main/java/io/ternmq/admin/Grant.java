@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
  * @param pattern a name, a prefix followed by {@code *}, or {@code *} alone for all
  * @param rights at least one
  */
-public record Grant(Kind kind, String pattern, Set<Right> rights) {
+public record Grant(Kind kind, @Name String pattern, Set<Right> rights) {
     private static final String WILDCARD = "*";
 
     /** The resource type. */
@@ -26,7 +26,7 @@ public record Grant(Kind kind, String pattern, Set<Right> rights) {
     }
 
     /** The resources that a grant applies to. */
-    public record Resource(Kind kind, String pattern) {
+    public record Resource(Kind kind, @Name String pattern) {
         @Override
         public String toString() {
             return kind.label() + ":" + pattern;

@@ -9,35 +9,35 @@ import org.jspecify.annotations.Nullable;
 public interface GroupAdmin {
     /** @param text a case-insensitive substring of the name; empty for all */
     @Requires(Role.APPLICATION)
-    Page<GroupView> list(String text, Sort sort, Page.Request page);
+    Page<GroupView> list(@Name String text, Sort sort, Page.Request page);
 
     /** Returns the group with its offsets per partition. */
     @Requires(Role.APPLICATION)
-    GroupView get(String name);
+    GroupView get(@Name String name);
 
     /** Returns the group's open canary lanes, sorted by topic and name. */
     @Requires(Role.APPLICATION)
-    List<LaneView> lanes(String name);
+    List<LaneView> lanes(@Name String name);
 
     /** Creates or updates a group. */
     @Audited("group set")
     @Requires(Role.APPLICATION)
-    GroupView put(String name, Change change);
+    GroupView put(@Name String name, Change change);
 
     /** Deletes a group and its offsets, but not its dead letters, and returns its last state. */
     @Audited("group delete")
     @Requires(Role.APPLICATION)
-    GroupView delete(String name);
+    GroupView delete(@Name String name);
 
     /** Deletes a group, and returns whether it existed. */
     @Audited(
             value = "group delete",
             parameters = {"subject", "withOffsets"})
     @Requires(Role.APPLICATION)
-    boolean remove(String name, boolean withOffsets);
+    boolean remove(@Name String name, boolean withOffsets);
 
     @Requires(Role.APPLICATION)
-    Settings settings(String name);
+    Settings settings(@Name String name);
 
     /** Returns the settings of all groups, sorted by name. */
     List<Settings> allSettings();
@@ -54,7 +54,7 @@ public interface GroupAdmin {
     }
 
     /** A canary lane that a group has open on a topic. */
-    record LaneView(String topic, String lane) {}
+    record LaneView(@Name String topic, String lane) {}
 
     /**
      * A partial update of a group. A null component keeps the current or default value.
@@ -77,7 +77,7 @@ public interface GroupAdmin {
      * @param notifyMembers whether members are notified immediately when one joins or leaves
      */
     record Settings(
-            String name,
+            @Name String name,
             boolean consumeEnabled,
             boolean broadcastEnabled,
             boolean ordered,

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param attributes its settings by name
  */
 public record GroupView(
-        String name,
+        @Name String name,
         int members,
         long lagMessages,
         long lagSeconds,
@@ -62,7 +62,7 @@ public record GroupView(
      * @param partitions the details per partition; null in a list of groups
      */
     public record TopicProgress(
-            String topic,
+            @Name String topic,
             long lagMessages,
             long lagSeconds,
             @Nullable String filter,

@@ -39,12 +39,12 @@ public interface JobAdmin {
      */
     record Job(
             long id,
-            String name,
+            @Name String name,
             State state,
             long total,
             long done,
             long failed,
-            List<String> failures,
+            @Name List<String> failures,
             Instant started) {
         private static final List<State> PRECEDENCE = List.of(State.RUNNING, State.FAILED, State.STOPPED, State.DONE);
 
@@ -69,6 +69,6 @@ public interface JobAdmin {
      */
     record StepOutcome(
             String subject,
-            @Nullable String problem,
+            @Name @Nullable String problem,
             @Nullable String broker) {}
 }

@@ -6,23 +6,23 @@ import java.util.List;
 public interface MemberAdmin {
     /** Returns the group's consumers, or throws if the group does not exist. */
     @Requires(Role.APPLICATION)
-    List<MemberView> ofGroup(String group);
+    List<MemberView> ofGroup(@Name String group);
 
     /**
      * Returns consumers and producers. A client appears once per group.
      *
      * @param group empty for all
      */
-    Page<MemberView> list(String group, Page.Request page);
+    Page<MemberView> list(@Name String group, Page.Request page);
 
     /** Asks a member for its runtime status. Throws if it is not connected or does not respond. */
-    ConsumerReport describe(String group, String clientId, boolean withThreads);
+    ConsumerReport describe(@Name String group, String clientId, boolean withThreads);
 
     /** Makes a member consume a message directly, without changing the group's offsets. */
     @Audited(
             value = "member consume",
             parameters = {"subject", "client", "topic", "id"})
-    ConsumerTrial consume(String group, String clientId, String topic, String id);
+    ConsumerTrial consume(@Name String group, String clientId, @Name String topic, String id);
 
     /**
      * Sets how a group's RocketMQ push consumers consume a topic.
@@ -34,7 +34,7 @@ public interface MemberAdmin {
             value = "group mode",
             parameters = {"subject", "topic", "mode", "shared"})
     @Requires(Role.APPLICATION)
-    void setMode(String group, String topic, Mode mode, int shared);
+    void setMode(@Name String group, @Name String topic, Mode mode, int shared);
 
     /** The consumption mode. */
     enum Mode {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param addresses its address as each shard sees it; null if there is only one shard
  */
 public record MemberView(
-        String group,
+        @Name String group,
         Role role,
         String clientId,
         String address,

@@ -23,22 +23,22 @@ public interface MessageAdmin {
 
     /** Returns the whole message, or throws if the topic does not have it. */
     @Requires(Role.APPLICATION)
-    MessageView get(String topic, String id);
+    MessageView get(@Name String topic, String id);
 
     /** Returns the topic's messages with this key, newest first. */
     @Requires(Role.APPLICATION)
-    List<MessageView> byKey(String topic, String key, int countMax, int bodyBytesMax);
+    List<MessageView> byKey(@Name String topic, String key, int countMax, int bodyBytesMax);
 
     /** Finds an id or a key in all topics, newest first. Throws if there are too many topics. */
     List<MessageView> search(String text, int countMax, int bodyBytesMax);
 
-    MessageTrace trace(String topic, String id);
+    MessageTrace trace(@Name String topic, String id);
 
     /** Resends a message under a new id, to all groups of the topic. */
     @Audited(
             value = "message resend",
             parameters = {"subject", "id", "*"})
-    SentMessage resend(String topic, String id, Edit edit);
+    SentMessage resend(@Name String topic, String id, Edit edit);
 
     /**
      * Newly arrived messages.
@@ -56,7 +56,7 @@ public interface MessageAdmin {
      */
     @SuppressWarnings("ArrayRecordComponent")
     record Edit(
-            @Nullable String topic,
+            @Name @Nullable String topic,
             byte @Nullable [] body,
             @Nullable Map<String, String> properties) {
         public static final Edit NONE = new Edit(null, null, null);

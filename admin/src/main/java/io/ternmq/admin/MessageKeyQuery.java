@@ -9,4 +9,4 @@ package io.ternmq.admin;
  * @param toMs the latest store time, inclusive
  * @param countMax the maximum number of results
  */
-public record MessageKeyQuery(String topic, boolean byTag, String key, long fromMs, long toMs, int countMax) {}
+public record MessageKeyQuery(@Name String topic, boolean byTag, String key, long fromMs, long toMs, int countMax) {}

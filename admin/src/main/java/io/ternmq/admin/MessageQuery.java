@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param bodyBytesMax bodies are truncated to this size
  */
 public record MessageQuery(
-        String topic,
+        @Name String topic,
         @Nullable Integer partition,
         boolean newestFirst,
         @Nullable Instant from,

@@ -36,7 +36,7 @@ public record MessageTrace(MessageView message, List<GroupTrace> groups, List<Re
      * @param until when the message is redelivered or its lease expires; null if unknown
      */
     public record GroupTrace(
-            String group,
+            @Name String group,
             Standing standing,
             int attempts,
             List<Failure> failures,
@@ -81,7 +81,7 @@ public record MessageTrace(MessageView message, List<GroupTrace> groups, List<Re
     public record Report(
             Instant time,
             Deed deed,
-            String group,
+            @Name String group,
             @Nullable String client,
             @Nullable Long tookMs,
             @Nullable Boolean isSuccess) {}

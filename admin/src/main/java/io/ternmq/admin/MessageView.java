@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id the producer-assigned id, or else the offset id
  * @param offsetId the id that encodes its log position
- * @param key its keys, separated by spaces; null if none
+ * @param key its keys as {@link MessageKeys} stores them; null if none
  * @param tag null if none
  * @param sent the creation time by the producer's clock
  * @param stored the store time
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 public record MessageView(
         String id,
         String offsetId,
-        String topic,
+        @Name String topic,
         int partition,
         long offset,
         @Nullable String key,
@@ -42,6 +42,6 @@ public record MessageView(
         @Nullable String broker) {
 
     public List<String> keys() {
-        return key == null ? List.of() : List.of(key.split(" ", -1));
+        return MessageKeys.split(key);
     }
 }

@@ -30,7 +30,7 @@ public record MetricsSnapshot(String broker, String process, List<Family> famili
      * @param suffix appended to the family's name
      * @param labels formatted by {@link #labels}
      */
-    public record Sample(String suffix, String labels, double value) {}
+    public record Sample(String suffix, @Name String labels, double value) {}
 
     /** Formats alternating names and values as Prometheus does, each pair preceded by a comma. */
     public static String labels(String... namesAndValues) {

@@ -30,7 +30,7 @@ public interface MonitorAdmin {
      * @param group empty for all
      * @param span how far to look back: up to an hour in steps of 10 s, beyond that in steps of 5 min
      */
-    List<Point> history(HistoryMetric metric, String topic, String group, Duration span);
+    List<Point> history(HistoryMetric metric, @Name String topic, @Name String group, Duration span);
 
     /** Returns one snapshot for each reachable shard. */
     List<MetricsSnapshot> metrics();
@@ -54,7 +54,7 @@ public interface MonitorAdmin {
      *
      * @param reasons why the status is not UP, each with a remedy
      */
-    record Health(Status status, List<String> reasons) {}
+    record Health(Status status, @Name List<String> reasons) {}
 
     enum Kind {
         /** The group has lag and no connected members. */
@@ -88,8 +88,8 @@ public interface MonitorAdmin {
     record Attention(
             Kind kind,
             Severity severity,
-            @Nullable String group,
-            @Nullable String topic,
+            @Name @Nullable String group,
+            @Name @Nullable String topic,
             long messages,
             long seconds,
             @Nullable String detail) {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 public interface OffsetAdmin {
     /** Returns the effect that {@link #reset} would have. */
     @Requires(Role.APPLICATION)
-    Reset preview(String group, Target target);
+    Reset preview(@Name String group, Target target);
 
     /**
      * Resets a group's offsets and notifies its members. Throws if pull consumers are connected, because they would
@@ -21,7 +21,7 @@ public interface OffsetAdmin {
      */
     @Audited("group reset")
     @Requires(Role.APPLICATION)
-    Reset reset(String group, Target target);
+    Reset reset(@Name String group, Target target);
 
     /**
      * Like {@link #reset}, but also works while pull consumers are connected.
@@ -33,7 +33,7 @@ public interface OffsetAdmin {
             value = "group reset",
             parameters = {"subject", "*", "maySkip"})
     @Requires(Role.APPLICATION)
-    Reset forceReset(String group, Target target, boolean maySkip);
+    Reset forceReset(@Name String group, Target target, boolean maySkip);
 
     /**
      * Copies another group's offsets to a group. Partitions without a source offset stay unchanged.
@@ -43,11 +43,11 @@ public interface OffsetAdmin {
     @Audited(
             value = "group copy",
             parameters = {"subject", "source", "topic"})
-    void copy(String group, String source, @Nullable String topic);
+    void copy(@Name String group, @Name String source, @Name @Nullable String topic);
 
     /** Returns the group's leased messages, oldest first. */
     @Requires(Role.APPLICATION)
-    List<Given> inFlight(String group, int countMax);
+    List<Given> inFlight(@Name String group, int countMax);
 
     /**
      * Makes a group skip a poison message. The message must either be leased, or be the next message that the group
@@ -57,7 +57,7 @@ public interface OffsetAdmin {
             value = "group skip",
             parameters = {"subject", "topic", "partition", "offset"})
     @Requires(Role.APPLICATION)
-    void skip(String group, String topic, int partition, long offset);
+    void skip(@Name String group, @Name String topic, int partition, long offset);
 
     enum Edge {
         /** The oldest retained message. */
@@ -74,7 +74,7 @@ public interface OffsetAdmin {
      * @param offset requires a partition
      */
     record Target(
-            String topic,
+            @Name String topic,
             @Nullable Integer partition,
             @Nullable Edge edge,
             @Nullable Instant time,
@@ -100,7 +100,12 @@ public interface OffsetAdmin {
      * @param isDone false for a preview
      */
     record Reset(
-            String group, String topic, long again, long skipped, boolean isDone, List<PartitionReset> partitions) {
+            @Name String group,
+            @Name String topic,
+            long again,
+            long skipped,
+            boolean isDone,
+            List<PartitionReset> partitions) {
         public Reset merge(Reset other) {
             return new Reset(
                     group,
@@ -149,7 +154,7 @@ public interface OffsetAdmin {
      * @param holder host and port of the last consumer; null if the delivery was before a restart
      */
     record Given(
-            String topic,
+            @Name String topic,
             int partition,
             long offset,
             int attempts,

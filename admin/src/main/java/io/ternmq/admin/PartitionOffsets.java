@@ -8,7 +8,7 @@ package io.ternmq.admin;
  * @param begin the offset of the oldest retained message
  * @param end the offset that the next message will get
  */
-public record PartitionOffsets(String topic, int partition, long committed, long inFlight, long begin, long end) {
+public record PartitionOffsets(@Name String topic, int partition, long committed, long inFlight, long begin, long end) {
     /** Returns whether the group has a committed offset. */
     public boolean hasCommitted() {
         return committed >= 0;

@@ -27,7 +27,8 @@ public record Reading(
      * @param topic the topic of that message
      * @param members the number of connected consumers
      */
-    public record GroupLag(long messages, long waitingMs, String topic, int members) {
+    public record GroupLag(
+            long messages, long waitingMs, @Name String topic, int members) {
         public GroupLag merge(GroupLag other) {
             return new GroupLag(
                     messages + other.messages,

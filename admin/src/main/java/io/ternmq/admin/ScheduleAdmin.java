@@ -69,7 +69,7 @@ public interface ScheduleAdmin {
             long startMs,
             MissedTicks missed,
             @Nullable Boolean paused,
-            String topic,
+            @Name String topic,
             Map<String, String> properties,
             byte[] body) {}
 

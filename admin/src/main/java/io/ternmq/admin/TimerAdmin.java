@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 /** Messages that wait for their delivery time. */
 public interface TimerAdmin {
     /** Returns the number of waiting messages by topic. */
+    @Name
     Map<String, Long> counts();
 
     /**
@@ -16,7 +17,7 @@ public interface TimerAdmin {
      * @param topic empty for all
      * @param id a producer's message id, which requires a topic; empty for all
      */
-    Listing next(String topic, String id, int countMax);
+    Listing next(@Name String topic, String id, int countMax);
 
     /**
      * Pages through all waiting messages of one shard, in no particular order and with whole bodies. A message that
@@ -48,7 +49,7 @@ public interface TimerAdmin {
      *     be cancelled or rescheduled
      * @param topic the target topic
      */
-    record TimedMessage(String handle, String topic, Instant deliverAt, MessageView message) {}
+    record TimedMessage(String handle, @Name String topic, Instant deliverAt, MessageView message) {}
 
     /**
      * The messages that are due next.

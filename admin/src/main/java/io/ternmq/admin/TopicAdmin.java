@@ -11,40 +11,40 @@ public interface TopicAdmin {
     Page<TopicView> list(Selection selection, Sort sort, Page.Request page);
 
     @Requires(Role.APPLICATION)
-    TopicView get(String name);
+    TopicView get(@Name String name);
 
     @Requires(Role.APPLICATION)
-    Page<PartitionView> partitions(String name, Page.Request page);
+    Page<PartitionView> partitions(@Name String name, Page.Request page);
 
     /** Returns the groups that have consumed the topic, sorted by name. */
-    List<TopicGroup> groups(String name);
+    List<TopicGroup> groups(@Name String name);
 
     /** Throws if the topic exists. */
     @Audited("topic create")
     @Requires(Role.APPLICATION)
-    TopicView create(String name, Change change);
+    TopicView create(@Name String name, Change change);
 
     /** Creates or updates a topic. */
     @Audited("topic set")
     @Requires(Role.APPLICATION)
-    TopicView put(String name, Change change);
+    TopicView put(@Name String name, Change change);
 
     @Audited("topic set")
     @Requires(Role.APPLICATION)
-    TopicView update(String name, Change change);
+    TopicView update(@Name String name, Change change);
 
     /** Deletes a topic with its messages and committed offsets, and returns its last state. */
     @Audited("topic delete")
     @Requires(Role.APPLICATION)
-    TopicView delete(String name);
+    TopicView delete(@Name String name);
 
     /** Like {@link #delete}, but returns whether the topic existed. */
     @Audited("topic delete")
     @Requires(Role.APPLICATION)
-    boolean remove(String name);
+    boolean remove(@Name String name);
 
     @Requires(Role.APPLICATION)
-    Settings settings(String name);
+    Settings settings(@Name String name);
 
     /** Returns the settings of all topics, including internal ones, sorted by name. */
     List<Settings> allSettings();
@@ -71,7 +71,7 @@ public interface TopicAdmin {
      * @param text a case-insensitive substring of the name; empty for all
      * @param all whether to include retry, dead-letter and internal topics
      */
-    record Selection(String text, boolean all) {}
+    record Selection(@Name String text, boolean all) {}
 
     enum Sort {
         NAME,
@@ -107,7 +107,7 @@ public interface TopicAdmin {
      * @param ordered only stored and reported
      */
     record Settings(
-            String name,
+            @Name String name,
             int readQueues,
             int writeQueues,
             int permission,
@@ -120,7 +120,7 @@ public interface TopicAdmin {
      * @param members the number of connected consumers
      * @param lagSeconds the age of the oldest unconsumed message; 0 if there is no lag
      */
-    record TopicGroup(String group, int members, long lagMessages, long lagSeconds) {
+    record TopicGroup(@Name String group, int members, long lagMessages, long lagSeconds) {
         public TopicGroup merge(TopicGroup other) {
             return new TopicGroup(
                     group,

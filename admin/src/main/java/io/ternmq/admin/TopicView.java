@@ -16,7 +16,7 @@ import java.util.Map;
  * @param attributes its settings by name
  */
 public record TopicView(
-        String name,
+        @Name String name,
         TopicAdmin.Purpose purpose,
         int partitions,
         long messages,

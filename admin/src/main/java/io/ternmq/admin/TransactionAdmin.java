@@ -30,7 +30,7 @@ public interface TransactionAdmin {
             String producerGroup,
             int checks,
             Instant nextCheck,
-            @Nullable String topic,
+            @Name @Nullable String topic,
             @Nullable MessageView message,
             @Nullable String broker) {}
 }

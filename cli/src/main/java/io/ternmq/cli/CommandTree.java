@@ -54,7 +54,8 @@ final class CommandTree {
                         arguments));
         commands.put(
                 "dlq",
-                () -> family("Lists, shows, retries, redrives, edits and purges dead letters.", dlqCommands(), arguments));
+                () -> family(
+                        "Lists, shows, retries, redrives, edits and purges dead letters.", dlqCommands(), arguments));
         commands.put(
                 "timer",
                 () -> family("Lists, reschedules and cancels pending delayed messages.", timerCommands(), arguments));

@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
         name = "edit",
         description = {
             "Resends a modified copy of a dead letter: with --retry to its own group only, otherwise to every group of "
- + "its topic. Without --body or --file it opens the body in your editor (VISUAL, EDITOR). The original is unchanged and marked as redriven.",
+                    + "its topic. Without --body or --file it opens the body in your editor (VISUAL, EDITOR). The original is unchanged and marked as redriven.",
             "With --json it prints an object: group, offset, topic, id."
         },
         footer = {
@@ -100,7 +100,8 @@ final class DlqEditCommand implements Callable<Integer> {
                 .println(
                         common.json()
                                 ? JsonText.line(fields)
-                                : "sent dead letter " + dead.offset() + " of group " + group + ", changed, to " + (isRetry ? "this group" : topic));
+                                : "sent dead letter " + dead.offset() + " of group " + group + ", changed, to "
+                                        + (isRetry ? "this group" : topic));
         return ExitStatus.OK;
     }
 

@@ -58,7 +58,10 @@ final class RedriveRun {
     void redrive(DeadLetterShard shard, List<DeadLetter> letters) {
         if (action == Action.REDRIVE) {
             progress.clear();
-            letters.stream().map(DeadLetter::originTopic).filter(Objects::nonNull).forEach(otherGroups::warnAbout);
+            letters.stream()
+                    .map(DeadLetter::originTopic)
+                    .filter(Objects::nonNull)
+                    .forEach(otherGroups::warnAbout);
         }
         int next = 0;
         while (next < letters.size()) {
@@ -78,10 +81,13 @@ final class RedriveRun {
             List<Long> offsets =
                     batch.stream().map(letter -> letter.message().offset()).toList();
             var chosen = new DeadLetterAdmin.Batch(offsets);
-            return action == Action.RETRY ? shard.admin().retryAt(group, chosen) : shard.admin().redriveAt(group, chosen);
+            return action == Action.RETRY
+                    ? shard.admin().retryAt(group, chosen)
+                    : shard.admin().redriveAt(group, chosen);
         } catch (AdminException | TernMQException failed) {
             progress.clear();
-            throw new UnavailableException(failed.getMessage() + " (after " + count + " that were " + action.participle + ")", failed);
+            throw new UnavailableException(
+                    failed.getMessage() + " (after " + count + " that were " + action.participle + ")", failed);
         }
     }
 
@@ -114,8 +120,8 @@ final class RedriveRun {
             fields.put("failed", failures);
             fields.put("left", left);
             if (action == Action.REDRIVE) {
- fields.put("otherGroups", otherGroups.names());
-}
+                fields.put("otherGroups", otherGroups.names());
+            }
             context.console().out().println(JsonText.line(fields));
         } else {
             String topics = countByTopic.entrySet().stream()
@@ -127,8 +133,8 @@ final class RedriveRun {
                             + (namesTopics && count > 0 ? topics : "") + ", " + left + " left");
             failures.forEach(each -> context.console()
                     .err()
-                    .println("offset " + each.get("offset") + "  " + each.get("id") + "  not " + action.participle + ": "
-                            + each.get("reason")));
+                    .println("offset " + each.get("offset") + "  " + each.get("id") + "  not " + action.participle
+                            + ": " + each.get("reason")));
         }
         return failures.isEmpty() ? ExitStatus.OK : ExitStatus.FAILED;
     }

@@ -129,7 +129,7 @@ class ArchitectureTest {
             .whereLayer("junit")
             .mayOnlyAccessLayers("embedded", "engine", "api")
             .whereLayer("protocol")
-            .mayNotAccessAnyLayer()
+            .mayOnlyAccessLayers("admin")
             .whereLayer("log")
             .mayOnlyAccessLayers("protocol")
             .whereLayer("broker")

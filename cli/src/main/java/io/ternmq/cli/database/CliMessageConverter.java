@@ -1,6 +1,7 @@
 package io.ternmq.cli.database;
 
 import io.ternmq.Message;
+import io.ternmq.admin.MessageKeys;
 import io.ternmq.admin.MessageView;
 import io.ternmq.cli.client.CliMessage;
 import io.ternmq.cli.client.MessageDetails;
@@ -10,7 +11,6 @@ import io.ternmq.protocol.message.PropertyNames;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 
 /** Converts between the engines' messages and the command line's RocketMQ-style messages. */
@@ -23,7 +23,7 @@ final class CliMessageConverter {
         StoredMessage.SenderHeaders senderHeaders = message.headers();
         properties.put(PropertyNames.UNIQUE_KEY, message.id());
         if (!senderHeaders.keys().isEmpty()) {
-            properties.put(PropertyNames.KEYS, String.join(" ", senderHeaders.keys()));
+            properties.put(PropertyNames.KEYS, MessageKeys.join(senderHeaders.keys()));
         }
         senderHeaders.tag().ifPresent(tag -> properties.put(PropertyNames.TAGS, tag));
         senderHeaders.orderingGroup().ifPresent(group -> properties.put(PropertyNames.SHARDING_KEY, group));
@@ -73,7 +73,7 @@ final class CliMessageConverter {
         for (Map.Entry<String, String> each : properties.entrySet()) {
             String value = each.getValue();
             message = switch (each.getKey()) {
-                case PropertyNames.KEYS -> message.keys(List.of(value.split(" ", -1)));
+                case PropertyNames.KEYS -> message.keys(MessageKeys.split(value));
                 case PropertyNames.TAGS -> message.tag(value);
                 case PropertyNames.DELAY_LEVEL -> message.delay(RetryDelayLevels.delay(Integer.parseInt(value)));
                 case PropertyNames.TIMER_DELIVER_MS -> message.deliverAt(Instant.ofEpochMilli(Long.parseLong(value)));

@@ -27,7 +27,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
-
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.locks.Lock;

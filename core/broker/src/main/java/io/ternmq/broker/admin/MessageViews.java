@@ -1,5 +1,6 @@
 package io.ternmq.broker.admin;
 
+import io.ternmq.admin.MessageKeys;
 import io.ternmq.admin.MessageQuery;
 import io.ternmq.admin.MessageView;
 import io.ternmq.protocol.filter.BadFilterException;
@@ -14,7 +15,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -71,8 +71,7 @@ public final class MessageViews {
     }
 
     private static boolean hasKey(MessageRecord record, String key) {
-        String keys = record.property(PropertyNames.KEYS);
-        return keys != null && List.of(keys.split(" ", -1)).contains(key);
+        return MessageKeys.split(record.property(PropertyNames.KEYS)).contains(key);
     }
 
     private static boolean matches(RecordMatcher matcher, MessageRecord record) {

@@ -4,6 +4,7 @@ import io.ternmq.admin.IndexPage;
 import io.ternmq.admin.Merges;
 import io.ternmq.admin.MessageAdmin;
 import io.ternmq.admin.MessageKeyQuery;
+import io.ternmq.admin.MessageKeys;
 import io.ternmq.admin.MessageQuery;
 import io.ternmq.admin.MessageTrace;
 import io.ternmq.admin.MessageView;
@@ -174,7 +175,7 @@ public final class Messages implements MessageAdmin {
         AdminErrors.checkCount(countMax);
         return withKey(
                 browsable(topic).name(),
-                key,
+                MessageKeys.escape(key),
                 countMax,
                 bodyBytesMax,
                 message -> message.keys().contains(key));
@@ -192,7 +193,7 @@ public final class Messages implements MessageAdmin {
         Predicate<MessageView> matches =
                 message -> message.id().equals(text) || message.keys().contains(text);
         for (Topic topic : topics) {
-            List<MessageView> more = withKey(topic.name(), text, countMax, bodyBytesMax, matches);
+            List<MessageView> more = withKey(topic.name(), MessageKeys.escape(text), countMax, bodyBytesMax, matches);
             found = more.isEmpty() ? found : newest(Merges.concat(found, more), countMax);
         }
         return found;

@@ -24,7 +24,15 @@ import org.jspecify.annotations.Nullable;
  * @param alongside what is stored atomically with the message
  */
 @SuppressWarnings("ArrayRecordComponent") // sent, never compared
-record ResendRequest(String topic, Map<String, String> properties, byte[] body, int flag, int sysFlag, long bornMs, AppendRule alongside) implements ProduceRequest {
+record ResendRequest(
+        String topic,
+        Map<String, String> properties,
+        byte[] body,
+        int flag,
+        int sysFlag,
+        long bornMs,
+        AppendRule alongside)
+        implements ProduceRequest {
 
     /** The property that holds the offset id of the message that this one is a copy of. */
     static final String REDRIVEN_FROM = "REDRIVEN_FROM";

@@ -92,8 +92,7 @@ final class Traces {
 
     private Standing stateOf(
             String group, long nextOffset, MessageView message, List<MessageView> retries, List<MessageView> dead) {
-        if (dead.stream()
-                .anyMatch(letter -> retries.stream().noneMatch(copy -> position(copy) > position(letter)))) {
+        if (dead.stream().anyMatch(letter -> retries.stream().noneMatch(copy -> position(copy) > position(letter)))) {
             return Standing.DEAD;
         }
         QueueRef queue = new QueueRef(group, message.topic(), message.partition());

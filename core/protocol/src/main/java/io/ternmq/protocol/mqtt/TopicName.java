@@ -1,18 +1,19 @@
 package io.ternmq.protocol.mqtt;
 
+import io.ternmq.admin.NameEscaping;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Maps an MQTT topic name to a broker topic (the first level) and a tag (the rest). For example,
  * {@code sensors/7/temp} is the topic {@code sensors} with the tag {@code 7/temp}.
  *
- * <p>Characters that broker topics do not allow are percent-encoded: {@code home.kitchen/light} is in the topic
- * {@code home%2Ekitchen}. An empty first level becomes {@code %}.
+ * <p>Characters that broker topics do not allow are percent-encoded as by {@link NameEscaping}:
+ * {@code home.kitchen/light} is in the topic {@code home%2Ekitchen}. MQTT allows more, so spaces and the like are
+ * encoded too, and so is a percent sign that would be misread. An empty first level becomes {@code %}.
  *
  * @param topic the broker topic
  * @param tag the tag; null if the name has only one level
@@ -78,7 +79,7 @@ public record TopicName(String topic, @Nullable String tag) {
             if (isPlain(c) || (c == '%' && !looksEncoded(level, bytes, i))) {
                 name.append(c);
             } else {
-                name.append('%').append(String.format(Locale.ROOT, "%02X", (int) c));
+                name.append(NameEscaping.percentEncoded(bytes[i]));
             }
         }
         return name.toString();
@@ -135,6 +136,6 @@ public record TopicName(String topic, @Nullable String tag) {
     }
 
     private static boolean isPlain(char c) {
-        return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || "|-_".indexOf(c) >= 0;
+        return c != '%' && NameEscaping.isStorable(c);
     }
 }

@@ -1,5 +1,6 @@
 package io.ternmq.shard.catalog;
 
+import io.ternmq.admin.NameEscaping;
 import java.util.Set;
 
 /** Naming rules for topics and groups, and the reserved names. */
@@ -126,18 +127,9 @@ public final class Names {
     }
 
     private static void check(String kind, String name, int charsMax) {
-        if (name.isEmpty() || name.length() > charsMax) {
-            throw new IllegalArgumentException(
-                    kind + ": a name of " + name.length() + " characters (expected: 1.." + charsMax + ")");
+        String problem = NameEscaping.problem(kind, name, charsMax);
+        if (problem != null) {
+            throw new IllegalArgumentException(problem);
         }
-        for (int i = 0; i < name.length(); i++) {
-            if (!isAllowed(name.charAt(i))) {
-                throw new IllegalArgumentException(kind + ": '" + name + "' (expected: letters, digits and %|-_ only)");
-            }
-        }
-    }
-
-    private static boolean isAllowed(char c) {
-        return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || "%|-_".indexOf(c) >= 0;
     }
 }

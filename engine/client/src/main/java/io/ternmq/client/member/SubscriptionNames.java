@@ -1,8 +1,8 @@
 package io.ternmq.client.member;
 
 import io.ternmq.InvalidRequestException;
+import io.ternmq.admin.NameEscaping;
 import io.ternmq.engine.MemberOptions;
-import java.util.regex.Pattern;
 
 /**
  * Validates group and topic names on joining. Otherwise brokers would reject invalid names only later, on every
@@ -10,7 +10,6 @@ import java.util.regex.Pattern;
  */
 final class SubscriptionNames {
 
-    private static final Pattern ALLOWED = Pattern.compile("[a-zA-Z0-9%|_-]+");
     /** The prefix of a group's retry topic. */
     static final String RETRY_PREFIX = "%RETRY%";
 
@@ -26,9 +25,9 @@ final class SubscriptionNames {
     }
 
     private static void check(String what, String name, int charsMax) {
-        if (name.length() > charsMax || !ALLOWED.matcher(name).matches()) {
-            throw new InvalidRequestException(
-                    what + ": '" + name + "' (expected: 1 to " + charsMax + " letters, digits and %|-_ only)");
+        String problem = NameEscaping.problem(what, name, charsMax);
+        if (problem != null) {
+            throw new InvalidRequestException(problem);
         }
     }
 }

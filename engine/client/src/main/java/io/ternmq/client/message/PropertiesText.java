@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Message;
+import io.ternmq.admin.MessageKeys;
 import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.message.PropertyNames;
@@ -35,7 +36,7 @@ public final class PropertiesText {
         Message message = outgoing.message();
         put(PropertyNames.UNIQUE_KEY, outgoing.id());
         if (!message.keys().isEmpty()) {
-            put(PropertyNames.KEYS, String.join(" ", message.keys()));
+            put(PropertyNames.KEYS, MessageKeys.join(message.keys()));
         }
         message.tag().ifPresent(tag -> put(PropertyNames.TAGS, tag));
         message.orderingGroup().ifPresent(group -> put(PropertyNames.SHARDING_KEY, group));

@@ -3,6 +3,7 @@ package io.ternmq.client.message;
 import io.netty.buffer.ByteBuf;
 import io.ternmq.Partition;
 import io.ternmq.UnavailableException;
+import io.ternmq.admin.MessageKeys;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.MessageRecordLayout;
@@ -162,9 +163,9 @@ public final class RecordReader {
 
     /** Extracts the sender's standard headers from the system properties. */
     public static StoredMessage.SenderHeaders headers(Map<String, String> reserved) {
-        String keys = reserved.get(PropertyNames.KEYS);
+
         return new StoredMessage.SenderHeaders(
-                keys == null ? List.of() : List.of(keys.trim().split(" +")),
+                MessageKeys.split(reserved.get(PropertyNames.KEYS)),
                 Optional.ofNullable(reserved.get(PropertyNames.TAGS)),
                 Optional.ofNullable(reserved.get(PropertyNames.SHARDING_KEY)),
                 Optional.ofNullable(reserved.get(PropertyNames.LANE)),

@@ -1,6 +1,7 @@
 package io.ternmq.embedded.message;
 
 import io.ternmq.Partition;
+import io.ternmq.admin.MessageKeys;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.protocol.message.BodyDecompression;
 import io.ternmq.protocol.message.MessageRecord;
@@ -9,7 +10,6 @@ import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.ReservedProperties;
 import java.time.Instant;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -51,9 +51,9 @@ public final class EmbeddedMessageDecoder {
     }
 
     private static StoredMessage.SenderHeaders marks(Map<String, String> properties) {
-        String keys = properties.get(PropertyNames.KEYS);
+
         return new StoredMessage.SenderHeaders(
-                keys == null || keys.isBlank() ? List.of() : List.of(keys.trim().split("\\s+", -1)),
+                MessageKeys.split(properties.get(PropertyNames.KEYS)),
                 Optional.ofNullable(properties.get(PropertyNames.TAGS)),
                 Optional.ofNullable(properties.get(PropertyNames.SHARDING_KEY)),
                 Optional.ofNullable(properties.get(PropertyNames.LANE)),

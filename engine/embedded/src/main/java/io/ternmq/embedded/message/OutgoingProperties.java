@@ -2,6 +2,7 @@ package io.ternmq.embedded.message;
 
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Message;
+import io.ternmq.admin.MessageKeys;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.ReservedProperties;
 import java.util.Optional;
@@ -22,7 +23,7 @@ public final class OutgoingProperties {
      */
     public static void forEachProperty(Message message, BiConsumer<String, String> sink) {
         if (!message.keys().isEmpty()) {
-            sink.accept(PropertyNames.KEYS, checked("key", String.join(" ", message.keys())));
+            sink.accept(PropertyNames.KEYS, checked("key", MessageKeys.join(message.keys())));
         }
         put(sink, PropertyNames.TAGS, "tag", message.tag());
         put(sink, PropertyNames.SHARDING_KEY, "orderingGroup", message.orderingGroup());

@@ -1,13 +1,13 @@
 package io.ternmq.jdbc.message;
 
 import io.ternmq.Partition;
+import io.ternmq.admin.MessageKeys;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.jdbc.topic.JdbcPartition;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.ReservedProperties;
 import java.time.Instant;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -64,9 +64,9 @@ public record MessageRow(long pos, String id, long sentMs, long storedMs, Map<St
     }
 
     private StoredMessage.SenderHeaders marks() {
-        String keys = all.getOrDefault(PropertyNames.KEYS, "");
+
         return new StoredMessage.SenderHeaders(
-                keys.isBlank() ? List.of() : List.of(keys.strip().split("\\s+", -1)),
+                MessageKeys.split(all.get(PropertyNames.KEYS)),
                 Optional.ofNullable(all.get(PropertyNames.TAGS)),
                 Optional.ofNullable(all.get(PropertyNames.SHARDING_KEY)),
                 Optional.ofNullable(all.get(PropertyNames.LANE)),

@@ -3,6 +3,7 @@ package io.ternmq.jdbc.message;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Message;
 import io.ternmq.UnsupportedException;
+import io.ternmq.admin.MessageKeys;
 import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.jdbc.sql.NewMessage;
@@ -36,7 +37,7 @@ public final class MessageRows {
         Message message = outgoing.message();
         Map<String, String> properties = new LinkedHashMap<>();
         if (!message.keys().isEmpty()) {
-            properties.put(PropertyNames.KEYS, String.join(" ", message.keys()));
+            properties.put(PropertyNames.KEYS, MessageKeys.join(message.keys()));
         }
         message.tag().ifPresent(tag -> properties.put(PropertyNames.TAGS, tag));
         message.orderingGroup().ifPresent(group -> properties.put(PropertyNames.SHARDING_KEY, group));

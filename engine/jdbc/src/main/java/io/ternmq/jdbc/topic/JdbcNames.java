@@ -1,6 +1,7 @@
 package io.ternmq.jdbc.topic;
 
 import io.ternmq.InvalidRequestException;
+import io.ternmq.admin.NameEscaping;
 
 /** The naming rules for topics and groups, the same as on a server, and the reserved names. */
 public final class JdbcNames {
@@ -37,17 +38,10 @@ public final class JdbcNames {
         return topic.startsWith("%"); // retries, dead letters and replies
     }
 
-    private static void check(String what, String name, int charsMax) {
-        if (name.isEmpty() || name.length() > charsMax) {
-            throw new InvalidRequestException(
-                    what + ": a name of " + name.length() + " characters (expected: 1.." + charsMax + ")");
+    private static void check(String kind, String name, int charsMax) {
+        String problem = NameEscaping.problem(kind, name, charsMax);
+        if (problem != null) {
+            throw new InvalidRequestException(problem);
         }
-        if (!name.chars().allMatch(JdbcNames::isAllowed)) {
-            throw new InvalidRequestException(what + ": '" + name + "' (expected: letters, digits and %|-_ only)");
-        }
-    }
-
-    private static boolean isAllowed(int c) {
-        return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || "%|-_".indexOf(c) >= 0;
     }
 }

@@ -2,6 +2,7 @@ package io.ternmq.alert.rule;
 
 import io.ternmq.admin.AlertMetric;
 import io.ternmq.admin.AlertRule;
+import io.ternmq.admin.NameEscaping;
 import io.ternmq.admin.Reading;
 import io.ternmq.admin.Reading.GroupLag;
 import io.ternmq.admin.Reading.Sent;
@@ -103,6 +104,11 @@ public final class RuleEvaluator {
 
     private static List<RuleViolation> violations(AlertRule rule, List<RuleViolation> found) {
         return found.stream()
+                .map(stored -> new RuleViolation(
+                        NameEscaping.unescape(stored.subject()),
+                        stored.value(),
+                        NameEscaping.unescape(stored.text()),
+                        stored.canStartAlert()))
                 .filter(ruleViolation ->
                         ruleViolation.value() > rule.above() && rule.appliesTo(ruleViolation.subject()))
                 .toList();
@@ -117,8 +123,7 @@ public final class RuleEvaluator {
                 found.add(new RuleViolation(
                         group,
                         value,
-                        "group " + group + " is lagging: " + lag.messages() + " messages are waiting, the oldest for "
-                                + formatDuration(lag.waitingMs()) + " in " + lag.topic(),
+                        "group " + group + " is lagging: " + waiting(lag),
                         lag.waitingMs() < ABANDONED_MS || lag.members() > 0));
             }
         });
@@ -132,13 +137,17 @@ public final class RuleEvaluator {
                 found.add(new RuleViolation(
                         group,
                         lag.messages(),
-                        "no consumers in group " + group + ": " + lag.messages()
-                                + " messages are waiting, the oldest for " + formatDuration(lag.waitingMs()) + " in "
-                                + lag.topic(),
+                        "no consumers in group " + group + ": " + waiting(lag),
                         lag.waitingMs() < ABANDONED_MS));
             }
         });
         return found;
+    }
+
+    private static String waiting(GroupLag lag) {
+        return lag.messages()
+                + (lag.messages() == 1 ? " message has been waiting for " : " messages are waiting, the oldest for ")
+                + formatDuration(lag.waitingMs()) + " in " + lag.topic();
     }
 
     /** Dead letters that existed at a shard's first sample do not count as new. */
@@ -158,7 +167,10 @@ public final class RuleEvaluator {
                 found.add(new RuleViolation(
                         group,
                         count,
-                        count + " messages of group " + group + " became dead letters within 15 minutes",
+                        count
+                                + (count == 1
+                                        ? " message of group " + group + " became a dead letter within 15 minutes"
+                                        : " messages of group " + group + " became dead letters within 15 minutes"),
                         true));
             }
         });
@@ -201,8 +213,9 @@ public final class RuleEvaluator {
             found.add(new RuleViolation(
                     topic,
                     drop,
-                    "topic " + topic + " got " + sent.minute() + " messages in the last minute, " + drop
-                            + " % fewer than usual",
+                    "topic " + topic + " got " + sent.minute()
+                            + (sent.minute() == 1 ? " message in the last minute, " : " messages in the last minute, ")
+                            + drop + " % fewer than usual",
                     true));
         });
         return found;

@@ -58,6 +58,34 @@ class RuleEvaluatorTest {
         assertThat(ruleEvaluator.evaluate(rule(AlertMetric.RATE_DROP, 80))).hasSize(1);
     }
 
+    @Test
+    void textsUseTheSingularAndUnescapedNames() {
+        Map<String, GroupLag> lags = Map.of("shop%2Ebilling", new GroupLag(1, 5_000, "order%2Ecreated", 0));
+        Map<String, Sent> sent = Map.of("order%2Ecreated", new Sent(1, 6_000, 6_000));
+        ruleEvaluator.update(0, List.of(Reading.unknown("a")));
+        ruleEvaluator.update(1, List.of(new Reading("a", lags, Map.of("shop%2Ebilling", 1L), sent, WELL, WELL)));
+
+        assertThat(List.of(
+                        AlertMetric.LAG_MESSAGES,
+                        AlertMetric.NO_CONSUMER,
+                        AlertMetric.DEAD_LETTERS,
+                        AlertMetric.RATE_DROP))
+                .flatMap(metric -> ruleEvaluator.evaluate(rule(metric, 0)))
+                .extracting(RuleViolation::text)
+                .containsExactly(
+                        "group shop.billing is lagging: 1 message has been waiting for 5 s in order.created",
+                        "no consumers in group shop.billing: 1 message has been waiting for 5 s in order.created",
+                        "1 message of group shop.billing became a dead letter within 15 minutes",
+                        "topic order.created got 1 message in the last minute, 99 % fewer than usual");
+        for (String pattern : List.of("shop.*", "shop%2E*")) {
+            var rule = new AlertRule(
+                    "r", AlertMetric.NO_CONSUMER, 0, List.of(pattern), List.of(), 0, 60_000, List.of(), true);
+            assertThat(ruleEvaluator.evaluate(rule))
+                    .extracting(RuleViolation::subject)
+                    .containsExactly("shop.billing");
+        }
+    }
+
     private static AlertRule rule(AlertMetric alertMetric, long above) {
         return new AlertRule("r", alertMetric, above, List.of(), List.of(), 0, 3_600_000, List.of(), true);
     }

@@ -26,9 +26,13 @@ export default {
 
   // alerts
   'group {group} is lagging: {n} messages are waiting, the oldest for {text} in {topic}': '消费组 {group} 堆积了 {n} 条消息，{topic} 中最早的已等待 {text}',
+  'group {group} is lagging: {n} message has been waiting for {text} in {topic}': '消费组 {group} 堆积了 {n} 条消息，{topic} 中最早的已等待 {text}',
   'no consumers in group {group}: {n} messages are waiting, the oldest for {text} in {topic}': '消费组 {group} 没有消费者：堆积了 {n} 条消息，{topic} 中最早的已等待 {text}',
+  'no consumers in group {group}: {n} message has been waiting for {text} in {topic}': '消费组 {group} 没有消费者：堆积了 {n} 条消息，{topic} 中最早的已等待 {text}',
   '{n} messages of group {group} became dead letters within 15 minutes': '消费组 {group} 在 15 分钟内新增 {n} 条死信',
+  '{n} message of group {group} became a dead letter within 15 minutes': '消费组 {group} 在 15 分钟内新增 {n} 条死信',
   'topic {topic} got {n} messages in the last minute, {drop} % fewer than usual': '主题 {topic} 最近一分钟收到 {n} 条消息，比平时少 {drop}%',
+  'topic {topic} got {n} message in the last minute, {drop} % fewer than usual': '主题 {topic} 最近一分钟收到 {n} 条消息，比平时少 {drop}%',
   'schedule {name} could not send its message: {reason}': '计划任务 {name} 发送消息失败：{reason}',
   'the data disk is {used} % full: {free} MiB free': '数据盘已用 {used}%，剩余 {free} MiB',
   'the data disk cannot be checked: {reason}': '无法检查数据盘：{reason}',

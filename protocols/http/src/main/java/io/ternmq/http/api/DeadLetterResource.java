@@ -138,28 +138,36 @@ public final class DeadLetterResource {
                                 "Delivers a dead letter again to this group only, with optional changes.")
                         .accepts(EditBody.class)
                         .audited()
-                        .responds(ResponseSchema.of(DeadLetterJson.class), httpCall -> resend(httpCall, DeadLetterAdmin::retry)),
+                        .responds(
+                                ResponseSchema.of(DeadLetterJson.class),
+                                httpCall -> resend(httpCall, DeadLetterAdmin::retry)),
                 Operation.post(
                                 OF_GROUP + "/retry",
                                 "Starts delivering dead letters again to this group only: the given ones, or all that are "
                                         + "left. Returns a job that reports progress.")
                         .accepts(RedriveBody.class)
                         .audited()
-                        .responds(ResponseSchema.of(JobAdmin.Job.class), httpCall -> start(httpCall, DeadLetterAdmin::startRetry)),
+                        .responds(
+                                ResponseSchema.of(JobAdmin.Job.class),
+                                httpCall -> start(httpCall, DeadLetterAdmin::startRetry)),
                 Operation.post(
                                 OF_GROUP + "/{id}/redrive",
                                 "Publishes a dead letter to its original topic, with optional changes. Every group of that topic "
                                         + "receives it.")
                         .accepts(EditBody.class)
                         .audited()
-                        .responds(ResponseSchema.of(DeadLetterJson.class), httpCall -> resend(httpCall, DeadLetterAdmin::redrive)),
+                        .responds(
+                                ResponseSchema.of(DeadLetterJson.class),
+                                httpCall -> resend(httpCall, DeadLetterAdmin::redrive)),
                 Operation.post(
                                 OF_GROUP + "/redrive",
                                 "Starts redriving a group's dead letters: the given ones, or all that were not redriven "
                                         + "yet. Returns a job that reports progress.")
                         .accepts(RedriveBody.class)
                         .audited()
-                        .responds(ResponseSchema.of(JobAdmin.Job.class), httpCall -> start(httpCall, DeadLetterAdmin::startRedrive)),
+                        .responds(
+                                ResponseSchema.of(JobAdmin.Job.class),
+                                httpCall -> start(httpCall, DeadLetterAdmin::startRedrive)),
                 Operation.delete(OF_GROUP, "Deletes all dead letters of a group.")
                         .audited()
                         .responds(

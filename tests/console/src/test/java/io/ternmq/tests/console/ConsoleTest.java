@@ -176,12 +176,14 @@ class ConsoleTest {
             }
             page.go(own.page("dead-letters"));
             String badge = "document.querySelector('.menu a[href=\"#/dead-letters\"] .count')?.innerText ?? 'none'";
-            await().atMost(Duration.ofSeconds(WAIT_S_MAX)).until(() -> page.eval(badge).asText().equals("7"));
+            await().atMost(Duration.ofSeconds(WAIT_S_MAX))
+                    .until(() -> page.eval(badge).asText().equals("7"));
             page.click("Retry all (7)");
             page.sees("Only mailer will receive the messages.");
             page.click("Retry 7 messages");
             page.sees("7 of 7 resolved");
-            await().atMost(Duration.ofSeconds(WAIT_S_MAX)).until(() -> page.eval(badge).asText().equals("none"));
+            await().atMost(Duration.ofSeconds(WAIT_S_MAX))
+                    .until(() -> page.eval(badge).asText().equals("none"));
             page.go(own.page("topics/mail?by=key&q=order-88103"));
             page.clickInRow("order-88103");
             page.click("Trace");

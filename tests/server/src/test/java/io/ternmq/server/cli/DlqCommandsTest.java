@@ -114,18 +114,21 @@ class DlqCommandsTest {
         List<String> mailed = new CopyOnWriteArrayList<>();
         try (TernMQ mq = TernMQ.open("tern://" + server.address())) {
             mq.admin().putTopic(way, 2);
-            ConsumerBuilder billing = mq.consumer(group).retry(Retry.every(Duration.ofMillis(10)).attempts(1));
+            ConsumerBuilder billing =
+                    mq.consumer(group).retry(Retry.every(Duration.ofMillis(10)).attempts(1));
             switch (way) {
                 case "ordered" -> billing.ordered();
                 case "allocated" -> billing.allocate(AllocationStrategies.average());
                 default -> billing.concurrency(1);
             }
             billing.on(way, order -> {
-                        order.property("REDRIVEN_FROM").orElseThrow();
+                        String unused = order.property("REDRIVEN_FROM").orElseThrow();
                         billed.add(order.topic() + " " + order.keys() + " " + order.attempt() + " " + order.text());
                     })
                     .start();
-            mq.consumer("mailer-" + way).on(way, order -> mailed.add(order.text())).start();
+            mq.consumer("mailer-" + way)
+                    .on(way, order -> mailed.add(order.text()))
+                    .start();
             String id = mq.send(Message.to(way).key("42").body("first")).id();
             await().atMost(TIMEOUT).until(() -> deadLetterCount(mq, group) == 1 && mailed.size() == 1);
 

@@ -63,7 +63,8 @@ record AllDeadLetters(ShardCalls calls, LongSupplier clockMs) implements DeadLet
         return start(group, redrive, (admin, part) -> admin.startRedrive(group, part));
     }
 
-    private JobAdmin.Job start(String group, Redrive redrive, BiFunction<DeadLetterAdmin, Redrive, JobAdmin.Job> start) {
+    private JobAdmin.Job start(
+            String group, Redrive redrive, BiFunction<DeadLetterAdmin, Redrive, JobAdmin.Job> start) {
         long jobId = Jobs.clusterWideId(clockMs.getAsLong());
         Map<ShardHandle, List<String>> ids = new LinkedHashMap<>();
         for (String id : Objects.requireNonNullElse(redrive.ids(), List.<String>of())) {
@@ -73,7 +74,8 @@ record AllDeadLetters(ShardCalls calls, LongSupplier clockMs) implements DeadLet
         return calls
                 .successful(calls.each(
                         targets,
-                        (shard, admin) -> start.apply(admin.deadLetters(), new Redrive(ids.get(shard), redrive.perSecond(), jobId))))
+                        (shard, admin) -> start.apply(
+                                admin.deadLetters(), new Redrive(ids.get(shard), redrive.perSecond(), jobId))))
                 .stream()
                 .map(ShardCalls.Part::value)
                 .reduce(JobAdmin.Job::merge)

@@ -205,13 +205,16 @@ final class DeliveryScenarios {
 
             test.operator.call("POST", test.path(own) + "/dead-letters/retry", "{}");
 
-            eventually(() -> assertThat(deliveries).extracting(message -> message.topic() + " " + message.tag() + " " + message.body())
+            eventually(() -> assertThat(deliveries)
+                    .extracting(message -> message.topic() + " " + message.tag() + " " + message.body())
                     .containsExactlyInAnyOrderElementsOf(KEYS.stream()
                             .map(key -> test.topic + " paid " + body + key)
                             .toList()));
             test.awaitNoLag(own);
             test.awaitNoLag(other);
-            assertThat(others).filteredOn(message -> message.body().startsWith(body)).hasSize(KEYS.size());
+            assertThat(others)
+                    .filteredOn(message -> message.body().startsWith(body))
+                    .hasSize(KEYS.size());
         }
         return test.stored().size() == 2 * KEYS.size() ? "reaches its own group only" : "is published";
     }

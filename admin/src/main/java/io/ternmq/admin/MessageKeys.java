@@ -1,0 +1,53 @@
+package io.ternmq.admin;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Converts between a message's keys and the text of its property {@code KEYS}, in which spaces separate them. A space
+ * within a key is stored as an en space (U+2002). A percent escape would change the meaning of existing keys such as
+ * URLs, whereas no valid key contains white space other than the space.
+ */
+public final class MessageKeys {
+    private static final char SPACE = ' ';
+    private static final char STORED_SPACE = '\u2002';
+
+    private MessageKeys() {}
+
+    /** Returns whether the key is not blank, and has no white space other than spaces. */
+    public static boolean isValid(String key) {
+        return !key.isBlank() && key.chars().noneMatch(c -> c != SPACE && Character.isWhitespace(c));
+    }
+
+    /** Returns the stored form of one key. */
+    public static String escape(String key) {
+        return key.replace(SPACE, STORED_SPACE);
+    }
+
+    /** Returns the stored text for people to read, who cannot tell one key with a space from two keys. */
+    public static String unescape(String text) {
+        return text.replace(STORED_SPACE, SPACE);
+    }
+
+    public static String join(List<String> keys) {
+        return keys.size() == 1
+                ? escape(keys.get(0))
+                : keys.stream().map(MessageKeys::escape).collect(Collectors.joining(" "));
+    }
+
+    /** @param text null for no keys */
+    public static List<String> split(@Nullable String text) {
+        if (text == null) {
+            return List.of();
+        }
+        List<String> keys = new ArrayList<>(1);
+        for (String key : text.split(" ", -1)) {
+            if (!key.isBlank()) {
+                keys.add(unescape(key));
+            }
+        }
+        return List.copyOf(keys);
+    }
+}
