@@ -40,7 +40,7 @@ public interface Admin {
      * @param partitions as for {@link #putTopic(String, int)}
      * @param attributes the attributes to set; an empty value removes the attribute, and attributes that are not
      *     listed stay unchanged
-     * @throws UnsupportedException on the database engine, which has no topic attributes
+     * @throws UnsupportedException on a database whose schema or other processes are too old for attributes
      */
     default void putTopic(String name, int partitions, Map<String, String> attributes) {
         throw new UnsupportedException("topic attributes (expected: an engine that supports them)");
@@ -107,7 +107,7 @@ public interface Admin {
      * Returns the API for recurring messages.
      *
      * @return the schedule operations
-     * @throws UnsupportedException if the engine has no scheduler, as with the database engine
+     * @throws UnsupportedException if the engine has no scheduler
      */
     default Schedules schedules() {
         throw new UnsupportedException("schedules (expected: an embedded queue, or one on a TernMQ server)");

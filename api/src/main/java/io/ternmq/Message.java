@@ -82,8 +82,7 @@ public final class Message {
 
     /**
      * Sets an application-defined message id. By default, an id is generated for each send. A topic with the attribute
-     * {@code deduplication.window} stores each id only once within that window, which makes sends idempotent. The
-     * database engine rejects custom ids.
+     * {@code deduplication.window} stores each id only once within that window, which makes sends idempotent.
      *
      * @param newId non-empty, without spaces, at most {@value #ID_CHARS_MAX} characters
      * @return a modified copy
@@ -243,7 +242,7 @@ public final class Message {
 
     /**
      * Sets the priority. Topics with the attribute {@code message.type=PRIORITY} deliver higher priorities first.
-     * Other topics only pass the value on to the consumer. The database engine rejects messages that have a priority.
+     * Other topics only pass the value on to the consumer.
      *
      * @param priority 0 (the default) or more
      * @return a modified copy

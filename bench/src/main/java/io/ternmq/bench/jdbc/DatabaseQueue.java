@@ -1,6 +1,7 @@
 package io.ternmq.bench.jdbc;
 
 import java.sql.SQLException;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 
 /** A queue under test. Thread-safe. */
@@ -16,8 +17,11 @@ interface DatabaseQueue extends AutoCloseable {
     /** Sends a message, and returns when it is stored. */
     void send(long sentNanos) throws Exception;
 
-    /** Sends a message asynchronously, if the queue supports it. */
-    void sendAsync(long sentNanos, Runnable stored) throws Exception;
+    /** Sends a message asynchronously, if the queue supports it. The future fails if the message was not stored. */
+    default CompletableFuture<?> sendAsync(long sentNanos) throws Exception {
+        send(sentNanos);
+        return CompletableFuture.completedFuture(true);
+    }
 
     @Override
     void close() throws SQLException;

@@ -15,6 +15,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -213,17 +215,25 @@ public final class JdbcBench {
     /** @param pauseNanos the minimum interval between sends */
     static void sendAsync(DatabaseQueue queue, long endNanos, AtomicLong sent, long pauseNanos) throws Exception {
         Semaphore permits = new Semaphore(IN_FLIGHT_EACH);
+        ConcurrentLinkedQueue<Throwable> failures = new ConcurrentLinkedQueue<>();
         for (long next = System.nanoTime(); System.nanoTime() < endNanos; next += pauseNanos) {
             while (pauseNanos > 0 && System.nanoTime() < next) {
                 LockSupport.parkNanos(next - System.nanoTime());
             }
             permits.acquire();
-            queue.sendAsync(System.nanoTime(), () -> {
-                sent.incrementAndGet();
+            CompletableFuture<?> unused = queue.sendAsync(System.nanoTime()).whenComplete((receipt, failure) -> {
+                if (failure == null) {
+                    sent.incrementAndGet();
+                } else {
+                    failures.add(failure);
+                }
                 permits.release();
             });
         }
         permits.acquire(IN_FLIGHT_EACH);
+        if (!failures.isEmpty()) {
+            System.err.println(failures.size() + " sends failed and are not counted; the first: " + failures.peek());
+        }
     }
 
     private static void sendSync(DatabaseQueue queue, long endNanos, AtomicLong sent) throws Exception {

@@ -82,12 +82,6 @@ final class PolledTable implements DatabaseQueue {
     }
 
     @Override
-    public void sendAsync(long sentNanos, Runnable stored) throws SQLException {
-        send(sentNanos);
-        stored.run();
-    }
-
-    @Override
     public void close() throws SQLException {
         closed = true;
         for (Connection connection : idle) {

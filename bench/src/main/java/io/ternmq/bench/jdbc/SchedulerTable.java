@@ -81,12 +81,6 @@ final class SchedulerTable implements DatabaseQueue {
     }
 
     @Override
-    public void sendAsync(long sentNanos, Runnable stored) {
-        send(sentNanos);
-        stored.run();
-    }
-
-    @Override
     public void close() {
         Scheduler running = scheduler;
         if (running != null) {

@@ -66,9 +66,8 @@ final class TernQueue implements DatabaseQueue {
     }
 
     @Override
-    public void sendAsync(long sentNanos, Runnable stored) {
-        CompletableFuture<SendReceipt> unused =
-                next().sendAsync(message(sentNanos)).whenComplete((receipt, failure) -> stored.run());
+    public CompletableFuture<SendReceipt> sendAsync(long sentNanos) {
+        return next().sendAsync(message(sentNanos));
     }
 
     @Override

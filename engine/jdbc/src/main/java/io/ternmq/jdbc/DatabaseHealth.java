@@ -32,12 +32,19 @@ final class DatabaseHealth {
     private final Session querying;
     private final Dialect dialect;
     private final BackgroundFailures failures;
+    private final Session.Work<List<String>> idleConsumers;
 
     /**
      * @param writing the session that stores messages
      * @param querying the session that checkpoints group progress
      */
-    DatabaseHealth(Session writing, Session querying, Dialect dialect, BackgroundFailures failures) {
+    DatabaseHealth(
+            Session writing,
+            Session querying,
+            Dialect dialect,
+            BackgroundFailures failures,
+            Session.Work<List<String>> idleConsumers) {
+        this.idleConsumers = idleConsumers;
         this.failures = failures;
         this.writing = writing;
         this.querying = querying;
@@ -77,6 +84,7 @@ final class DatabaseHealth {
             reasons.add("old messages: not deleted although all log tables are in use; see the logs of the "
                     + "processes that have the queue open");
         }
+        reasons.addAll(idleConsumers.run(connection));
         return Health.degradedBy(reasons);
     }
 

@@ -3,11 +3,9 @@ package io.ternmq.jdbc;
 import io.ternmq.ClosedException;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Lag;
-import io.ternmq.Message;
 import io.ternmq.Partition;
 import io.ternmq.RecallResult;
 import io.ternmq.SendReceipt;
-import io.ternmq.UnsupportedException;
 import io.ternmq.engine.Engine;
 import io.ternmq.engine.EngineAdmin;
 import io.ternmq.engine.GroupMember;
@@ -27,10 +25,10 @@ import io.ternmq.jdbc.read.LogPoller;
 import io.ternmq.jdbc.read.LogTableReader;
 import io.ternmq.jdbc.schedule.DatabaseSchedules;
 import io.ternmq.jdbc.send.Appender;
+import io.ternmq.jdbc.send.DeduplicatedSends;
 import io.ternmq.jdbc.send.OutboxRelay;
 import io.ternmq.jdbc.send.PreparedMessages;
 import io.ternmq.jdbc.send.WaitingMessages;
-import io.ternmq.jdbc.sql.AppendPosition;
 import io.ternmq.jdbc.sql.BackgroundFailures;
 import io.ternmq.jdbc.sql.DatabaseClock;
 import io.ternmq.jdbc.sql.DedicatedConnection;
@@ -39,7 +37,6 @@ import io.ternmq.jdbc.sql.NewMessage;
 import io.ternmq.jdbc.sql.PooledConnections;
 import io.ternmq.jdbc.sql.Session;
 import io.ternmq.jdbc.state.SharedState;
-import io.ternmq.jdbc.topic.JdbcPartition;
 import io.ternmq.jdbc.topic.JdbcTopic;
 import io.ternmq.jdbc.topic.JdbcTopics;
 import io.ternmq.protocol.message.PropertyNames;
@@ -50,11 +47,11 @@ import io.ternmq.spi.OpenOptions;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -92,6 +89,7 @@ final class JdbcEngine implements Engine {
     private final WaitingMessages waiting;
     private final OutboxRelay outboxRelay;
     private final PreparedMessages prepared;
+    private final JdbcSends sends;
     private final OffsetReads offsetReads;
     private final JdbcRequestReply jdbcRequestReply;
     private final JdbcConsumers jdbcConsumers;
@@ -139,7 +137,10 @@ final class JdbcEngine implements Engine {
         this.waiting = new WaitingMessages(appending, dialect);
         this.outboxRelay = new OutboxRelay(
                 appending, dialect, databaseClock, parts -> tail.wake(), this::schedule, nanoTime, settings.poll());
-        this.prepared = new PreparedMessages(waiting, outboxRelay, databaseClock, dialect);
+        DeduplicatedSends deduplicated =
+                new DeduplicatedSends(appending, recalling, dialect, jdbcTopics, waiting, parts -> tail.wake());
+        this.prepared = new PreparedMessages(waiting, outboxRelay, databaseClock, dialect, jdbcTopics, deduplicated);
+        this.sends = new JdbcSends(jdbcTopics, appender, waiting, deduplicated, outboxRelay, databaseClock, clock);
         this.offsetReads = new OffsetReads(reading, log, tail, jdbcTopics, this::schedule);
         this.jdbcRequestReply =
                 new JdbcRequestReply(jdbcTopics, reading, log, tail, appender, this::schedule, process.hashCode());
@@ -165,7 +166,7 @@ final class JdbcEngine implements Engine {
                 jdbcTopics,
                 log,
                 jdbcConsumers,
-                new DatabaseHealth(appending, checkpointing, dialect, failures));
+                new DatabaseHealth(appending, checkpointing, dialect, failures, jdbcConsumers::surplusProcesses));
         this.once = new OnceRows(dialect);
         this.state = new SharedState(checkpointing, dialect, process);
         DelayedMessages delayed = new DelayedMessages(checkpointing, dialect, databaseClock);
@@ -254,82 +255,18 @@ final class JdbcEngine implements Engine {
 
     @Override
     public CompletableFuture<SendReceipt> send(Partition partition, OutgoingMessage message) {
-        return async(() -> {
-            long delayMs = delayMs(message.message());
-            NewMessage row = MessageRows.of(message, clock.millis());
-            return delayMs > 0
-                    ? sendLater(partition, row, delayMs)
-                    : appender.append(partition, List.of(row))
-                            .thenApply(appendPosition -> receipt(row, partition, appendPosition, 0));
-        });
-    }
-
-    private CompletableFuture<SendReceipt> sendLater(Partition partition, NewMessage row, long delayMs) {
-        JdbcPartition jdbcPartition = jdbcTopics.part(partition);
-        long dueMs = databaseClock.nowMs() + delayMs;
-        return waiting.put(jdbcPartition.id(), dueMs, Optional.empty(), row).thenApply(seq -> {
-            outboxRelay.expect(dueMs);
-            return new SendReceipt(
-                    row.id(),
-                    partition,
-                    seq,
-                    Optional.of(new JdbcRecallHandle(seq, 0, partition.id(), dueMs, row.id()).toString()));
-        });
-    }
-
-    private static SendReceipt receipt(NewMessage row, Partition partition, AppendPosition appendPosition, int index) {
-        return new SendReceipt(row.id(), partition, appendPosition.first() + index, Optional.empty());
-    }
-
-    /** Returns 0 or less for immediate delivery. */
-    private long delayMs(Message message) {
-        long delayMs = message.delay()
-                .map(Duration::toMillis)
-                .or(() -> message.deliverAt().map(time -> EpochMillis.ms(time) - clock.millis()))
-                .orElse(0L);
-        if (delayMs > Message.DELAY_MAX.toMillis()) {
-            throw new InvalidRequestException(
-                    "deliverAt: " + clock.instant().plusMillis(delayMs) + " (expected: at most ten years from now)");
-        }
-        return delayMs;
+        return async(() -> sends.send(partition, message, Map.of()));
     }
 
     @Override
     public CompletableFuture<List<SendReceipt>> send(Partition partition, List<OutgoingMessage> messages) {
-        return async(() -> {
-            List<NewMessage> rows = new ArrayList<>();
-            messages.forEach(each -> rows.add(MessageRows.of(each, clock.millis())));
-            return appender.append(partition, rows).thenApply(appendPosition -> {
-                List<SendReceipt> receipts = new ArrayList<>();
-                for (int i = 0; i < rows.size(); i++) {
-                    receipts.add(receipt(rows.get(i), partition, appendPosition, i));
-                }
-                return receipts;
-            });
-        });
+        return async(() -> sends.send(partition, messages));
     }
 
     /** Runs on the caller's thread and connection. */
     @Override
     public CompletableFuture<SendReceipt> send(Partition partition, OutgoingMessage message, Object resource) {
-        return async(() -> {
-            JdbcPartition jdbcPartition = jdbcTopics.part(partition);
-            NewMessage row = MessageRows.of(message, clock.millis());
-            long delayMs = delayMs(message.message());
-            SendReceipt receipt = TransactionBinding.with(resource, connection -> {
-                if (delayMs <= 0) {
-                    waiting.join(connection, jdbcPartition.id(), 0, row);
-                    return new SendReceipt(row.id(), partition, -1, Optional.empty());
-                }
-                long dueMs = databaseClock.nowMs() + delayMs;
-                WaitingMessages.JoinedRow stored = waiting.joinDelayed(connection, jdbcPartition.id(), dueMs, row);
-                JdbcRecallHandle handle =
-                        new JdbcRecallHandle(stored.seq(), stored.transaction(), partition.id(), dueMs, row.id());
-                return new SendReceipt(row.id(), partition, -1, Optional.of(handle.toString()));
-            });
-            outboxRelay.expect();
-            return CompletableFuture.completedFuture(receipt);
-        });
+        return async(() -> CompletableFuture.completedFuture(sends.join(partition, message, resource)));
     }
 
     @Override
@@ -346,8 +283,9 @@ final class JdbcEngine implements Engine {
     @Override
     public CompletableFuture<HalfMessageHandle> prepare(Partition partition, OutgoingMessage message) {
         return async(() -> prepared.prepare(
-                jdbcTopics.part(partition),
+                sends.target(partition, message.message()),
                 options.transactions().orElseThrow().producerGroup(),
+                message.id(),
                 MessageRows.of(message, clock.millis())));
     }
 
@@ -358,21 +296,18 @@ final class JdbcEngine implements Engine {
                 throw new InvalidRequestException("message: delayed (expected: a request is sent at once)");
             }
             return jdbcRequestReply.ready().thenCompose(place -> {
-                NewMessage row = MessageRows.of(
-                        message,
-                        clock.millis(),
-                        Map.of(
-                                PropertyNames.CORRELATION_ID,
-                                message.id(),
-                                PropertyNames.REPLY_TO_CLIENT,
-                                Integer.toString(place),
-                                PropertyNames.TTL,
-                                Long.toString(timeout.toMillis())));
-                CompletableFuture<StoredMessage> response = jdbcRequestReply.waitFor(message.id(), timeout);
-                CompletableFuture<AppendPosition> unused = appender.append(partition, List.of(row))
-                        .whenComplete((appendPosition, failure) -> {
+                // an id that the application has chosen may be in use by another request
+                String correlation =
+                        message.message().id().isPresent() ? UUID.randomUUID().toString() : message.id();
+                Map<String, String> properties = Map.of(
+                        PropertyNames.CORRELATION_ID, correlation,
+                        PropertyNames.REPLY_TO_CLIENT, Integer.toString(place),
+                        PropertyNames.TTL, Long.toString(timeout.toMillis()));
+                CompletableFuture<StoredMessage> response = jdbcRequestReply.waitFor(correlation, timeout);
+                CompletableFuture<SendReceipt> unused = async(() -> sends.send(partition, message, properties))
+                        .whenComplete((receipt, failure) -> {
                             if (failure != null) {
-                                jdbcRequestReply.fail(message.id(), failure);
+                                jdbcRequestReply.fail(correlation, failure);
                             }
                         });
                 return response;
@@ -398,7 +333,8 @@ final class JdbcEngine implements Engine {
     @Override
     public Optional<String> recallHandle(String topic, String id, Instant deliverAt) {
         long dueMs = databaseClock.nowMs() + EpochMillis.ms(deliverAt) - clock.millis();
-        return Optional.of(JdbcRecallHandle.reserved(dueMs, id).toString());
+        return Optional.of(
+                JdbcRecallHandle.reserved(dueMs, NewMessage.idColumn(id)).toString());
     }
 
     @Override
@@ -418,10 +354,7 @@ final class JdbcEngine implements Engine {
             if (closed.get()) {
                 throw new ClosedException("cannot join '" + terms.group() + "': the queue is closed");
             }
-            if (terms.lane().isPresent()) {
-                throw new UnsupportedException("lane '" + terms.lane().get()
-                        + "': a queue in a database has no lanes yet (expected: a consumer without a lane)");
-            }
+
             return jdbcConsumers.join(this, terms, events);
         });
     }

@@ -4,6 +4,7 @@ import io.ternmq.BusyException;
 import io.ternmq.RecallResult;
 import io.ternmq.engine.Engine.Scheduled;
 import io.ternmq.jdbc.read.LogTableReader;
+import io.ternmq.jdbc.send.SentRows;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.Session;
 import io.ternmq.jdbc.sql.SqlFailures;
@@ -75,7 +76,8 @@ final class JdbcRecalls {
     }
 
     CompletableFuture<RecallResult> recall(String topic, String handle) {
-        return locate(JdbcRecallHandle.parse(handle)).thenCompose(located -> recall(topic, located, 1));
+        return locate(JdbcRecallHandle.parse(handle))
+                .thenCompose(located -> jdbcTopics.findCached(topic).thenCompose(cached -> recall(topic, located, 1)));
     }
 
     /**
@@ -106,6 +108,7 @@ final class JdbcRecalls {
                     boolean isVisible = isSendVisible(connection, handle);
                     Row row = probe(connection, handle);
                     if (row == Row.PRESENT) {
+                        forgetId(connection, topic, handle); // first, so that no crash leaves an id without its message
                         return delete(connection, handle) ? Row.PRESENT : Row.ABSENT;
                     }
                     return isVisible ? row : Row.LOCKED;
@@ -132,7 +135,9 @@ final class JdbcRecalls {
         JdbcRecallHandle handle = Awaiting.get(locate(JdbcRecallHandle.parse(text)));
         try {
             boolean isVisible = isSendVisible(connection, handle);
+            Optional<JdbcTopic> unused = Awaiting.get(jdbcTopics.findCached(topic));
             if (mayExist(handle) && delete(connection, handle)) {
+                forgetId(connection, topic, handle);
                 return CompletableFuture.completedFuture(RecallResult.CANCELLED);
             }
             // Under REPEATABLE READ, PostgreSQL hides a row that was committed after the caller's snapshot.
@@ -189,6 +194,14 @@ final class JdbcRecalls {
                 return Row.LOCKED;
             }
             throw e;
+        }
+    }
+
+    /** Lets a recalled message be sent again within the deduplication window of its topic, which must be cached. */
+    private void forgetId(Connection connection, String topic, JdbcRecallHandle handle) throws SQLException {
+        JdbcTopic cached = jdbcTopics.cached(topic);
+        if (cached != null && cached.deduplicationMs() > 0) {
+            new SentRows(dialect).forgetDelayed(connection, cached.sentId(handle.id()), handle.seq());
         }
     }
 

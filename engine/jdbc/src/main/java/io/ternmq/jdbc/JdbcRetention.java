@@ -170,6 +170,9 @@ final class JdbcRetention {
         if (dialect.appendsCheckpoints()) {
             update(connection, "DELETE FROM tern_beat WHERE until < $now - ?", DEAD_PROCESS_MS);
         }
+        if (dialect.version() >= 3) {
+            dialect.deleteUnlocked(connection, "tern_sent", List.of("high", "low"), "until < (SELECT $now)");
+        }
         dialect.deleteUnlocked(
                 connection,
                 "tern_once",

@@ -2,6 +2,7 @@ package io.ternmq.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Lease;
@@ -11,8 +12,11 @@ import io.ternmq.ReceivedMessage;
 import io.ternmq.Receiver;
 import io.ternmq.SendReceipt;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The API's guarantees for topics with attributes. */
@@ -32,6 +36,14 @@ abstract class DeclaredTopicContract extends TopicContract {
         }
     }
 
+    /** Receives all messages of the topic; one receive need not cover all partitions. */
+    private List<ReceivedMessage> receiveAll() {
+        long stored = mq.admin().topic(topic).orElseThrow().messages();
+        List<ReceivedMessage> received = new ArrayList<>();
+        await().until(() -> received.addAll(receive(4)) && received.size() >= stored);
+        return received;
+    }
+
     @Test
     void theHighestPriorityComesFirst() {
         mq.admin().putTopic(topic, 4, Map.of("message.type", "PRIORITY"));
@@ -43,6 +55,42 @@ abstract class DeclaredTopicContract extends TopicContract {
 
         assertThat(received).extracting(ReceivedMessage::text).containsExactly("nine", "one", "none");
         assertThat(received).extracting(ReceivedMessage::priority).containsExactly(9, 1, 0);
+    }
+
+    @Test
+    void aHigherPriorityOvertakesABacklogThatIsBeingConsumed() {
+        mq.admin().putTopic(topic, 4, Map.of("message.type", "PRIORITY"));
+        mq.send(Collections.nCopies(20, Message.to(topic).body("low")));
+        try (Receiver receiver = mq.receiver(group, topic).open()) {
+            for (int round = 0; round < 5; round++) {
+                assertThat(receiver.receive(1, SOON).get(0).message().text()).isEqualTo("low");
+                mq.send(Message.to(topic).priority(2).body("high"));
+                assertThat(receiver.receive(1, SOON).get(0).message().text()).isEqualTo("high");
+            }
+        }
+    }
+
+    @Test
+    void aBatchHasOnePriority() {
+        mq.admin().putTopic(topic, 4, Map.of("message.type", "PRIORITY"));
+        Message message = Message.to(topic).body("x");
+
+        assertThatThrownBy(() -> mq.send(List.of(message, message.priority(1))))
+                .isInstanceOf(InvalidRequestException.class)
+                .hasMessageContaining("different priorities");
+    }
+
+    @Test
+    void idsOfTheMaximumLengthAreKeptAndToldApart() {
+        mq.admin().putTopic(topic, 4, Map.of("deduplication.window", "10m"));
+        List<String> ids = Stream.of("a", "A", "a")
+                .map(end -> "x".repeat(Message.ID_CHARS_MAX - 1) + end)
+                .toList();
+
+        assertThat(ids.stream()
+                        .map(id -> mq.send(Message.to(topic).id(id).body("x")).id()))
+                .isEqualTo(ids);
+        assertThat(receiveAll()).extracting(ReceivedMessage::id).containsExactlyInAnyOrder(ids.get(0), ids.get(1));
     }
 
     @Test
@@ -58,7 +106,7 @@ abstract class DeclaredTopicContract extends TopicContract {
         assertThat(again).isEqualTo(first);
         assertThat(batch.get(1)).isEqualTo(first);
         assertThat(batch.get(0).id()).isEqualTo("order-43");
-        assertThat(receive(4)).extracting(ReceivedMessage::text).containsExactlyInAnyOrder("first", "other");
+        assertThat(receiveAll()).extracting(ReceivedMessage::text).containsExactlyInAnyOrder("first", "other");
     }
 
     @Test

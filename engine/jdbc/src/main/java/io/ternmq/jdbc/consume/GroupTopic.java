@@ -1,9 +1,5 @@
 package io.ternmq.jdbc.consume;
 
-import io.ternmq.Filter;
-import io.ternmq.InvalidRequestException;
-import io.ternmq.LeaseLostException;
-import io.ternmq.TernMQException;
 import io.ternmq.engine.GroupMember.LeaseRequest;
 import io.ternmq.engine.LeasedMessage;
 import io.ternmq.engine.StoredMessage;
@@ -17,9 +13,12 @@ import io.ternmq.jdbc.topic.Group;
 import io.ternmq.jdbc.topic.JdbcPartition;
 import io.ternmq.jdbc.topic.JdbcTopic;
 import io.ternmq.jdbc.topic.JdbcTopics;
+import io.ternmq.protocol.attribute.Priority;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -37,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * extension and nack run no SQL statement. Thread-safe: all state is guarded by {@code this}, and futures are
  * completed outside the lock.
  */
-final class GroupTopic {
+final class GroupTopic implements Leases {
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupTopic.class);
 
@@ -56,13 +55,16 @@ final class GroupTopic {
     private static final long PREFETCH_LINGER_MS = 500;
 
     private final Group group;
-    private final Filter filter;
+
     private final String topic;
     private final Context context;
+    private final LaneRouter lanes;
     private final Map<Integer, OwnedPartition> owned = new LinkedHashMap<>();
     private final Deque<PendingReceive> pendingReceives = new ArrayDeque<>();
     private int members;
     private int turn;
+    private int priorityTurns;
+    private long receives;
     private long lastReceiveMs;
     private long wakesAtMs = Long.MAX_VALUE;
 
@@ -80,11 +82,21 @@ final class GroupTopic {
             Session reading,
             LogTableReader log,
             LateAcks lateAcks,
+            Session checkpointing,
+            Processes processes,
+            OfferRows offers,
             ConsumeTime time,
             Runnable checkpointRequest) {}
 
-    /** A pending receive. */
+    /**
+     * A pending receive.
+     *
+     * @param number counts the receives
+     * @param byPriority whether it takes the highest partitions first, instead of all in turn
+     */
     private record PendingReceive(
+            long number,
+            boolean byPriority,
             LeaseRequest request,
             Predicate<MessageRow> wanted,
             boolean ordered,
@@ -95,6 +107,13 @@ final class GroupTopic {
         final PartitionCursor partitionCursor;
         boolean isRevoked;
         boolean isLookingUp;
+
+        /** The number of receives when the running fetch began, and when the last completed one did. */
+        long fetchingAfter;
+
+        long fetchedAfter;
+        boolean hasMore;
+
         private JdbcPartition jdbcPartition;
 
         OwnedPartition(PartitionCursor partitionCursor, JdbcPartition jdbcPartition) {
@@ -117,12 +136,44 @@ final class GroupTopic {
         @Override
         public @Nullable FetchRange nextRange() {
             synchronized (GroupTopic.this) {
-                boolean isEnough = aheadBytes() > PREFETCH_BYTES_MAX && partitionCursor.prefetchedBytes() > 0;
-                boolean isWanted =
-                        !pendingReceives.isEmpty() || context.time().nowMs() - lastReceiveMs < PREFETCH_LINGER_MS;
-                long from =
-                        isRevoked || isEnough || !isWanted ? -1 : partitionCursor.prefetchOffset(PREFETCH_COUNT_MAX);
+                boolean isWanted = !pendingReceives.isEmpty()
+                        || lanes.hasOpenLanes()
+                        || context.time().nowMs() - lastReceiveMs < PREFETCH_LINGER_MS;
+                long from = isWanted ? fetchOffset() : -1;
+                fetchingAfter = receives;
                 return from < 0 ? null : new FetchRange(part(), from, READ_COUNT);
+            }
+        }
+
+        /** Returns -1 if nothing more should be prefetched. */
+        private long fetchOffset() {
+            boolean isEnough = aheadBytes() > PREFETCH_BYTES_MAX && partitionCursor.prefetchedBytes() > 0;
+            return isRevoked || isEnough ? -1 : partitionCursor.prefetchOffset(PREFETCH_COUNT_MAX);
+        }
+
+        /** Returns whether messages may be unread that were stored before a receive began. */
+        boolean isBehind(PendingReceive receive) {
+            return fetchedAfter < receive.number() && fetchOffset() >= 0;
+        }
+
+        /** Returns whether it has messages that can be delivered after a checkpoint or a lookup. */
+        boolean isLoading(long nowMs) {
+            return !isRevoked
+                    && (partitionCursor.isAtLimit()
+                            || !partitionCursor.missing(nowMs, 1, false).isEmpty());
+        }
+
+        @Override
+        public void onFetched(boolean isFull) {
+            boolean isAwaited;
+            synchronized (GroupTopic.this) {
+                fetchedAfter = fetchingAfter;
+                hasMore = isFull;
+                isAwaited =
+                        !pendingReceives.isEmpty() && pendingReceives.element().byPriority();
+            }
+            if (isAwaited) {
+                serve();
             }
         }
 
@@ -131,16 +182,21 @@ final class GroupTopic {
             synchronized (GroupTopic.this) {
                 partitionCursor.read(fetchRange.from(), rows);
             }
+            lanes.onChange(false);
             serve();
         }
     }
 
-    /** @param filter the filter shared by the local members */
-    GroupTopic(Group group, String topic, Filter filter, Context context) {
+    GroupTopic(Group group, String topic, Context context) {
         this.group = group;
         this.topic = topic;
-        this.filter = filter;
+
         this.context = context;
+        this.lanes = new LaneRouter(this, context);
+    }
+
+    LaneRouter lanes() {
+        return lanes;
     }
 
     Group group() {
@@ -149,24 +205,6 @@ final class GroupTopic {
 
     String topic() {
         return topic;
-    }
-
-    /**
-     * A filtered-out message counts as consumed for the whole group, so members with different filters would lose each
-     * other's messages.
-     *
-     * @throws InvalidRequestException if the new member's filter differs
-     */
-    void requireSameFilter(Filter other) {
-        if (!FilterText.of(filter).equals(FilterText.of(other))) {
-            throw filterMismatch(group.name(), topic, FilterText.of(other), FilterText.of(filter));
-        }
-    }
-
-    static InvalidRequestException filterMismatch(String group, String topic, String wanted, String theirs) {
-        return new InvalidRequestException("filter of topic '" + topic + "' in group '" + group + "': " + wanted
-                + " (expected: " + theirs
-                + ", as its other consumers; use a group for each filter, or one consumer that takes both)");
     }
 
     synchronized void joined() {
@@ -214,6 +252,7 @@ final class GroupTopic {
             owned.put(jdbcPartition.id(), partition);
         }
         context.tail().add(partition);
+        lanes.onChange(false);
         serve();
     }
 
@@ -278,6 +317,7 @@ final class GroupTopic {
     synchronized void onCheckpointed(PartitionCursor.PendingCheckpoint checkpoint, boolean isOurs) {
         PartitionCursor partitionCursor = checkpoint.progress();
         partitionCursor.onCheckpointed(checkpoint);
+        lanes.onChange(false);
         OwnedPartition partition = owned.get(partitionCursor.part());
         if (!isOurs && partition != null && partition.partitionCursor == partitionCursor) {
             lost(partitionCursor.part());
@@ -290,11 +330,14 @@ final class GroupTopic {
 
     // ---- receiving
 
-    CompletableFuture<List<LeasedMessage>> receive(
+    @Override
+    public CompletableFuture<List<LeasedMessage>> receive(
             LeaseRequest request, Predicate<MessageRow> wanted, boolean ordered) {
-        PendingReceive receive = new PendingReceive(request, wanted, ordered, new CompletableFuture<>());
+        PendingReceive receive;
         boolean isFirst;
         synchronized (this) {
+            receive = new PendingReceive(
+                    ++receives, isPriorityTurn(), request, wanted, ordered, new CompletableFuture<>());
             isFirst = pendingReceives.isEmpty();
             pendingReceives.add(receive);
         }
@@ -303,15 +346,30 @@ final class GroupTopic {
             prefetch();
         } else {
             context.time().later(request.waitAtMost(), () -> {
+                if (receive.byPriority() && !receive.result().isDone()) {
+                    serve(receive);
+                }
                 if (receive.result().complete(List.of())) {
                     removePending(receive);
                 }
             });
-            if (isFirst) {
+            if (isFirst || receive.byPriority()) {
                 context.tail().wake();
             }
         }
         return receive.result();
+    }
+
+    /** Spreads the receives that are served by priority evenly among all, by the group's priority factor. */
+    private boolean isPriorityTurn() {
+        JdbcTopic known = context.topics().cached(topic);
+        if (known == null || !known.isPrioritized()) {
+            return false;
+        }
+        priorityTurns += Priority.factor(context.topics().current(group).attributes());
+        boolean isTurn = priorityTurns >= Priority.FACTOR_MAX;
+        priorityTurns %= Priority.FACTOR_MAX;
+        return isTurn;
     }
 
     /**
@@ -341,6 +399,11 @@ final class GroupTopic {
 
     /** Delivers available messages to the pending receives in FIFO order. */
     void serve() {
+        serve(null);
+    }
+
+    /** @param overdue a receive that cannot wait until the higher priorities have been read */
+    private void serve(@Nullable PendingReceive overdue) {
         boolean hasMore = true;
         while (hasMore) {
             PendingReceive first;
@@ -351,7 +414,7 @@ final class GroupTopic {
                 if (first == null) {
                     return;
                 }
-                messages = messages(first);
+                messages = messages(first, first.byPriority() && !first.equals(overdue));
                 if (messages.isEmpty()) {
                     requestMore(first.ordered());
                     return;
@@ -367,7 +430,8 @@ final class GroupTopic {
         }
     }
 
-    private List<LeasedMessage> messages(PendingReceive receive) {
+    /** @param isStrict whether to deliver nothing while a higher priority may have a message that is not ready */
+    private List<LeasedMessage> messages(PendingReceive receive, boolean isStrict) {
         List<LeasedMessage> messages = new ArrayList<>();
         if (!context.time().holdsLease()) {
             return messages;
@@ -375,8 +439,16 @@ final class GroupTopic {
         long nowMs = context.time().nowMs();
         Duration invisible = receive.request().invisible();
         List<OwnedPartition> order = new ArrayList<>(owned.values());
+        if (receive.byPriority()) {
+            if (isStrict && order.stream().anyMatch(each -> each.isBehind(receive) || each.isLoading(nowMs))) {
+                return messages;
+            }
+            order.sort(Comparator.comparingInt(each -> -each.part().partition().id()));
+        } else {
+            Collections.rotate(order, -turn++);
+        }
         for (int i = 0; i < order.size() && messages.size() < receive.request().countMax(); i++) {
-            OwnedPartition each = order.get((turn + i) % order.size());
+            OwnedPartition each = order.get(i);
             if (each.isRevoked) {
                 continue;
             }
@@ -394,11 +466,19 @@ final class GroupTopic {
                         delivery.attempt());
                 messages.add(new LeasedMessage(message, context.time().instant().plus(invisible), jdbcLeaseHandle));
             }
+            if (each.partitionCursor.takeRoutingRequest()) {
+                lanes.onChange(true);
+            }
             if (receive.ordered() && !messages.isEmpty()) { // one ordering group at a time
                 break;
             }
+            if (isStrict
+                    && !each.partitionCursor.isFull()
+                    && (each.hasMore || each.isBehind(receive) || each.partitionCursor.isAtLimit())) {
+                context.tail().wake();
+                break;
+            }
         }
-        turn++;
         if (!messages.isEmpty()) {
             lastReceiveMs = nowMs;
         }
@@ -419,12 +499,7 @@ final class GroupTopic {
             if (each.partitionCursor.isAtLimit()) {
                 context.checkpointRequest().run();
             }
-            List<UnackedMessage> missing =
-                    each.isLookingUp ? List.of() : each.partitionCursor.missing(nowMs, LOOKED_UP_MAX, ordered);
-            if (!missing.isEmpty()) {
-                each.isLookingUp = true;
-                lookUp(each, missing.stream().map(message -> message.pos).toList());
-            }
+            lookUp(each, each.partitionCursor.missing(nowMs, LOOKED_UP_MAX, ordered));
             long dueMs = each.partitionCursor.nextDueMs(nowMs);
             if (dueMs > nowMs) {
                 nextMs = Math.min(nextMs, dueMs);
@@ -438,7 +513,35 @@ final class GroupTopic {
         }
     }
 
-    private void lookUp(OwnedPartition partition, List<Long> positions) {
+    /** Advances the windows if a lane is open, and returns those of the partitions that this process delivers from. */
+    synchronized Map<PartitionCursor, List<UnackedMessage>> windowsForLanes() {
+        Map<PartitionCursor, List<UnackedMessage>> windows = new HashMap<>();
+        for (OwnedPartition each : owned.values()) {
+            PartitionCursor cursor = each.partitionCursor;
+            if (each.isRevoked) {
+                continue;
+            }
+            if (lanes.hasOpenLanes() && context.time().holdsLease()) {
+                cursor.advanceForLanes(LaneRouting.ROUTED_MAX);
+                lookUp(each, cursor.unroutable(context.time().nowMs(), LOOKED_UP_MAX));
+                if (cursor.isAtLimit()) {
+                    context.checkpointRequest().run();
+                }
+            }
+            windows.put(cursor, cursor.window());
+        }
+        if (lanes.hasOpenLanes()) {
+            context.tail().resume();
+        }
+        return windows;
+    }
+
+    private void lookUp(OwnedPartition partition, List<UnackedMessage> missing) {
+        if (partition.isLookingUp || missing.isEmpty()) {
+            return;
+        }
+        partition.isLookingUp = true;
+        List<Long> positions = missing.stream().map(message -> message.pos).toList();
         JdbcPartition jdbcPartition = partition.part();
         Map<Long, @Nullable MessageRow> rows = new HashMap<>();
         CompletableFuture<Boolean> unused = context.reading()
@@ -482,7 +585,8 @@ final class GroupTopic {
             partitionCursor.done(pos); // deleted by retention, or acknowledged by another process
             return;
         }
-        message.row = row;
+        partitionCursor.load(message, row);
+        lanes.onChange(partitionCursor.takeRoutingRequest());
         if (message.isForeign && message.dueMs <= context.time().nowMs()) {
             if (lateAck != null && lateAck.untilMs() > context.time().nowMs()) {
                 partitionCursor.release(message, lateAck.untilMs(), lateAck.attempt());
@@ -499,14 +603,16 @@ final class GroupTopic {
         void apply(PartitionCursor partitionCursor, UnackedMessage message);
     }
 
-    CompletableFuture<Void> ack(LeasedMessage lease) {
+    @Override
+    public CompletableFuture<Void> ack(LeasedMessage lease) {
         return settle(
                 lease,
                 new LateAcks.LateAck(LateAcks.ACKED, 0),
                 (partitionCursor, message) -> partitionCursor.done(message.pos));
     }
 
-    CompletableFuture<Void> release(LeasedMessage lease) {
+    @Override
+    public CompletableFuture<Void> release(LeasedMessage lease) {
         int before = ((JdbcLeaseHandle) lease.handle()).attempt() - 1;
         return settle(
                 lease,
@@ -514,7 +620,8 @@ final class GroupTopic {
                 (partitionCursor, message) -> partitionCursor.release(message, 0, before));
     }
 
-    CompletableFuture<Void> retry(LeasedMessage lease, Duration delay) {
+    @Override
+    public CompletableFuture<Void> retry(LeasedMessage lease, Duration delay) {
         long dueMs = context.time().nowMs() + delay.toMillis();
         int attempt = ((JdbcLeaseHandle) lease.handle()).attempt();
         return settle(lease, new LateAcks.LateAck(dueMs, attempt), (partitionCursor, message) -> {
@@ -525,7 +632,8 @@ final class GroupTopic {
         });
     }
 
-    CompletableFuture<LeasedMessage> extend(LeasedMessage lease, Duration invisible) {
+    @Override
+    public CompletableFuture<LeasedMessage> extend(LeasedMessage lease, Duration invisible) {
         JdbcLeaseHandle old = (JdbcLeaseHandle) lease.handle();
         long dueMs = context.time().nowMs() + invisible.toMillis();
         JdbcLeaseHandle jdbcLeaseHandle =
@@ -539,15 +647,15 @@ final class GroupTopic {
                 .thenApply(done -> kept);
     }
 
-    /** The future fails if the lease is no longer valid. */
-    CompletableFuture<Void> check(LeasedMessage lease) {
+    @Override
+    public CompletableFuture<Void> check(LeasedMessage lease) {
         JdbcLeaseHandle jdbcLeaseHandle = (JdbcLeaseHandle) lease.handle();
         synchronized (this) {
             boolean isOurs = isOurs(jdbcLeaseHandle);
             if (isOurs
                     ? jdbcLeaseHandle.progress().held(jdbcLeaseHandle.pos(), jdbcLeaseHandle.lease()) == null
                     : isExpired(jdbcLeaseHandle)) {
-                return CompletableFuture.failedFuture(leaseLost(lease));
+                return CompletableFuture.failedFuture(Leases.leaseLost(lease));
             }
         }
         return CompletableFuture.allOf();
@@ -565,15 +673,16 @@ final class GroupTopic {
                 UnackedMessage message =
                         jdbcLeaseHandle.progress().held(jdbcLeaseHandle.pos(), jdbcLeaseHandle.lease());
                 if (message == null) {
-                    return CompletableFuture.failedFuture(leaseLost(lease));
+                    return CompletableFuture.failedFuture(Leases.leaseLost(lease));
                 }
                 settlement.apply(jdbcLeaseHandle.progress(), message);
             } else if (isExpired(jdbcLeaseHandle)) {
-                return CompletableFuture.failedFuture(leaseLost(lease));
+                return CompletableFuture.failedFuture(Leases.leaseLost(lease));
             } else {
                 return storeLateAck(jdbcLeaseHandle, lateAck);
             }
         }
+        lanes.onChange(false);
         if (mayFree && hasPendingReceives()) {
             serve();
         }
@@ -608,11 +717,6 @@ final class GroupTopic {
                 .thenAccept(done -> {});
     }
 
-    private static TernMQException leaseLost(LeasedMessage lease) {
-        return new LeaseLostException("message " + lease.message().id()
-                + ": its lease has expired, or it was already acknowledged or redelivered");
-    }
-
     /** Completes all pending receives with no messages. */
     void close() {
         List<PendingReceive> waiting;
@@ -625,6 +729,7 @@ final class GroupTopic {
             }
         }
         waiting.forEach(each -> each.result().complete(List.of()));
+        lanes.close();
     }
 
     /** Returns all partitions of the topic. */

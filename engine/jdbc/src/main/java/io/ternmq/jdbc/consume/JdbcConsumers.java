@@ -16,6 +16,8 @@ import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.Session;
 import io.ternmq.jdbc.topic.JdbcTopics;
 import io.ternmq.runtime.read.LatestStart;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -34,6 +36,7 @@ public final class JdbcConsumers implements AutoCloseable {
     private final JdbcTopics jdbcTopics;
     private final PartitionAssignor partitionAssignor;
     private final FailureRouter failed;
+    private final Processes processes;
     private final String process;
     private final AtomicInteger memberNumber = new AtomicInteger();
 
@@ -73,12 +76,13 @@ public final class JdbcConsumers implements AutoCloseable {
                 dependencies.topics(), dependencies.appender(), dependencies.waiting(), dependencies.clock());
         ConsumeTime time =
                 new ConsumeTime(dependencies.clock(), dependencies.localClock(), dependencies.schedule(), heartbeat);
+        this.processes = new Processes(dependencies.dialect(), dependencies.clock(), process, time.lease());
         this.partitionAssignor = new PartitionAssignor(
                 dependencies.checkpointing(),
                 dependencies.dialect(),
                 dependencies.topics(),
                 dependencies.log(),
-                new Processes(dependencies.dialect(), dependencies.clock(), process, time.lease()),
+                processes,
                 heartbeat,
                 checkpointRequest -> new GroupTopic.Context(
                         dependencies.topics(),
@@ -86,6 +90,9 @@ public final class JdbcConsumers implements AutoCloseable {
                         dependencies.reading(),
                         dependencies.log(),
                         new LateAcks(dependencies.dialect()),
+                        dependencies.checkpointing(),
+                        processes,
+                        new OfferRows(dependencies.dialect()),
                         time,
                         checkpointRequest));
         this.partitionAssignor.start();
@@ -109,7 +116,8 @@ public final class JdbcConsumers implements AutoCloseable {
                 .getOrCreateGroup(terms.group())
                 .thenCompose(group -> CompletableFuture.allOf(creations.toArray(CompletableFuture<?>[]::new))
                         .thenCompose(created -> LatestStart.skipExisting(engine, terms, Duration.ZERO))
-                        .thenCompose(begun -> partitionAssignor.join(group, terms.mode(), name, terms.topics(), events))
+                        .thenCompose(
+                                begun -> partitionAssignor.join(group, Processes.Registration.of(terms, name), events))
                         .thenApply(assigned ->
                                 new JdbcMember(name, group, terms, partitionAssignor, failed, assigned, wanted)));
     }
@@ -139,6 +147,11 @@ public final class JdbcConsumers implements AutoCloseable {
     /** Returns the sorted names of a group's members in all processes. */
     public CompletableFuture<List<String>> members(String group) {
         return partitionAssignor.members(group);
+    }
+
+    /** Describes where processes are idle for lack of partitions, on the thread that holds the connection. */
+    public List<String> surplusProcesses(Connection connection) throws SQLException {
+        return processes.surplus(connection);
     }
 
     /** Resets a group's offsets and clears deduplication, so that messages are processed again. */

@@ -24,6 +24,7 @@ final class JdbcMember implements GroupMember {
     private final PartitionAssignor partitionAssignor;
     private final FailureRouter failed;
     private final Map<String, GroupTopic> topics;
+    private final Map<String, LaneLeases> inLane = new HashMap<>();
     private final Map<String, Predicate<MessageRow>> wanted;
     private volatile boolean closed;
 
@@ -43,6 +44,9 @@ final class JdbcMember implements GroupMember {
         this.failed = failed;
         this.topics = new HashMap<>(topics);
         this.wanted = Map.copyOf(wanted);
+        terms.lane()
+                .ifPresent(lane -> topics.forEach(
+                        (topic, each) -> inLane.put(topic, each.lanes().join(lane))));
     }
 
     @Override
@@ -61,7 +65,7 @@ final class JdbcMember implements GroupMember {
             return CompletableFuture.failedFuture(
                     new ClosedException("the member of '" + terms.group() + "' has left"));
         }
-        GroupTopic topic = topics.get(request.topic());
+        Leases topic = (inLane.isEmpty() ? topics : inLane).get(request.topic());
         Predicate<MessageRow> filter = wanted.get(request.topic());
         if (topic == null || filter == null) {
             return CompletableFuture.failedFuture(new InvalidRequestException(
@@ -70,8 +74,10 @@ final class JdbcMember implements GroupMember {
         return topic.receive(request, filter, terms.ordered());
     }
 
-    private GroupTopic topicOf(LeasedMessage lease) {
-        return ((JdbcLeaseHandle) lease.handle()).from();
+    private Leases topicOf(LeasedMessage lease) {
+        return lease.handle() instanceof LaneLeases.LaneLease ofLane
+                ? ofLane.from()
+                : ((JdbcLeaseHandle) lease.handle()).from();
     }
 
     @Override
@@ -125,6 +131,7 @@ final class JdbcMember implements GroupMember {
     public void close() {
         if (!closed) {
             closed = true;
+            inLane.values().forEach(LaneLeases::close);
             partitionAssignor.leave(name, topics);
         }
     }

@@ -1,6 +1,5 @@
 package io.ternmq.jdbc.consume;
 
-import io.ternmq.Filter;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Partition;
 import io.ternmq.engine.MemberOptions;
@@ -9,6 +8,7 @@ import io.ternmq.jdbc.read.LogTableReader;
 import io.ternmq.jdbc.sql.ClaimCheckpoint;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.Session;
+import io.ternmq.jdbc.state.ProcessIds;
 import io.ternmq.jdbc.topic.Group;
 import io.ternmq.jdbc.topic.JdbcPartition;
 import io.ternmq.jdbc.topic.JdbcTopics;
@@ -123,40 +123,32 @@ public final class PartitionAssignor {
     /**
      * Adds a member to a group.
      *
-     * @param of the member's filter for each topic
      * @return the group's state for each of the member's topics, once partitions have been claimed
      * @throws io.ternmq.InvalidRequestException if another local member has a different filter; if the conflicting
      *     member is in another process, the future fails with this exception instead
      */
-    CompletableFuture<Map<String, GroupTopic>> join(
-            Group group, MemberOptions.Mode mode, String name, Map<String, Filter> of, Runnable events) {
-        Map<String, String> filters = new HashMap<>();
-        of.forEach((topic, filter) -> filters.put(topic, FilterText.of(filter)));
-        Processes.Registration member = new Processes.Registration(group.name(), mode, name, filters);
+    CompletableFuture<Map<String, GroupTopic>> join(Group group, Processes.Registration member, Runnable events) {
         return session.submit("listing the members of group '" + group.name() + "'", connection -> {
+                    if (!member.lane().isEmpty()) {
+                        dialect.requireVersion3("lane '" + member.lane() + "'");
+                        ProcessIds.requireNoPreviousRelease(connection, dialect, "lane '" + member.lane() + "'");
+                    }
                     processes.refresh(connection);
-                    return requireSameFilters(member);
+                    processes.requireSameFilters(member);
+                    return true;
                 })
-                .thenCompose(same -> join(group, member, of, events));
+                .thenCompose(same -> register(group, member, events));
     }
 
-    private boolean requireSameFilters(Processes.Registration member) {
-        if (member.mode() == MemberOptions.Mode.LEASED) {
-            processes.requireSameFilters(member);
-        }
-        return true;
-    }
-
-    private CompletableFuture<Map<String, GroupTopic>> join(
-            Group group, Processes.Registration member, Map<String, Filter> of, Runnable events) {
+    private CompletableFuture<Map<String, GroupTopic>> register(
+            Group group, Processes.Registration member, Runnable events) {
         Map<String, GroupTopic> groupTopic = new HashMap<>();
         synchronized (consumed) {
+            joined().forEach(member::requireSameFilters);
             if (member.mode() == MemberOptions.Mode.LEASED) {
-                of.forEach((topic, filter) -> {
+                member.topics().keySet().forEach(topic -> {
                     GroupTopic known = consumed.get(key(group.name(), topic));
-                    GroupTopic each = known == null ? new GroupTopic(group, topic, filter, context) : known;
-                    each.requireSameFilter(filter);
-                    groupTopic.put(topic, each);
+                    groupTopic.put(topic, known == null ? new GroupTopic(group, topic, context) : known);
                 });
             }
             members.put(member.name(), new Member(member, events));
@@ -167,10 +159,8 @@ public final class PartitionAssignor {
         }
         return heartbeat().thenApply(ignored -> {
             try {
-                requireSameFilters(
-                        // two members with different filters that join concurrently see each other here, and both are
-                        // rejected
-                        member);
+                // two members with different filters that join concurrently see each other here, and both are rejected
+                processes.requireSameFilters(member);
             } catch (InvalidRequestException rejected) {
                 leave(member.name(), groupTopic);
                 throw rejected;
@@ -260,6 +250,7 @@ public final class PartitionAssignor {
         for (GroupTopic each : consumed.values()) {
             Group unused = jdbcTopics.refresh(connection, each.group());
             isBelowShare |= balance(connection, each);
+            each.lanes().onHeartbeat(processes.hasOpenLanes(each.group().name(), each.topic()));
             each.serve(); // resume delivery, which is paused while heartbeats fail
         }
         if (isBelowShare && !closed) {
@@ -295,7 +286,8 @@ public final class PartitionAssignor {
         List<String> sharing = processes.sharing(groupTopic.group().name(), groupTopic.topic());
         int index = Math.max(0, sharing.indexOf(processes.id()));
         int count = Math.max(1, sharing.size());
-        int share = all.size() / count + (index < all.size() % count ? 1 : 0);
+        boolean isOnlyInLanes = !sharing.isEmpty() && !sharing.contains(processes.id());
+        int share = isOnlyInLanes ? 0 : all.size() / count + (index < all.size() % count ? 1 : 0);
         List<Integer> owned = List.copyOf(groupTopic.epochs().keySet());
         for (int i = share; i < owned.size(); i++) {
             revoke(groupTopic, owned.get(i));
@@ -483,6 +475,7 @@ public final class PartitionAssignor {
                         rows.set(connection, found.id(), part, each.getValue());
                         if (isReset) {
                             rows.clearDeduplication(connection, found.id(), part, each.getValue());
+                            context.offers().clear(connection, found.id(), part);
                         }
                     }
                     boolean isConsumedHere = consumed.values().stream()

@@ -2,11 +2,13 @@ package io.ternmq.jdbc.consume;
 
 import io.ternmq.jdbc.message.MessageRow;
 import io.ternmq.jdbc.sql.ClaimCheckpoint;
+import io.ternmq.protocol.message.PropertyNames;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -67,6 +69,8 @@ final class PartitionCursor {
     private long dueMs = Long.MAX_VALUE;
 
     private boolean isChanged;
+
+    private boolean needsRouting;
 
     /** A checkpoint that is not yet stored in the database. */
     record PendingCheckpoint(PartitionCursor progress, ClaimCheckpoint checkpoint, long next) {}
@@ -186,9 +190,20 @@ final class PartitionCursor {
         if (!prefetched.isEmpty()) {
             hiddenMs = Math.max(hiddenMs, invisibleMs);
         }
+        if (dueMs <= nowMs) {
+            dropUnwanted(nowMs, wanted);
+        }
         return ordered
                 ? receiveOrdered(countMax, nowMs, invisibleMs, wanted)
                 : receiveUnordered(countMax, nowMs, invisibleMs, wanted);
+    }
+
+    /** Applies the filter to messages that have entered the window without it: inherited ones, and those of lanes. */
+    private void dropUnwanted(long nowMs, Predicate<MessageRow> wanted) {
+        isChanged |= unacked.values()
+                .removeIf(each ->
+                        (each.attempts == 0 || !each.lane.isEmpty()) && isFree(each, nowMs) && !wanted.test(each.row));
+        updateCommitted();
     }
 
     private List<Delivery> receiveUnordered(int countMax, long nowMs, long invisibleMs, Predicate<MessageRow> wanted) {
@@ -203,7 +218,7 @@ final class PartitionCursor {
         }
         while (deliveries.size() < countMax && canAdvance()) {
             UnackedMessage fresh = advance(wanted);
-            if (fresh != null) {
+            if (fresh != null && isFree(fresh, nowMs)) {
                 deliveries.add(deliver(fresh, nowMs, invisibleMs));
             }
         }
@@ -212,7 +227,10 @@ final class PartitionCursor {
     }
 
     private static boolean isFree(UnackedMessage message, long nowMs) {
-        return message.dueMs <= nowMs && message.row != null && !message.isForeign;
+        return message.dueMs <= nowMs
+                && message.row != null
+                && !message.isForeign
+                && message.route == UnackedMessage.Route.BASE;
     }
 
     private boolean canAdvance() {
@@ -234,11 +252,10 @@ final class PartitionCursor {
             if (deliveries.size() == countMax) {
                 return deliveries;
             }
-            // this message is not loaded, so its ordering group is unknown and it might block any group
-            if (each.row == null) {
+            String key = each.orderingGroup;
+            if (key == null) { // this message was never loaded, so it might block any group
                 return deliveries;
             }
-            String key = each.orderingGroup();
             if (!isFree(each, nowMs)) {
                 if (key.equals(chosen)) {
                     return deliveries;
@@ -254,8 +271,13 @@ final class PartitionCursor {
             if (fresh == null) {
                 continue;
             }
-            String key = fresh.orderingGroup();
-            if (chosen == null ? !blocked.contains(key) : key.equals(chosen)) {
+            String key = Objects.requireNonNull(fresh.orderingGroup);
+            if (!isFree(fresh, nowMs)) {
+                if (key.equals(chosen)) {
+                    break;
+                }
+                blocked.add(key);
+            } else if (chosen == null ? !blocked.contains(key) : key.equals(chosen)) {
                 chosen = key;
                 deliveries.add(deliver(fresh, nowMs, invisibleMs));
             } else {
@@ -272,13 +294,49 @@ final class PartitionCursor {
         prefetchedBytes -= row.body().length;
         next = row.pos() + 1;
         isChanged = true;
-        if (!wanted.test(row)) {
+        if (!row.all().containsKey(PropertyNames.LANE) && !wanted.test(row)) { // a lane has its own filter
             return null;
         }
         UnackedMessage fresh = new UnackedMessage(row.pos(), 0, 0);
-        fresh.row = row;
+        load(fresh, row);
         unacked.put(fresh.pos, fresh);
         return fresh;
+    }
+
+    void load(UnackedMessage message, MessageRow row) {
+        message.load(row);
+        needsRouting |= message.route != UnackedMessage.Route.BASE;
+    }
+
+    /** Returns whether a message with a lane has been loaded since the last call. */
+    boolean takeRoutingRequest() {
+        boolean isRequested = needsRouting;
+        needsRouting = false;
+        return isRequested;
+    }
+
+    boolean hasLaneMessages() {
+        return unacked.values().stream().anyMatch(each -> each.route != UnackedMessage.Route.BASE);
+    }
+
+    /** Moves prefetched messages into the window without delivering them, so that lanes need not wait for the base. */
+    void advanceForLanes(int routedMax) {
+        long routed = unacked.values().stream()
+                .filter(each -> each.route != UnackedMessage.Route.BASE)
+                .count();
+        while (routed < routedMax && canAdvance()) {
+            dueMs = 0;
+            routed += Objects.requireNonNull(advance(row -> true)).lane.isEmpty() ? 0 : 1;
+        }
+    }
+
+    /** Returns the unacknowledged messages in order. After changing their routes, call {@link #onRouted}. */
+    List<UnackedMessage> window() {
+        return List.copyOf(unacked.values());
+    }
+
+    void onRouted() {
+        findDue();
     }
 
     private Delivery deliver(UnackedMessage message, long nowMs, long invisibleMs) {
@@ -330,17 +388,23 @@ final class PartitionCursor {
      * partition's previous owner, or evicted from memory during a long retry delay.
      */
     List<UnackedMessage> missing(long nowMs, int countMax, boolean ordered) {
-        List<UnackedMessage> missing = new ArrayList<>();
         if (!ordered && dueMs > nowMs) {
-            return missing;
+            return List.of();
         }
-        for (UnackedMessage each : unacked.values()) {
-            boolean isNeeded = each.row == null || each.isForeign;
-            if (isNeeded && (each.dueMs <= nowMs || (ordered && each.row == null)) && missing.size() < countMax) {
-                missing.add(each);
-            }
-        }
-        return missing;
+        return unacked.values().stream()
+                .filter(each -> (ordered && each.orderingGroup == null)
+                        || (each.dueMs <= nowMs
+                                && (each.isForeign || (each.row == null && each.route == UnackedMessage.Route.BASE))))
+                .limit(countMax)
+                .toList();
+    }
+
+    /** Returns the inherited messages that must be looked up before they can be routed. */
+    List<UnackedMessage> unroutable(long nowMs, int countMax) {
+        return unacked.values().stream()
+                .filter(each -> each.orderingGroup == null || (each.isForeign && each.dueMs <= nowMs))
+                .limit(countMax)
+                .toList();
     }
 
     @Nullable
@@ -348,12 +412,18 @@ final class PartitionCursor {
         return unacked.get(pos);
     }
 
-    /** Returns a lower bound on the next due time, or {@link Long#MAX_VALUE} if there is none. */
+    /** Returns a lower bound on the next due time in the future, or {@link Long#MAX_VALUE} if there is none. */
     long nextDueMs(long nowMs) {
         if (dueMs <= nowMs) {
             findDue();
         }
-        return dueMs;
+        return dueMs > nowMs
+                ? dueMs
+                : unacked.values().stream()
+                        .mapToLong(each -> each.dueMs)
+                        .filter(due -> due > nowMs)
+                        .min()
+                        .orElse(Long.MAX_VALUE);
     }
 
     /** Returns whether the window of unacknowledged messages is full. */

@@ -1,9 +1,12 @@
 package io.ternmq.jdbc.consume;
 
 import io.ternmq.InvalidRequestException;
+import io.ternmq.admin.NameEscaping;
 import io.ternmq.engine.MemberOptions;
 import io.ternmq.jdbc.sql.DatabaseClock;
 import io.ternmq.jdbc.sql.Dialect;
+import io.ternmq.jdbc.sql.Statements;
+import io.ternmq.jdbc.topic.JdbcNames;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -13,12 +16,15 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -41,8 +47,25 @@ final class Processes {
      * A group member as stored in a process row.
      *
      * @param topics its subscriptions, with each filter as {@link FilterText}
+     * @param lane empty for the base
+     * @param ordered whether a member of a lane receives in order
      */
-    record Registration(String group, MemberOptions.Mode mode, String name, Map<String, String> topics) {
+    record Registration(
+            String group,
+            MemberOptions.Mode mode,
+            String name,
+            Map<String, String> topics,
+            String lane,
+            boolean ordered) {
+
+        static Registration of(MemberOptions options, String name) {
+            Map<String, String> filters = new HashMap<>();
+            options.topics().forEach((topic, filter) -> filters.put(topic, FilterText.of(filter)));
+            String lane =
+                    options.mode() == MemberOptions.Mode.LEASED ? options.lane().orElse("") : "";
+            return new Registration(
+                    options.group(), options.mode(), name, filters, lane, options.ordered() && !lane.isEmpty());
+        }
 
         private static Registration parse(String line) {
             String[] words = line.split(" ", 4);
@@ -53,11 +76,17 @@ final class Processes {
                         topic.substring(0, equals),
                         URLDecoder.decode(topic.substring(equals + 1), StandardCharsets.UTF_8));
             }
-            return new Registration(words[0], MemberOptions.Mode.valueOf(words[1]), words[2], topics);
+            String[] group = words[0].split("@", -1);
+            String lane = group.length > 1 ? URLDecoder.decode(group[1], StandardCharsets.UTF_8) : "";
+            return new Registration(
+                    group[0], MemberOptions.Mode.valueOf(words[1]), words[2], topics, lane, group.length > 2);
         }
 
+        /** Previous releases take {@code group@lane} for another group. */
         private String text() {
             return group
+                    + (lane.isEmpty() ? "" : '@' + URLEncoder.encode(lane, StandardCharsets.UTF_8))
+                    + (ordered ? "@ordered" : "")
                     + ' '
                     + mode
                     + ' '
@@ -73,6 +102,27 @@ final class Processes {
 
         private boolean shares(String wantedGroup, String topic) {
             return group.equals(wantedGroup) && mode == MemberOptions.Mode.LEASED && topics.containsKey(topic);
+        }
+
+        /**
+         * A filtered-out message counts as consumed for the whole group, so the members of the base, or of one lane,
+         * would lose each other's messages if their filters differed.
+         *
+         * @throws InvalidRequestException if they do
+         */
+        void requireSameFilters(Registration other) {
+            topics.forEach((topic, filter) -> {
+                String theirs = other.topics.getOrDefault(topic, filter);
+                if (shares(group, topic)
+                        && other.shares(group, topic)
+                        && lane.equals(other.lane)
+                        && !theirs.equals(filter)) {
+                    throw new InvalidRequestException(
+                            "filter of topic '" + topic + "' in group '" + group + "': " + filter
+                                    + " (expected: " + theirs
+                                    + ", as its other consumers; use a group for each filter, or one consumer that takes both)");
+                }
+            });
         }
     }
 
@@ -127,6 +177,11 @@ final class Processes {
 
     /** Refreshes the list of live processes. */
     void refresh(Connection connection) throws SQLException {
+        alive = read(connection, clock::set);
+    }
+
+    /** @param onTime receives the database's time */
+    private List<Row> read(Connection connection, LongConsumer onTime) throws SQLException {
         List<Row> rows = new ArrayList<>();
         String select = dialect.sql("SELECT id, members, until, $now FROM $present ORDER BY id");
         long nowMs = 0;
@@ -145,9 +200,62 @@ final class Processes {
             }
         }
         if (nowMs > 0) {
-            clock.set(nowMs);
+            onTime.accept(nowMs);
         }
-        alive = rows;
+        return rows;
+    }
+
+    /** Reads the lanes that have a live consumer of a topic, each with whether it is consumed in order. */
+    Map<String, Boolean> openLanes(Connection connection, String group, String topic) throws SQLException {
+        return lanes(read(connection, nowMs -> {}), group, topic); // a clock sample would count as a heartbeat
+    }
+
+    /** Returns whether a lane was open at the last refresh. */
+    boolean hasOpenLanes(String group, String topic) {
+        return !lanes(alive, group, topic).isEmpty();
+    }
+
+    private static Map<String, Boolean> lanes(List<Row> rows, String group, String topic) {
+        return rows.stream()
+                .flatMap(row -> row.members().stream())
+                .filter(each -> each.shares(group, topic) && !each.lane().isEmpty())
+                .collect(Collectors.toMap(Registration::lane, Registration::ordered, Boolean::logicalOr));
+    }
+
+    /** Describes each topic of which a group has more consuming processes than partitions. */
+    List<String> surplus(Connection connection) throws SQLException {
+        Map<String, Map<String, Set<String>>> consuming = new TreeMap<>();
+        for (Row row : read(connection, nowMs -> {})) {
+            row.members().stream()
+                    .filter(each -> each.mode() != MemberOptions.Mode.BROADCAST
+                            && each.lane().isEmpty())
+                    .forEach(each -> each.topics()
+                            .keySet()
+                            .forEach(topic -> consuming
+                                    .computeIfAbsent(topic, any -> new TreeMap<>())
+                                    .computeIfAbsent(each.group(), any -> new HashSet<>())
+                                    .add(row.id())));
+        }
+        // retry and dead-letter topics always have one partition
+        consuming
+                .entrySet()
+                .removeIf(topic -> JdbcNames.isOfGroup(topic.getKey())
+                        || topic.getValue().values().stream().allMatch(ids -> ids.size() == 1));
+        List<String> reasons = new ArrayList<>();
+        String select = dialect.sql("SELECT partitions FROM tern_topic WHERE name = ?");
+        for (Map.Entry<String, Map<String, Set<String>>> topic : consuming.entrySet()) {
+            for (int partitions : Statements.query(connection, select, row -> row.getInt(1), topic.getKey())) {
+                topic.getValue().forEach((group, ids) -> {
+                    if (ids.size() > partitions) {
+                        reasons.add("idle consumers: " + ids.size() + " processes of group '"
+                                + NameEscaping.unescape(group)
+                                + "' consume topic '" + NameEscaping.unescape(topic.getKey()) + "' (expected: at most "
+                                + partitions + ", its number of partitions; add partitions)");
+                    }
+                });
+            }
+        }
+        return reasons;
     }
 
     /** Deregisters this process. */
@@ -159,31 +267,29 @@ final class Processes {
         }
     }
 
-    /** Returns the processes that consume a topic for a group, in the same order in every process. */
+    /**
+     * Returns the processes that share a topic's partitions for a group, in the same order in every process: those of
+     * the base or, while it has none, those of the lanes.
+     */
     List<String> sharing(String group, String topic) {
+        List<String> base =
+                having(each -> each.shares(group, topic) && each.lane().isEmpty());
+        return base.isEmpty() ? having(each -> each.shares(group, topic)) : base;
+    }
+
+    private List<String> having(Predicate<Registration> member) {
         return alive.stream()
-                .filter(row -> row.members().stream().anyMatch(each -> each.shares(group, topic)))
+                .filter(row -> row.members().stream().anyMatch(member))
                 .map(Row::id)
                 .toList();
     }
 
-    /**
-     * A filtered-out message counts as consumed for the whole group, so all members must use the same filter.
-     *
-     * @throws InvalidRequestException if a member in another process has a different filter
-     */
+    /** Throws {@link InvalidRequestException} if a member in another process has a different filter. */
     void requireSameFilters(Registration member) {
-        member.topics()
-                .forEach((topic, filter) -> alive.stream()
-                        .filter(row -> !row.id().equals(id))
-                        .flatMap(row -> row.members().stream())
-                        .filter(each -> each.shares(member.group(), topic))
-                        .map(each -> each.topics().getOrDefault(topic, filter))
-                        .filter(theirs -> !theirs.equals(filter))
-                        .findFirst()
-                        .ifPresent(theirs -> {
-                            throw GroupTopic.filterMismatch(member.group(), topic, filter, theirs);
-                        }));
+        alive.stream()
+                .filter(row -> !row.id().equals(id))
+                .flatMap(row -> row.members().stream())
+                .forEach(member::requireSameFilters);
     }
 
     /** Returns the names of a group's members in other processes. */

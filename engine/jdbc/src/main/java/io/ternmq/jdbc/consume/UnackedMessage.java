@@ -1,6 +1,7 @@
 package io.ternmq.jdbc.consume;
 
 import io.ternmq.jdbc.message.MessageRow;
+import io.ternmq.protocol.message.PropertyNames;
 import org.jspecify.annotations.Nullable;
 
 /** An unacknowledged message, either in flight or awaiting delivery. Owned by its {@link PartitionCursor}. */
@@ -30,14 +31,38 @@ final class UnackedMessage {
     @Nullable
     MessageRow row;
 
+    /** Null until the message has been loaded; it outlasts an eviction. */
+    @Nullable
+    String orderingGroup;
+
+    /** The lane that the message was sent in; empty for none, and until it has been loaded. */
+    String lane = "";
+
+    Route route = Route.BASE;
+
+    /** Who may receive a message. Only a message with a lane is ever not for the base. */
+    enum Route {
+        BASE,
+        /** Not known yet, because its lane may just have opened. */
+        UNDECIDED,
+        /** Its lane, after the earlier messages of its ordering group. */
+        WAITING,
+        /** Its lane, through a row in {@code tern_offer}. */
+        OFFERED
+    }
+
     UnackedMessage(long pos, int attempts, long dueMs) {
         this.pos = pos;
         this.attempts = attempts;
         this.dueMs = dueMs;
     }
 
-    String orderingGroup() {
-        MessageRow read = row;
-        return read == null ? "" : read.orderingGroup();
+    void load(MessageRow loaded) {
+        if (orderingGroup == null) {
+            orderingGroup = loaded.orderingGroup();
+            lane = loaded.all().getOrDefault(PropertyNames.LANE, "");
+            route = lane.isEmpty() ? Route.BASE : Route.UNDECIDED;
+        }
+        row = loaded;
     }
 }

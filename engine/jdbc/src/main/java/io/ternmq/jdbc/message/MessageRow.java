@@ -3,6 +3,7 @@ package io.ternmq.jdbc.message;
 import io.ternmq.Partition;
 import io.ternmq.admin.MessageKeys;
 import io.ternmq.engine.StoredMessage;
+import io.ternmq.jdbc.sql.NewMessage;
 import io.ternmq.jdbc.topic.JdbcPartition;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.ReservedProperties;
@@ -31,7 +32,10 @@ public record MessageRow(long pos, String id, long sentMs, long storedMs, Map<St
      * @param props the properties as JSON
      */
     public static MessageRow of(long pos, String id, long sentMs, long storedMs, String props, byte[] body) {
-        return new MessageRow(pos, id, sentMs, storedMs, PropertiesJson.read(props), body);
+        Map<String, String> all = PropertiesJson.read(props);
+        String longId = all.get(PropertyNames.UNIQUE_KEY);
+        String whole = longId != null && NewMessage.idColumn(longId).equals(id) ? longId : id;
+        return new MessageRow(pos, whole, sentMs, storedMs, all, body);
     }
 
     /** Returns the ordering group, or an empty string. */

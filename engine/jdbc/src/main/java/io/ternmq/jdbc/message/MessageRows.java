@@ -2,7 +2,6 @@ package io.ternmq.jdbc.message;
 
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Message;
-import io.ternmq.UnsupportedException;
 import io.ternmq.admin.MessageKeys;
 import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.engine.StoredMessage;
@@ -26,7 +25,6 @@ public final class MessageRows {
      * Returns the row for an outgoing message.
      *
      * @throws InvalidRequestException if it is too large or uses a reserved property
-     * @throws UnsupportedException if it has a priority or a custom id
      */
     public static NewMessage of(OutgoingMessage outgoing, long nowMs) {
         return of(outgoing, nowMs, outgoing.reserved());
@@ -42,13 +40,8 @@ public final class MessageRows {
         message.tag().ifPresent(tag -> properties.put(PropertyNames.TAGS, tag));
         message.orderingGroup().ifPresent(group -> properties.put(PropertyNames.SHARDING_KEY, group));
         message.lane().ifPresent(lane -> properties.put(PropertyNames.LANE, lane));
-        message.id().ifPresent(id -> {
-            throw new UnsupportedException(
-                    "id: '" + id + "' (expected: none, a queue in a database generates the message ids)");
-        });
         if (message.priority() > 0) {
-            throw new UnsupportedException("priority: " + message.priority()
-                    + " (expected: 0, queues in a database do not support priorities)");
+            properties.put(PropertyNames.PRIORITY, Integer.toString(message.priority()));
         }
         message.properties().forEach((name, value) -> {
             if (ReservedProperties.contains(name)) {
@@ -80,11 +73,18 @@ public final class MessageRows {
             throw new InvalidRequestException(
                     "body: " + body.length + " bytes (expected: at most " + BODY_BYTES_MAX + ")");
         }
-        String text = PropertiesJson.write(properties);
+        String column = NewMessage.idColumn(id);
+        String text = PropertiesJson.write(column.equals(id) ? properties : withId(properties, id));
         if (text.length() > PROPERTIES_CHARS_MAX) {
             throw new InvalidRequestException("properties: " + text.length() + " characters as JSON (expected: at most "
                     + PROPERTIES_CHARS_MAX + ")");
         }
-        return new NewMessage(id, nowMs, text, body);
+        return new NewMessage(column, nowMs, text, body);
+    }
+
+    private static Map<String, String> withId(Map<String, String> properties, String id) {
+        Map<String, String> all = new LinkedHashMap<>(properties);
+        all.put(PropertyNames.UNIQUE_KEY, id);
+        return all;
     }
 }

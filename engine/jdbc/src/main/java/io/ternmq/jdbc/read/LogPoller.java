@@ -62,6 +62,13 @@ public final class LogPoller {
          */
         void onRows(FetchRange range, List<MessageRow> rows);
 
+        /**
+         * Called after each fetch, and after {@link #onRows} if there were any.
+         *
+         * @param hasMore whether the range was full
+         */
+        default void onFetched(boolean hasMore) {}
+
         /** Called when a poll fails; polling continues. */
         default void onFailure(TernMQException cause) {}
     }
@@ -85,6 +92,11 @@ public final class LogPoller {
         this.pauseMax = pauseMax;
     }
 
+    /** Returns the maximum interval between empty polls. */
+    public Duration pauseMax() {
+        return pauseMax;
+    }
+
     public void add(Subscriber subscriber) {
         subscribers.add(subscriber);
         wake();
@@ -105,6 +117,13 @@ public final class LogPoller {
             next = null;
         }
         submitPoll();
+    }
+
+    /** Polls again if polling has stopped because no subscriber wanted anything. */
+    public synchronized void resume() {
+        if (next == null) {
+            wake();
+        }
     }
 
     private synchronized void submitPoll() {
@@ -160,6 +179,7 @@ public final class LogPoller {
         boolean found = false;
         for (int i = 0; i < ranges.size(); i++) {
             found |= deliver(active.get(i), ranges.get(i), result.rows().get(i));
+            active.get(i).onFetched(result.rows().get(i).size() == ranges.get(i).count());
         }
         followLog(ranges, result.log());
         return found;

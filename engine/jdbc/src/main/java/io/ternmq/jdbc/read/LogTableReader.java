@@ -4,6 +4,8 @@ import io.ternmq.engine.OffsetRange;
 import io.ternmq.jdbc.message.MessageRow;
 import io.ternmq.jdbc.sql.AppendPosition;
 import io.ternmq.jdbc.sql.Dialect;
+import io.ternmq.jdbc.sql.NewMessage;
+import io.ternmq.jdbc.sql.Statements;
 import io.ternmq.jdbc.topic.JdbcPartition;
 import io.ternmq.jdbc.topic.Span;
 import java.sql.Connection;
@@ -215,7 +217,8 @@ public final class LogTableReader {
      * @return the message's position, or null if it was not stored
      */
     public @Nullable AppendPosition find(
-            Connection connection, JdbcPartition jdbcPartition, String id, LongSupplier sentAgoMs) throws SQLException {
+            Connection connection, JdbcPartition jdbcPartition, NewMessage message, LongSupplier sentAgoMs)
+            throws SQLException {
         String lock = dialect.sql("SELECT $now FROM tern_part WHERE id = ? FOR UPDATE");
         long nowMs;
         try (PreparedStatement statement = connection.prepareStatement(lock)) {
@@ -224,7 +227,15 @@ public final class LogTableReader {
                 nowMs = row.next() ? row.getLong(1) : 0;
             }
         }
-        return findSince(connection, jdbcPartition, id, nowMs - sentAgoMs.getAsLong());
+        // applications may choose ids, so an earlier message may have the same one
+        return findSince(
+                connection,
+                jdbcPartition,
+                nowMs - sentAgoMs.getAsLong(),
+                "id = ? AND sent_at = ? AND body = ?",
+                message.id(),
+                message.sentMs(),
+                message.body());
     }
 
     /**
@@ -235,22 +246,23 @@ public final class LogTableReader {
      */
     public @Nullable AppendPosition findSince(
             Connection connection, JdbcPartition jdbcPartition, String id, long sinceMs) throws SQLException {
+        return findSince(connection, jdbcPartition, sinceMs, "id = ?", NewMessage.idColumn(id));
+    }
+
+    private @Nullable AppendPosition findSince(
+            Connection connection, JdbcPartition jdbcPartition, long sinceMs, String condition, Object... values)
+            throws SQLException {
         long from = positionAt(connection, jdbcPartition, sinceMs);
         for (Span span : jdbcPartition.spans()) {
             if (jdbcPartition.endOf(span) <= from) {
                 continue;
             }
-            String select = dialect.sql(
-                    "SELECT pos, stored_at FROM " + table(span) + " WHERE part = ? AND pos >= ? AND id = ?");
-            try (PreparedStatement statement = connection.prepareStatement(select)) {
-                statement.setInt(1, jdbcPartition.id());
-                statement.setLong(2, from);
-                statement.setString(3, id);
-                try (ResultSet row = statement.executeQuery()) {
-                    if (row.next()) {
-                        return new AppendPosition(row.getLong(1), row.getLong(2));
-                    }
-                }
+            String select = dialect.sql("SELECT pos, stored_at FROM " + table(span) + " WHERE part = "
+                    + jdbcPartition.id() + " AND pos >= " + from + " AND " + condition + " LIMIT 1");
+            List<AppendPosition> found = Statements.query(
+                    connection, select, row -> new AppendPosition(row.getLong(1), row.getLong(2)), values);
+            if (!found.isEmpty()) {
+                return found.get(0);
             }
         }
         return null;

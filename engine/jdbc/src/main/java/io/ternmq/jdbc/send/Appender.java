@@ -18,9 +18,7 @@ import io.ternmq.jdbc.topic.JdbcPartition;
 import io.ternmq.jdbc.topic.JdbcTopics;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,17 +38,8 @@ public final class Appender {
 
     private static final Logger LOG = LoggerFactory.getLogger(Appender.class);
 
-    private static final int BATCH_COUNT_MAX = 512;
-    private static final long BATCH_BYTES_MAX = 4 << 20;
+    static final int BATCH_COUNT_MAX = 512;
 
-    /**
-     * The maximum size of one send call. Its messages are stored by a single SQL statement, and the database server
-     * limits the size of a statement.
-     */
-    private static final long SEND_BYTES_MAX = 8 << 20;
-
-    private static final int WAITING_COUNT_MAX = 20_000;
-    private static final long WAITING_BYTES_MAX = 64 << 20;
     private static final int TRIES_MAX = 5;
 
     /**
@@ -72,10 +61,7 @@ public final class Appender {
     private final Wakeups wakeups;
     private final Listener listener;
     private final LongSupplier nanoTime;
-    private final Deque<PendingSend> waiting = new ArrayDeque<>();
-    private int waitingCount;
-    private long waitingBytes;
-    private boolean isSubmitted;
+    private final SendQueue<PendingSend> queue;
 
     /** Notified when messages are stored. */
     @FunctionalInterface
@@ -91,11 +77,7 @@ public final class Appender {
 
     /** One caller's messages for one partition, stored atomically. */
     private record PendingSend(
-            Partition partition,
-            List<NewMessage> messages,
-            long bytes,
-            long encodedBytes,
-            CompletableFuture<AppendPosition> placed) {}
+            Partition partition, List<NewMessage> messages, CompletableFuture<AppendPosition> placed) {}
 
     /**
      * @param session has a dedicated connection
@@ -117,97 +99,13 @@ public final class Appender {
         this.wakeups = wakeups;
         this.listener = listener;
         this.nanoTime = nanoTime;
+        this.queue = new SendQueue<>(session, dialect, BATCH_COUNT_MAX, this::store);
     }
 
     /** Appends one or more messages atomically. The future completes when they are stored. */
     public CompletableFuture<AppendPosition> append(Partition partition, List<NewMessage> messages) {
-        long bytes = messages.stream().mapToLong(NewMessage::sizeBytes).sum();
-        if (bytes > SEND_BYTES_MAX) {
-            throw new InvalidRequestException(
-                    "messages: " + bytes + " bytes in one send (expected: at most " + SEND_BYTES_MAX + ")");
-        }
-        dialect.checkSize(messages);
-        long encodedBytes =
-                messages.stream().mapToLong(NewMessage::encodedBytesMax).sum();
-        PendingSend send = new PendingSend(partition, messages, bytes, encodedBytes, new CompletableFuture<>());
-        boolean submits;
-        synchronized (this) {
-            if (waitingCount >= WAITING_COUNT_MAX || waitingBytes >= WAITING_BYTES_MAX) {
-                throw new BusyException("sends: " + waitingCount + " messages with " + waitingBytes
-                        + " bytes are already waiting for the database");
-            }
-            waiting.add(send);
-            waitingCount += messages.size();
-            waitingBytes += bytes;
-            submits = !isSubmitted;
-            isSubmitted = true;
-        }
-        if (submits) {
-            submit();
-        }
-        return send.placed();
-    }
-
-    private void submit() {
-        try {
-            session.execute(this::work);
-        } catch (TernMQException e) {
-            failWaiting(e);
-        }
-    }
-
-    private synchronized void failWaiting(TernMQException e) {
-        isSubmitted = false;
-        for (PendingSend each = waiting.poll(); each != null; each = waiting.poll()) {
-            onDequeued(each);
-            each.placed().completeExceptionally(e);
-        }
-    }
-
-    private void onDequeued(PendingSend send) {
-        waitingCount -= send.messages().size();
-        waitingBytes -= send.bytes();
-    }
-
-    private void work() {
-        List<PendingSend> batch = next();
-        if (batch.isEmpty()) {
-            return;
-        }
-        try {
-            store(batch);
-        } catch (TernMQException e) {
-            fail(batch, e);
-        } catch (RuntimeException | Error e) { // fail the batch; the session reports the rethrown exception
-            fail(batch, new OutcomeUnknownException("storing the message failed: " + e, e));
-            throw e;
-        } finally {
-            submit(); // the next batch runs as a new task, so that other users of the session get a turn
-        }
-    }
-
-    private synchronized List<PendingSend> next() {
-        List<PendingSend> batch = new ArrayList<>();
-        int count = 0;
-        long bytes = 0;
-        long encodedBytes = 0;
-        while (!waiting.isEmpty()) {
-            PendingSend first = waiting.peek();
-            boolean isFull = count + first.messages().size() > BATCH_COUNT_MAX
-                    || bytes + first.bytes() > BATCH_BYTES_MAX
-                    || encodedBytes + first.encodedBytes() > dialect.statementBytesMax();
-            if (isFull && !batch.isEmpty()) {
-                break;
-            }
-            waiting.remove();
-            onDequeued(first);
-            batch.add(first);
-            count += first.messages().size();
-            bytes += first.bytes();
-            encodedBytes += first.encodedBytes();
-        }
-        isSubmitted = !batch.isEmpty();
-        return batch;
+        PendingSend send = new PendingSend(partition, messages, new CompletableFuture<>());
+        return queue.add(send, messages, send.placed());
     }
 
     /**
@@ -336,7 +234,7 @@ public final class Appender {
                             AppendPosition appendPosition = log.find(
                                     connection,
                                     jdbcPartition,
-                                    each.messages().get(0).id(),
+                                    each.messages().get(0),
                                     () -> TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - sentNanos) + SLACK_MS);
                             if (appendPosition == null) {
                                 return false;
@@ -368,6 +266,6 @@ public final class Appender {
 
     /** Fails the sends that are still queued. */
     public void close() {
-        failWaiting(new ClosedException("the queue is closed"));
+        queue.failWaiting(new ClosedException("the queue is closed"));
     }
 }

@@ -51,12 +51,22 @@ public final class PreparedMessages {
     private final OutboxRelay outboxRelay;
     private final DatabaseClock clock;
     private final Dialect dialect;
+    private final JdbcTopics topics;
+    private final DeduplicatedSends deduplicated;
 
-    public PreparedMessages(WaitingMessages waiting, OutboxRelay outboxRelay, DatabaseClock clock, Dialect dialect) {
+    public PreparedMessages(
+            WaitingMessages waiting,
+            OutboxRelay outboxRelay,
+            DatabaseClock clock,
+            Dialect dialect,
+            JdbcTopics topics,
+            DeduplicatedSends deduplicated) {
         this.waiting = waiting;
         this.outboxRelay = outboxRelay;
         this.clock = clock;
         this.dialect = dialect;
+        this.topics = topics;
+        this.deduplicated = deduplicated;
     }
 
     /**
@@ -65,9 +75,10 @@ public final class PreparedMessages {
      * @param jdbcPartition its destination
      * @param group the producer group that handles its transaction checks
      */
-    public CompletableFuture<HalfMessageHandle> prepare(JdbcPartition jdbcPartition, String group, NewMessage message) {
+    public CompletableFuture<HalfMessageHandle> prepare(
+            JdbcPartition jdbcPartition, String group, String id, NewMessage message) {
         return waiting.put(jdbcPartition.id(), clock.nowMs() + FIRST_CHECK_MS, Optional.of(group), message)
-                .thenApply(seq -> new Half(seq, message.id(), jdbcPartition.partition()));
+                .thenApply(seq -> new Half(seq, id, jdbcPartition.partition()));
     }
 
     private final class Half implements HalfMessageHandle {
@@ -88,7 +99,7 @@ public final class PreparedMessages {
 
         @Override
         public CompletableFuture<Void> end(Decision decision) {
-            return PreparedMessages.this.decide(seq, id, decision).thenAccept(isDecided -> {
+            return PreparedMessages.this.decide(partition, seq, id, decision).thenAccept(isDecided -> {
                 if (!isDecided) {
                     throw new CompletionException(new OutcomeUnknownException(
                             "message " + id + " was already committed or rolled back, perhaps by the checker"));
@@ -97,14 +108,19 @@ public final class PreparedMessages {
         }
     }
 
-    private CompletableFuture<Boolean> decide(long seq, String id, Decision decision) {
-        if (decision == Decision.COMMIT) {
-            return waiting.commit(seq, id).thenApply(done -> {
-                outboxRelay.expect();
-                return done;
-            });
+    private CompletableFuture<Boolean> decide(Partition partition, long seq, String id, Decision decision) {
+        String idColumn = NewMessage.idColumn(id);
+        if (decision != Decision.COMMIT) {
+            return waiting.rollBack(seq, idColumn);
         }
-        return waiting.rollBack(seq, id);
+        return topics.findCached(partition.topic())
+                .thenCompose(topic -> topic.isPresent() && topic.get().deduplicationMs() > 0
+                        ? deduplicated.commit(topic.get(), partition, seq, idColumn)
+                        : waiting.commit(seq, idColumn))
+                .thenApply(done -> {
+                    outboxRelay.expect();
+                    return done;
+                });
     }
 
     private record Check(long seq, long dueMs, int checkCount, int part, Partition partition, MessageRow row) {}
@@ -133,7 +149,8 @@ public final class PreparedMessages {
         JdbcPartition jdbcPartition = new JdbcPartition(check.part(), check.partition(), List.of());
         Decision decision = checker.apply(check.row().message(jdbcPartition, 1, 0));
         if (decision != Decision.UNKNOWN) {
-            CompletableFuture<Boolean> unused = decide(check.seq(), check.row().id(), decision);
+            CompletableFuture<Boolean> unused =
+                    decide(check.partition(), check.seq(), check.row().id(), decision);
         } else if (check.checkCount() + 1 >= CHECKS_MAX) {
             LOG.error(
                     "The transaction outcome of message {} to '{}' is unknown after {} checks; it is left in "

@@ -1,12 +1,10 @@
 package io.ternmq.jdbc.send;
 
-import io.ternmq.BusyException;
-import io.ternmq.OutcomeUnknownException;
-import io.ternmq.TernMQException;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.NewMessage;
 import io.ternmq.jdbc.sql.Session;
 import io.ternmq.jdbc.sql.SqlFailures;
+import io.ternmq.jdbc.sql.Statements;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -17,6 +15,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -25,14 +24,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 public final class WaitingMessages {
 
     private static final int BATCH_COUNT_MAX = 64;
-    private static final long BATCH_BYTES_MAX = 4 << 20;
-    private static final int WAITING_MAX = 10_000;
+
     private static final int COLUMNS = 7;
 
     private final Session session;
     private final Dialect dialect;
-    private final Deque<PendingInsert> queue = new ArrayDeque<>();
-    private boolean isSubmitted;
+    private final SendQueue<PendingInsert> queue;
 
     private record PendingInsert(
             int part, long dueMs, Optional<String> half, NewMessage message, CompletableFuture<Long> seq) {}
@@ -40,6 +37,7 @@ public final class WaitingMessages {
     public WaitingMessages(Session session, Dialect dialect) {
         this.session = session;
         this.dialect = dialect;
+        this.queue = new SendQueue<>(session, dialect, BATCH_COUNT_MAX, this::store);
     }
 
     /**
@@ -51,75 +49,14 @@ public final class WaitingMessages {
      * @return its row key
      */
     public CompletableFuture<Long> put(int part, long dueMs, Optional<String> half, NewMessage message) {
-        dialect.checkSize(List.of(message));
         PendingInsert insert = new PendingInsert(part, dueMs, half, message, new CompletableFuture<>());
-        boolean submits;
-        synchronized (this) {
-            if (queue.size() >= WAITING_MAX) {
-                throw new BusyException("delayed messages: " + WAITING_MAX + " are already waiting for the database");
-            }
-            queue.add(insert);
-            submits = !isSubmitted;
-            isSubmitted = true;
-        }
-        if (submits) {
-            submit();
-        }
-        return insert.seq();
-    }
-
-    private void submit() {
-        try {
-            session.execute(this::work);
-        } catch (TernMQException e) {
-            synchronized (this) {
-                isSubmitted = false;
-                queue.forEach(each -> each.seq().completeExceptionally(e));
-                queue.clear();
-            }
-        }
-    }
-
-    private void work() {
-        List<PendingInsert> batch = next();
-        if (!batch.isEmpty()) {
-            try {
-                store(batch);
-            } finally {
-                submit();
-            }
-        }
-    }
-
-    private synchronized List<PendingInsert> next() {
-        List<PendingInsert> batch = new ArrayList<>();
-        long bytes = 0;
-        long encodedBytes = 0;
-        while (!queue.isEmpty() && batch.size() < BATCH_COUNT_MAX && bytes < BATCH_BYTES_MAX) {
-            encodedBytes += queue.element().message().encodedBytesMax();
-            if (encodedBytes > dialect.statementBytesMax() && !batch.isEmpty()) {
-                break;
-            }
-            PendingInsert next = queue.remove();
-            bytes += next.message().sizeBytes();
-            batch.add(next);
-        }
-        isSubmitted = !batch.isEmpty();
-        return batch;
+        return queue.add(insert, List.of(message), insert.seq());
     }
 
     private void store(List<PendingInsert> batch) {
-        try {
-            List<Long> seqs = insertIdempotently(batch);
-            for (int i = 0; i < batch.size(); i++) {
-                batch.get(i).seq().complete(seqs.get(i));
-            }
-        } catch (TernMQException e) {
-            batch.forEach(each -> each.seq().completeExceptionally(e));
-        } catch (RuntimeException | Error e) { // fail the batch; the session reports the rethrown exception
-            TernMQException failure = new OutcomeUnknownException("storing the message failed: " + e, e);
-            batch.forEach(each -> each.seq().completeExceptionally(failure));
-            throw e;
+        List<Long> seqs = insertIdempotently(batch);
+        for (int i = 0; i < batch.size(); i++) {
+            batch.get(i).seq().complete(seqs.get(i));
         }
     }
 
@@ -142,11 +79,14 @@ public final class WaitingMessages {
 
     private List<Long> find(Connection connection, List<PendingInsert> batch) throws SQLException {
         List<Long> seqs = new ArrayList<>();
-        String select = dialect.sql("SELECT seq FROM tern_waiting WHERE due = ? AND id = ?");
+        String select =
+                dialect.sql("SELECT seq FROM tern_waiting WHERE due = ? AND id = ? AND part = ? AND sent_at = ?");
         for (PendingInsert each : batch) {
             try (PreparedStatement statement = connection.prepareStatement(select)) {
                 statement.setLong(1, each.dueMs());
                 statement.setString(2, each.message().id());
+                statement.setInt(3, each.part());
+                statement.setLong(4, each.message().sentMs());
                 try (ResultSet row = statement.executeQuery()) {
                     if (!row.next()) {
                         return List.of();
@@ -195,9 +135,9 @@ public final class WaitingMessages {
      * correctly find no row.
      */
     private List<Long> keysFrom(Connection connection, long first, List<PendingInsert> batch) throws SQLException {
-        String select = dialect.sql(
-                "SELECT id, seq FROM tern_waiting WHERE seq >= ? AND id IN (?" + ", ?".repeat(batch.size() - 1) + ")");
-        Map<String, Long> seqs = new HashMap<>();
+        String select = dialect.sql("SELECT id, seq FROM tern_waiting WHERE seq >= ? AND id IN (?"
+                + ", ?".repeat(batch.size() - 1) + ") ORDER BY seq");
+        Map<String, Deque<Long>> seqs = new HashMap<>(); // applications may give several messages one id
         try (PreparedStatement statement = connection.prepareStatement(select)) {
             statement.setLong(1, first);
             for (int i = 0; i < batch.size(); i++) {
@@ -205,12 +145,16 @@ public final class WaitingMessages {
             }
             try (ResultSet rows = statement.executeQuery()) {
                 while (rows.next()) {
-                    seqs.put(rows.getString(1), rows.getLong(2));
+                    seqs.computeIfAbsent(rows.getString(1), id -> new ArrayDeque<>())
+                            .add(rows.getLong(2));
                 }
             }
         }
         return batch.stream()
-                .map(each -> seqs.getOrDefault(each.message().id(), first))
+                .map(each -> Objects.requireNonNullElse(
+                        seqs.getOrDefault(each.message().id(), new ArrayDeque<>())
+                                .poll(),
+                        first))
                 .toList();
     }
 
@@ -271,22 +215,24 @@ public final class WaitingMessages {
 
     /** Commits a half message. Completes with false if it was already committed or rolled back. */
     public CompletableFuture<Boolean> commit(long seq, String id) {
-        return decide("UPDATE tern_waiting SET half = NULL, due = $now WHERE", seq, id, "half IS NOT NULL");
+        return session.submit("committing message " + id, connection -> commit(connection, seq, id));
+    }
+
+    boolean commit(Connection connection, long seq, String id) throws SQLException {
+        return decide(connection, "UPDATE tern_waiting SET half = NULL, due = $now", seq, id);
     }
 
     /** Deletes a half message. Completes with false if it was already committed or rolled back. */
     public CompletableFuture<Boolean> rollBack(long seq, String id) {
-        return decide("DELETE FROM tern_waiting WHERE", seq, id, "half IS NOT NULL");
+        return session.submit("rolling back message " + id, connection -> rollBack(connection, seq, id));
     }
 
-    private CompletableFuture<Boolean> decide(String what, long seq, String id, String condition) {
-        String update = dialect.sql(what + " seq = ? AND id = ? AND " + condition);
-        return session.submit("ending the transaction of message " + id, connection -> {
-            try (PreparedStatement statement = connection.prepareStatement(update)) {
-                statement.setLong(1, seq);
-                statement.setString(2, id);
-                return statement.executeUpdate() == 1;
-            }
-        });
+    boolean rollBack(Connection connection, long seq, String id) throws SQLException {
+        return decide(connection, "DELETE FROM tern_waiting", seq, id);
+    }
+
+    private boolean decide(Connection connection, String change, long seq, String id) throws SQLException {
+        String update = dialect.sql(change + " WHERE seq = ? AND id = ? AND half IS NOT NULL");
+        return Statements.update(connection, update, seq, id) == 1;
     }
 }

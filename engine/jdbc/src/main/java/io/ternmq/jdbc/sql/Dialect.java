@@ -109,7 +109,7 @@ public interface Dialect {
      * Appends messages.
      *
      * @param log the number of the partitions' current log
-     * @param messages at least one; in order within each partition
+     * @param messages at least one; in order within each partition; all or none have an id to record
      * @return the first offset by partition; a partition that was deleted or has rolled over is absent, and its
      *     messages are not stored
      * @throws SQLException if it fails; nothing was stored, unless {@link SqlFailures#endsConnection}

@@ -82,9 +82,20 @@ final class MySqlProcedures implements MySqlLogWriter {
             data.writeBytes(message.props().getBytes(UTF_8));
             json.append(',').append(data.size() + 1);
             data.writeBytes(message.body());
-            json.append(',').append(message.body().length).append(']');
+            json.append(',').append(message.body().length);
+            SentId sent = each.sent();
+            if (sent != null) {
+                json.append(',')
+                        .append(sent.high())
+                        .append(',')
+                        .append(sent.low())
+                        .append(',')
+                        .append(sent.windowMs());
+            }
+            json.append(']');
         }
-        try (PreparedStatement statement = connection.prepareStatement(call("append", log))) {
+        String procedure = messages.get(0).sent() == null ? "append" : "append_unique";
+        try (PreparedStatement statement = connection.prepareStatement(call(procedure, log))) {
             statement.setLong(1, log);
             statement.setBytes(2, partitions.argument());
             statement.setString(3, json.append(']').toString());

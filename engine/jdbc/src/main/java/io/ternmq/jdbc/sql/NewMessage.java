@@ -1,9 +1,15 @@
 package io.ternmq.jdbc.sql;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Base64;
+
 /**
  * A message to be appended to the log.
  *
- * @param id the message id
+ * @param id the message id as {@link #idColumn} returns it
  * @param sentMs when it was sent
  * @param props its properties as JSON
  * @param body the payload
@@ -13,6 +19,23 @@ public record NewMessage(String id, long sentMs, String props, byte[] body) {
 
     /** The fixed overhead of a row. */
     private static final int ROW_BYTES = 64;
+
+    private static final int ID_BYTES_MAX = 64;
+
+    /** Returns what the column {@code id} holds for a message id: the id, or a hash if it is too long for MySQL. */
+    public static String idColumn(String id) {
+        return id.getBytes(UTF_8).length <= ID_BYTES_MAX
+                ? id
+                : Base64.getEncoder().encodeToString(digest(id));
+    }
+
+    static byte[] digest(String text) {
+        try {
+            return MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("SHA-256 is not available", e);
+        }
+    }
 
     /** Returns the approximate row size. */
     public long sizeBytes() {

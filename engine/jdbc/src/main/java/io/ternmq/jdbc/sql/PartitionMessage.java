@@ -1,8 +1,17 @@
 package io.ternmq.jdbc.sql;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * A message and its destination.
  *
  * @param part the partition's id in the database
+ * @param sent the id to record with the message; null if its topic has no deduplication window
  */
-public record PartitionMessage(int part, NewMessage message) {}
+public record PartitionMessage(
+        int part, NewMessage message, @Nullable SentId sent) {
+
+    public PartitionMessage(int part, NewMessage message) {
+        this(part, message, null);
+    }
+}

@@ -9,6 +9,7 @@ import java.sql.Statement;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 
@@ -70,8 +71,9 @@ public final class PostgresDialect implements Dialect {
     @Override
     public Map<Integer, AppendPosition> append(Connection connection, long log, List<PartitionMessage> messages)
             throws SQLException {
-        String call =
-                sql("SELECT in_part, first_pos, at_ms FROM tern_append_" + log % LOG_TABLES + "(?, ?, ?, ?, ?, ?)");
+        boolean isUnique = messages.get(0).sent() != null;
+        String call = sql("SELECT in_part, first_pos, at_ms FROM tern_append_" + (isUnique ? "unique_" : "")
+                + log % LOG_TABLES + "(?, ?, ?, ?, ?, ?" + (isUnique ? ", ?, ?, ?)" : ")"));
         try (PreparedStatement statement = connection.prepareStatement(call)) {
             statement.setLong(1, log);
             statement.setArray(2, array(connection, "int4", messages, Integer[]::new, PartitionMessage::part));
@@ -107,6 +109,14 @@ public final class PostgresDialect implements Dialect {
                             messages,
                             byte[][]::new,
                             each -> each.message().body()));
+            if (isUnique) {
+                List<SentId> ids = messages.stream()
+                        .map(each -> Objects.requireNonNull(each.sent()))
+                        .toList();
+                statement.setArray(7, array(connection, "int8", ids, Long[]::new, SentId::high));
+                statement.setArray(8, array(connection, "int8", ids, Long[]::new, SentId::low));
+                statement.setArray(9, array(connection, "int8", ids, Long[]::new, SentId::windowMs));
+            }
             Map<Integer, AppendPosition> placed = new HashMap<>();
             try (ResultSet rows = statement.executeQuery()) {
                 while (rows.next()) {

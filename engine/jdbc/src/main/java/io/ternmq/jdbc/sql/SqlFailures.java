@@ -47,6 +47,11 @@ public final class SqlFailures {
         return e.getErrorCode() == 1153 || e.getClass().getSimpleName().equals("PacketTooBigException");
     }
 
+    /** Returns whether an insert found its key taken. */
+    public static boolean isDuplicateKey(SQLException e) {
+        return state(e).equals("23505") || e.getErrorCode() == 1062;
+    }
+
     /** Returns whether the failure is a lock timeout or a failed {@code NOWAIT}. */
     public static boolean isLocked(SQLException e) {
         return state(e).equals("55P03") || e.getErrorCode() == 3572 || e.getErrorCode() == 1205;

@@ -25,8 +25,12 @@ public final class JdbcNames {
 
     /** Throws {@link InvalidRequestException} if the name is invalid. */
     public static void checkTopic(String topic) {
-        boolean derived = topic.startsWith(RETRY_PREFIX) || topic.startsWith(DEAD_LETTER_PREFIX);
-        check("topic", topic, derived ? DERIVED_CHARS_MAX : TOPIC_CHARS_MAX);
+        check("topic", topic, isOfGroup(topic) ? DERIVED_CHARS_MAX : TOPIC_CHARS_MAX);
+    }
+
+    /** Returns whether the topic holds a group's retries or dead letters. */
+    public static boolean isOfGroup(String topic) {
+        return topic.startsWith(RETRY_PREFIX) || topic.startsWith(DEAD_LETTER_PREFIX);
     }
 
     static void checkGroup(String group) {

@@ -1,6 +1,7 @@
 package io.ternmq.jdbc.topic;
 
 import io.ternmq.Partition;
+import io.ternmq.jdbc.sql.SentId;
 import io.ternmq.protocol.attribute.Deduplication;
 import io.ternmq.protocol.attribute.Priority;
 import java.util.List;
@@ -37,5 +38,10 @@ public record JdbcTopic(int id, String name, int writable, List<JdbcPartition> p
     /** Returns the deduplication window in milliseconds, or 0 if there is none. */
     public long deduplicationMs() {
         return Deduplication.windowMs(attributes);
+    }
+
+    /** @param idColumn see {@link io.ternmq.jdbc.sql.NewMessage#idColumn} */
+    public SentId sentId(String idColumn) {
+        return SentId.of(id, idColumn, deduplicationMs());
     }
 }

@@ -80,13 +80,18 @@ public final class JdbcTopics {
      * @throws InvalidRequestException if it does not exist or its topic is not cached
      */
     public JdbcPartition part(Partition partition) {
+        return topicOf(partition).parts().get(partition.id());
+    }
+
+    /** Returns the cached topic of a partition, or throws like {@link #part}. */
+    public JdbcTopic topicOf(Partition partition) {
         JdbcTopic jdbcTopic = known.get(partition.topic());
         if (jdbcTopic == null
                 || partition.id() < 0
                 || partition.id() >= jdbcTopic.parts().size()) {
             throw new InvalidRequestException("partition: " + partition + " (expected: one that exists)");
         }
-        return jdbcTopic.parts().get(partition.id());
+        return jdbcTopic;
     }
 
     public CompletableFuture<JdbcTopic> getOrCreate(String name) {
@@ -104,11 +109,15 @@ public final class JdbcTopics {
             if (found != null) {
                 return found;
             }
-            int count = name.startsWith(JdbcNames.DEAD_LETTER_PREFIX) || name.startsWith(JdbcNames.RETRY_PREFIX)
-                    ? 1
-                    : partitions;
+            int count = JdbcNames.isOfGroup(name) ? 1 : partitions;
             return put(connection, name, count, Map.of());
         });
+    }
+
+    /** Like {@link #find}, but takes no statement if the topic is cached. */
+    public CompletableFuture<Optional<JdbcTopic>> findCached(String name) {
+        JdbcTopic cached = known.get(name);
+        return cached == null ? find(name) : CompletableFuture.completedFuture(Optional.of(cached));
     }
 
     /** Loads a topic from the database; empty if it does not exist. */

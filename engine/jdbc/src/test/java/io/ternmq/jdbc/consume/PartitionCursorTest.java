@@ -102,6 +102,30 @@ class PartitionCursorTest {
     }
 
     @Test
+    void theFilterAppliesToMessagesInheritedFromACrashedOwner() {
+        PartitionCursor next = new PartitionCursor(note(begun(2)), 0, 2, nowMs);
+        for (UnackedMessage each : next.missing(nowMs, 10, false)) {
+            next.load(each, rows(each.pos, "").get(0));
+            each.isForeign = false;
+        }
+
+        assertThat(positions(next.receive(8, nowMs, LEASE_MS, row -> row.pos() == 1, false)))
+                .containsExactly(1L);
+        assertThat(next.done()).isOne();
+    }
+
+    @Test
+    void aRetryIsDueAlthoughALaterMessageOfItsOrderingGroupWaits() {
+        PartitionCursor cursor = noted("a", "a");
+        cursor.receive(1, nowMs, LEASE_MS, PartitionCursorTest::all, true);
+        cursor.release(cursor.open(0), nowMs + 50, 1);
+
+        assertThat(cursor.receive(1, nowMs, LEASE_MS, PartitionCursorTest::all, true))
+                .isEmpty();
+        assertThat(cursor.nextDueMs(nowMs)).isEqualTo(nowMs + 50);
+    }
+
+    @Test
     void messagesThatArriveAfterACrashDoNotWaitForALease() {
         PartitionCursor crashed = begun(2);
         assertThat(crashed.receive(2, nowMs, LEASE_MS, PartitionCursorTest::all, false))

@@ -1,10 +1,12 @@
 package io.ternmq.jdbc.schema;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.ternmq.Message;
 import io.ternmq.TernMQ;
+import io.ternmq.UnsupportedException;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
 import java.sql.Connection;
@@ -13,6 +15,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
@@ -51,6 +54,30 @@ class UpgradeTest {
         consume(url, "auto", "second");
         assertThat(version(url)).isEqualTo(3);
         assertThat(handled).containsExactly("first", "second");
+    }
+
+    @Test
+    void version2RejectsNewFeaturesWithTheCommandThatUpgradesIt() throws SQLException {
+        database.execute("CREATE SCHEMA second");
+        String url = database.url() + "&currentSchema=second";
+        for (int version = 1; version <= 2; version++) {
+            run(url, String.join("\n\n", SchemaScripts.statements("postgresql", version, "tern_")));
+        }
+        Map<String, String> window = Map.of("deduplication.window", "1m");
+
+        try (TernMQ old = TernMQ.at(url).set("schema", "check").open()) {
+            old.send(Message.to("news").lane("blue").body("first"));
+            assertThatThrownBy(() -> old.admin().putTopic("news", 8, window))
+                    .isInstanceOf(UnsupportedException.class)
+                    .hasMessageContaining("tern schema postgresql --prefix tern_ --from 2");
+        }
+        consume(url, "check", "second");
+        try (TernMQ upgraded = TernMQ.open(url)) {
+            upgraded.admin().putTopic("news", 8, window);
+        }
+        consume(url, "check", "third");
+
+        assertThat(handled).containsExactlyInAnyOrder("first", "second", "third");
     }
 
     private void consume(String url, String schema, String text) {

@@ -1,14 +1,9 @@
 package io.ternmq.spring.test;
 
-import io.ternmq.Admin;
 import io.ternmq.BodyConverter;
-import io.ternmq.ConsumerBuilder;
-import io.ternmq.Message;
 import io.ternmq.ReceivedMessage;
-import io.ternmq.SendInterceptor;
 import io.ternmq.TernMQ;
 import io.ternmq.TernMQBuilder;
-import io.ternmq.UnsupportedException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -21,8 +16,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes an in-memory queue behave like the database engine: it supports {@code joining} and {@code once}, and rejects
- * the same features. Thread-safe.
+ * Makes an in-memory queue behave like the database engine: it supports {@code joining} and {@code once}.
+ * Thread-safe.
  */
 final class DatabaseEmulation {
 
@@ -37,63 +32,20 @@ final class DatabaseEmulation {
     }
 
     void install(TernMQBuilder builder) {
-        builder.intercept(new SendInterceptor() {
-            @Override
-            public Message beforeSend(Message message) {
-                return requireSupported(message);
-            }
-        });
+
         builder.intercept((group, messages, next) -> {
             messages.forEach(message -> groups.put(message, group));
             next.proceed();
         });
     }
 
-    static Message requireSupported(Message message) {
-        if (message.id().isPresent()) {
-            throw unsupported("id: '" + message.id().get() + "'");
-        }
-        if (message.priority() > 0) {
-            throw unsupported("priority: " + message.priority());
-        }
-        return message;
-    }
-
-    private static UnsupportedException unsupported(String what) {
-        return new UnsupportedException(what + " (expected: none; ternmq.address is a database, which lacks this)");
-    }
-
     TernMQ decorate(TernMQ memory) {
         return proxy(TernMQ.class, memory, (name, arguments) -> switch (name) {
             case "joining" -> new JoinedProducer(memory, arguments[0], converters);
             case "once" -> once((ReceivedMessage) arguments[0], arguments[1]);
-            case "admin" -> proxy(Admin.class, memory.admin(), DatabaseEmulation::restrictAdmin);
-            case "consumer" ->
-                proxy(
-                        ConsumerBuilder.class,
-                        memory.consumer((String) arguments[0]),
-                        DatabaseEmulation::restrictConsumer);
+
             default -> null;
         });
-    }
-
-    private static @Nullable Object restrictAdmin(String name, Object[] arguments) {
-        if (name.equals("schedules")) {
-            throw unsupported("schedules");
-        }
-        if (name.equals("putTopic")
-                && arguments[arguments.length - 1] instanceof Map<?, ?> attributes
-                && !attributes.isEmpty()) {
-            throw unsupported("topic attributes: " + attributes);
-        }
-        return null;
-    }
-
-    private static @Nullable Object restrictConsumer(String name, Object[] arguments) {
-        if (name.equals("lane")) {
-            throw unsupported("lane: '" + arguments[0] + "'");
-        }
-        return null;
     }
 
     /**

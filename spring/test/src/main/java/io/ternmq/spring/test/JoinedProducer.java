@@ -25,7 +25,7 @@ record JoinedProducer(TernMQ memory, Object resource, List<BodyConverter> conver
         if (memory.admin().topic(message.topic()).isEmpty()) {
             memory.admin().putTopic(message.topic(), DATABASE_PARTITIONS); // rejects an invalid name
         }
-        ReservedSend reserved = memory.reserve(withWrittenBody(DatabaseEmulation.requireSupported(message)));
+        ReservedSend reserved = memory.reserve(withWrittenBody(message));
         afterCommit(reserved::send);
         return reserved.receipt();
     }

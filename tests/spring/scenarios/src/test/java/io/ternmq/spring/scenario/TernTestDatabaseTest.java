@@ -7,7 +7,6 @@ import io.ternmq.InvalidRequestException;
 import io.ternmq.Message;
 import io.ternmq.ReceivedMessage;
 import io.ternmq.TernMQ;
-import io.ternmq.UnsupportedException;
 import io.ternmq.junit.TestClock;
 import io.ternmq.spring.TernListener;
 import io.ternmq.spring.TernTemplate;
@@ -141,11 +140,6 @@ class TernTestDatabaseTest {
         TernMQ queue = messages.queue();
         Message message = Message.to("reminders").body("x");
 
-        assertThatThrownBy(() -> messages.send(message.priority(1))).isInstanceOf(UnsupportedException.class);
-        assertThatThrownBy(() -> messages.send(message.id("mine"))).isInstanceOf(UnsupportedException.class);
-        assertThatThrownBy(() -> queue.consumer("g").concurrency(1).lane("gray"))
-                .isInstanceOf(UnsupportedException.class);
-        assertThatThrownBy(() -> queue.admin().schedules()).isInstanceOf(UnsupportedException.class);
         assertThatThrownBy(() -> queue.joining(bills.dataSource()).send(message))
                 .isInstanceOf(InvalidRequestException.class);
     }

@@ -1,0 +1,185 @@
+package io.ternmq.jdbc;
+
+import io.ternmq.InvalidRequestException;
+import io.ternmq.Message;
+import io.ternmq.Partition;
+import io.ternmq.SendReceipt;
+import io.ternmq.engine.OutgoingMessage;
+import io.ternmq.jdbc.message.MessageRows;
+import io.ternmq.jdbc.send.Appender;
+import io.ternmq.jdbc.send.DeduplicatedSends;
+import io.ternmq.jdbc.send.OutboxRelay;
+import io.ternmq.jdbc.send.WaitingMessages;
+import io.ternmq.jdbc.sql.DatabaseClock;
+import io.ternmq.jdbc.sql.NewMessage;
+import io.ternmq.jdbc.sql.SentId;
+import io.ternmq.jdbc.sql.SqlFailures;
+import io.ternmq.jdbc.topic.JdbcPartition;
+import io.ternmq.jdbc.topic.JdbcTopic;
+import io.ternmq.jdbc.topic.JdbcTopics;
+import io.ternmq.runtime.message.EpochMillis;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+
+/** Chooses how a message is stored, by its delay, its transaction and its topic's attributes. Thread-safe. */
+final class JdbcSends {
+
+    private final JdbcTopics topics;
+    private final Appender appender;
+    private final WaitingMessages waiting;
+    private final DeduplicatedSends deduplicated;
+    private final OutboxRelay relay;
+    private final DatabaseClock databaseClock;
+    private final InstantSource clock;
+
+    JdbcSends(
+            JdbcTopics topics,
+            Appender appender,
+            WaitingMessages waiting,
+            DeduplicatedSends deduplicated,
+            OutboxRelay relay,
+            DatabaseClock databaseClock,
+            InstantSource clock) {
+        this.topics = topics;
+        this.appender = appender;
+        this.waiting = waiting;
+        this.deduplicated = deduplicated;
+        this.relay = relay;
+        this.databaseClock = databaseClock;
+        this.clock = clock;
+    }
+
+    /** In a prioritized topic the priority overrides the selected partition, unless the message has an ordering key. */
+    JdbcPartition target(Partition selected, Message message) {
+        JdbcTopic topic = topics.topicOf(selected);
+        return topic.isPrioritized() && message.orderingGroup().isEmpty()
+                ? topic.ofPriority(Integer.toString(message.priority()))
+                : topic.parts().get(selected.id());
+    }
+
+    /** @param systemProperties added to the message's own */
+    CompletableFuture<SendReceipt> send(
+            Partition selected, OutgoingMessage message, Map<String, String> systemProperties) {
+        JdbcPartition part = target(selected, message.message());
+        JdbcTopic topic = topics.topicOf(selected);
+        long delayMs = delayMs(message.message());
+        NewMessage row = MessageRows.of(message, clock.millis(), systemProperties);
+        if (delayMs > 0) {
+            long dueMs = databaseClock.nowMs() + delayMs;
+            return sendLater(topic, part, message.id(), row, dueMs).thenApply(receipt -> {
+                relay.expect(dueMs);
+                return receipt;
+            });
+        }
+        if (topic.deduplicationMs() > 0) {
+            return deduplicated
+                    .append(topic, part.partition(), List.of(row), List.of(message.id()))
+                    .thenApply(receipts -> receipts.get(0));
+        }
+        return appender.append(part.partition(), List.of(row))
+                .thenApply(stored -> new SendReceipt(message.id(), part.partition(), stored.first(), Optional.empty()));
+    }
+
+    private CompletableFuture<SendReceipt> sendLater(
+            JdbcTopic topic, JdbcPartition part, String id, NewMessage row, long dueMs) {
+        if (topic.deduplicationMs() == 0) {
+            return waiting.put(part.id(), dueMs, Optional.empty(), row)
+                    .thenApply(seq -> delayedReceipt(part, id, seq, new WaitingMessages.JoinedRow(seq, 0), dueMs));
+        }
+        SentId sent = topic.sentId(row.id());
+        return deduplicated.inTransaction(
+                sent,
+                row,
+                connection -> deduplicated.within(connection, sent, part.partition(), id, () -> {
+                    WaitingMessages.JoinedRow stored = waiting.joinDelayed(connection, part.id(), dueMs, row);
+                    return delayedReceipt(part, id, stored.seq(), stored, dueMs);
+                }));
+    }
+
+    private static SendReceipt delayedReceipt(
+            JdbcPartition part, String id, long offset, WaitingMessages.JoinedRow stored, long dueMs) {
+        JdbcRecallHandle handle = new JdbcRecallHandle(
+                stored.seq(), stored.transaction(), part.partition().id(), dueMs, NewMessage.idColumn(id));
+        return new SendReceipt(id, part.partition(), offset, Optional.of(handle.toString()));
+    }
+
+    /** Returns 0 or less for immediate delivery. */
+    private long delayMs(Message message) {
+        long delayMs = message.delay()
+                .map(Duration::toMillis)
+                .or(() -> message.deliverAt().map(time -> EpochMillis.ms(time) - clock.millis()))
+                .orElse(0L);
+        if (delayMs > Message.DELAY_MAX.toMillis()) {
+            throw new InvalidRequestException(
+                    "deliverAt: " + clock.instant().plusMillis(delayMs) + " (expected: at most ten years from now)");
+        }
+        return delayMs;
+    }
+
+    /** Stores a batch atomically, and therefore in one partition. */
+    CompletableFuture<List<SendReceipt>> send(Partition selected, List<OutgoingMessage> messages) {
+        JdbcTopic topic = topics.topicOf(selected);
+        Partition partition = target(selected, messages.get(0).message()).partition();
+        List<NewMessage> rows = new ArrayList<>();
+        for (OutgoingMessage each : messages) {
+            Partition own =
+                    topic.isPrioritized() ? target(selected, each.message()).partition() : partition;
+            if (!own.equals(partition)) {
+                throw new InvalidRequestException("priority: " + own.id() + " in a batch (expected: " + partition.id()
+                        + "; messages of different priorities cannot be sent together)");
+            }
+            rows.add(MessageRows.of(each, clock.millis()));
+        }
+        if (topic.deduplicationMs() > 0) {
+            return deduplicated.append(
+                    topic,
+                    partition,
+                    rows,
+                    messages.stream().map(OutgoingMessage::id).toList());
+        }
+        return appender.append(partition, rows)
+                .thenApply(stored -> IntStream.range(0, rows.size())
+                        .mapToObj(i ->
+                                new SendReceipt(messages.get(i).id(), partition, stored.first() + i, Optional.empty()))
+                        .toList());
+    }
+
+    /** Stores a message within the caller's transaction, on the caller's thread. */
+    SendReceipt join(Partition selected, OutgoingMessage message, Object resource) {
+        JdbcTopic topic = topics.topicOf(selected);
+        JdbcPartition part = target(selected, message.message());
+        NewMessage row = MessageRows.of(message, clock.millis());
+        long delayMs = delayMs(message.message());
+        SendReceipt receipt = TransactionBinding.with(resource, connection -> {
+            Supplier<SendReceipt> insert = () -> insert(connection, part, message.id(), row, delayMs);
+            try {
+                return topic.deduplicationMs() == 0
+                        ? insert.get()
+                        : deduplicated.within(
+                                connection, topic.sentId(row.id()), part.partition(), message.id(), insert);
+            } catch (SQLException e) {
+                throw SqlFailures.of("sending within a transaction", e);
+            }
+        });
+        relay.expect();
+        return receipt;
+    }
+
+    private SendReceipt insert(Connection connection, JdbcPartition part, String id, NewMessage row, long delayMs) {
+        if (delayMs <= 0) {
+            waiting.join(connection, part.id(), 0, row);
+            return new SendReceipt(id, part.partition(), -1, Optional.empty());
+        }
+        long dueMs = databaseClock.nowMs() + delayMs;
+        return delayedReceipt(part, id, -1, waiting.joinDelayed(connection, part.id(), dueMs, row), dueMs);
+    }
+}

@@ -1,0 +1,84 @@
+package io.ternmq.jdbc.consume;
+
+import io.ternmq.jdbc.sql.Session;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Repeats work on a session while it is needed, with pauses that grow while nothing happens. Thread-safe. */
+final class AdaptivePoll {
+
+    private static final Logger LOG = LoggerFactory.getLogger(AdaptivePoll.class);
+    private static final long FIRST_PAUSE_MS = 2;
+
+    private final Session session;
+    private final ConsumeTime time;
+    private final long pauseMaxMs;
+    private final String operation;
+    private final Session.Work<Outcome> work;
+    private long pauseMs = FIRST_PAUSE_MS;
+
+    /** Identifies the timer that may start the next run; earlier ones do nothing. */
+    private long generation;
+
+    private boolean isRunning;
+    private boolean isWoken;
+    private boolean isFailing;
+
+    /** What a run has found. */
+    enum Outcome {
+        PROGRESS,
+        WAITING,
+        /** No further run is needed before {@link #wake}. */
+        FINISHED
+    }
+
+    AdaptivePoll(Session session, ConsumeTime time, Duration pauseMax, String operation, Session.Work<Outcome> work) {
+        this.session = session;
+        this.time = time;
+        this.pauseMaxMs = pauseMax.toMillis();
+        this.operation = operation;
+        this.work = work;
+    }
+
+    /** Has a run begin soon, and after this call. */
+    synchronized void wake() {
+        pauseMs = FIRST_PAUSE_MS;
+        if (!isWoken && !isRunning && !isFailing) {
+            later(0);
+        }
+        isWoken = true;
+    }
+
+    private void later(long delayMs) {
+        long mine = ++generation;
+        time.later(Duration.ofMillis(delayMs), () -> run(mine));
+    }
+
+    private void run(long expected) {
+        synchronized (this) {
+            if (expected != generation) {
+                return;
+            }
+            isRunning = true;
+            isWoken = false;
+        }
+        CompletableFuture<Outcome> unused = session.submit(operation, work).whenComplete(this::onRun);
+    }
+
+    private synchronized void onRun(@Nullable Outcome outcome, @Nullable Throwable failure) {
+        isRunning = false;
+        if (failure != null && !isFailing && !session.isClosed()) {
+            LOG.warn("Failed {}, retrying: {}", operation, failure.toString());
+        }
+        isFailing = failure != null;
+        if (isFailing) {
+            later(ConsumeTime.RETRY_DELAY.toMillis());
+        } else if (isWoken || outcome != Outcome.FINISHED) {
+            pauseMs = isWoken || outcome == Outcome.PROGRESS ? FIRST_PAUSE_MS : Math.min(pauseMaxMs, 2 * pauseMs);
+            later(pauseMs);
+        }
+    }
+}

@@ -1,0 +1,222 @@
+package io.ternmq.jdbc.consume;
+
+import io.ternmq.UnavailableException;
+import io.ternmq.engine.GroupMember;
+import io.ternmq.engine.LeasedMessage;
+import io.ternmq.jdbc.consume.AdaptivePoll.Outcome;
+import io.ternmq.jdbc.consume.OfferRows.Offer;
+import io.ternmq.jdbc.message.MessageRow;
+import io.ternmq.jdbc.topic.JdbcPartition;
+import io.ternmq.jdbc.topic.JdbcTopic;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/** Leases the messages that are offered to a lane, for one local member. Each operation is a statement. Thread-safe. */
+final class LaneLeases implements Leases {
+
+    private final GroupTopic topic;
+    private final String lane;
+    private final GroupTopic.Context context;
+    private final Runnable onSettled;
+    private final Consumer<LaneLeases> onClosed;
+    private final AdaptivePoll poll;
+    private final Queue<Pending> pending = new ConcurrentLinkedQueue<>();
+
+    /**
+     * The receipt handle of a message that a lane has leased.
+     *
+     * @param lease the id of this delivery
+     */
+    record LaneLease(LaneLeases from, Offer offer, long lease) {}
+
+    /** @param looked completes when the offers have been read once, so that a receive that does not wait gets them */
+    private record Pending(
+            GroupMember.LeaseRequest request,
+            Predicate<MessageRow> wanted,
+            boolean ordered,
+            CompletableFuture<Boolean> looked,
+            CompletableFuture<List<LeasedMessage>> result) {}
+
+    LaneLeases(
+            GroupTopic topic,
+            String lane,
+            GroupTopic.Context context,
+            Runnable onSettled,
+            Consumer<LaneLeases> onClosed) {
+        this.topic = topic;
+        this.lane = lane;
+        this.context = context;
+        this.onSettled = onSettled;
+        this.onClosed = onClosed;
+        this.poll = new AdaptivePoll(
+                context.reading(),
+                context.time(),
+                context.tail().pauseMax(),
+                "receiving in lane '" + lane + "'",
+                this::serve);
+    }
+
+    void wake() {
+        poll.wake();
+    }
+
+    @Override
+    public CompletableFuture<List<LeasedMessage>> receive(
+            GroupMember.LeaseRequest request, Predicate<MessageRow> wanted, boolean ordered) {
+        Pending receive = new Pending(request, wanted, ordered, new CompletableFuture<>(), new CompletableFuture<>());
+        pending.add(receive);
+        poll.wake();
+        context.time().later(request.waitAtMost(), () -> {
+            CompletableFuture<Boolean> unused = receive.looked().thenApply(any -> end(receive));
+            if (!unused.isDone()) {
+                context.time()
+                        .later(ConsumeTime.RETRY_DELAY, () -> receive.looked().complete(false));
+            }
+        });
+        return receive.result();
+    }
+
+    private boolean end(Pending receive) {
+        pending.remove(receive);
+        return receive.result().complete(List.of());
+    }
+
+    private Outcome serve(Connection connection) throws SQLException {
+        pending.removeIf(each -> each.result().isDone());
+        JdbcTopic known = context.topics().cached(topic.topic());
+        boolean hasOffers =
+                known != null && !context.topics().current(topic.group()).isPaused();
+        Outcome outcome = pending.isEmpty() ? Outcome.FINISHED : Outcome.WAITING;
+        for (Pending each : List.copyOf(pending)) {
+            hasOffers = hasOffers && known != null && serve(connection, known, each);
+            outcome = hasOffers ? Outcome.PROGRESS : outcome;
+            each.looked().complete(true);
+        }
+        return outcome;
+    }
+
+    /** Returns whether there was an offer. */
+    private boolean serve(Connection connection, JdbcTopic known, Pending receive) throws SQLException {
+        int group = topic.group().id();
+        Duration invisible = receive.request().invisible();
+        // an ordered receive is for one ordering group, and only the first message of each is offered
+        int countMax = receive.ordered() ? 1 : receive.request().countMax();
+        List<Offer> visible = context.offers().visible(connection, group, known, lane, countMax);
+        if (visible.isEmpty()) {
+            return false;
+        }
+        long lease = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+        Instant until = context.time().instant().plus(invisible);
+        List<LeasedMessage> messages = new ArrayList<>();
+        for (Offer offer : context.offers().lease(connection, group, visible, lease, invisible.toMillis())) {
+            JdbcPartition part = partOf(known, offer);
+            MessageRow row = context.log().one(connection, part, offer.pos());
+            if (row == null) { // the owner may know of a newer log table
+                context.topics().refresh(connection, known.name());
+                row = context.log()
+                        .one(
+                                connection,
+                                partOf(
+                                        Objects.requireNonNullElse(
+                                                context.topics().cached(known.name()), known),
+                                        offer),
+                                offer.pos());
+            }
+            if (row != null && receive.wanted().test(row)) {
+                messages.add(new LeasedMessage(
+                        row.message(part, offer.attempt(), group), until, new LaneLease(this, offer, lease)));
+            } else {
+                boolean unused =
+                        context.offers().settle(connection, group, changed(offer, 0, LateAcks.ACKED), lease, 0);
+            }
+        }
+        if (!messages.isEmpty() && !receive.result().complete(messages)) { // it has timed out or was cancelled
+            messages.forEach(each -> {
+                CompletableFuture<Void> unused = release(each);
+            });
+        }
+        return true;
+    }
+
+    private static JdbcPartition partOf(JdbcTopic known, Offer offer) {
+        return known.parts().stream()
+                .filter(each -> each.id() == offer.part())
+                .findFirst()
+                .orElseThrow(() -> new UnavailableException("topic: '" + known.name() + "' was deleted"));
+    }
+
+    private static Offer changed(Offer offer, int attemptsAdded, long untilMs) {
+        return new Offer(offer.part(), offer.pos(), offer.lane(), offer.attempt() + attemptsAdded, untilMs);
+    }
+
+    private static LaneLease handle(LeasedMessage lease) {
+        return (LaneLease) lease.handle();
+    }
+
+    @Override
+    public CompletableFuture<Void> ack(LeasedMessage lease) {
+        return settle(lease, changed(handle(lease).offer(), 0, LateAcks.ACKED), 0)
+                .thenRun(onSettled);
+    }
+
+    @Override
+    public CompletableFuture<Void> release(LeasedMessage lease) {
+        return settle(lease, changed(handle(lease).offer(), -1, context.time().nowMs()), 0)
+                .thenRun(poll::wake);
+    }
+
+    @Override
+    public CompletableFuture<Void> retry(LeasedMessage lease, Duration delay) {
+        return settle(lease, changed(handle(lease).offer(), 0, context.time().nowMs() + delay.toMillis()), 0)
+                .thenRun(poll::wake);
+    }
+
+    @Override
+    public CompletableFuture<LeasedMessage> extend(LeasedMessage lease, Duration invisible) {
+        LaneLease old = handle(lease);
+        Offer offer = changed(old.offer(), 0, context.time().nowMs() + invisible.toMillis());
+        LeasedMessage kept = new LeasedMessage(
+                lease.message(), context.time().instant().plus(invisible), new LaneLease(this, offer, old.lease()));
+        return settle(lease, offer, old.lease()).thenApply(done -> kept);
+    }
+
+    @Override
+    public CompletableFuture<Void> check(LeasedMessage lease) {
+        return settle(lease, handle(lease).offer(), handle(lease).lease());
+    }
+
+    private CompletableFuture<Void> settle(LeasedMessage lease, Offer offer, long nextLease) {
+        return context.reading()
+                .submit(
+                        "acknowledging a message of '" + topic.topic() + "'",
+                        connection -> context.offers()
+                                .settle(
+                                        connection,
+                                        topic.group().id(),
+                                        offer,
+                                        handle(lease).lease(),
+                                        nextLease))
+                .thenAccept(isCurrent -> {
+                    if (!isCurrent) {
+                        throw Leases.leaseLost(lease);
+                    }
+                });
+    }
+
+    /** Completes all pending receives with no messages. */
+    void close() {
+        pending.forEach(this::end);
+        onClosed.accept(this);
+    }
+}

@@ -1,0 +1,88 @@
+package io.ternmq.jdbc.consume;
+
+import io.ternmq.jdbc.consume.AdaptivePoll.Outcome;
+import io.ternmq.jdbc.topic.Group;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Routes the messages of the partitions that this process owns to the base or to the lanes of their group. A message
+ * stays in its partition's window while a lane handles it, which keeps the order across lanes. It runs no statement
+ * while no lane is open and no message has a lane. Thread-safe.
+ */
+final class LaneRouter {
+
+    private final GroupTopic topic;
+    private final GroupTopic.Context context;
+    private final AdaptivePoll poll;
+    private final Set<LaneLeases> local = ConcurrentHashMap.newKeySet();
+    private volatile boolean hasOpenLanes;
+
+    LaneRouter(GroupTopic topic, GroupTopic.Context context) {
+        this.topic = topic;
+        this.context = context;
+        this.poll = new AdaptivePoll(
+                context.checkpointing(), context.time(), context.tail().pauseMax(), "routing to lanes", this::route);
+    }
+
+    boolean hasOpenLanes() {
+        return hasOpenLanes;
+    }
+
+    /** Returns the leases of a local member of a lane, which the member must close. */
+    LaneLeases join(String lane) {
+        LaneLeases leases = new LaneLeases(topic, lane, context, poll::wake, local::remove);
+        local.add(leases);
+        return leases;
+    }
+
+    /** Called with what the latest heartbeat has read. */
+    void onHeartbeat(boolean isAnyLaneOpen) {
+        hasOpenLanes = isAnyLaneOpen;
+        onChange(false);
+    }
+
+    /** Called when a window has changed or can advance. */
+    void onChange(boolean hasLaneMessages) {
+        if (hasLaneMessages || hasOpenLanes) {
+            poll.wake();
+        }
+    }
+
+    private Outcome route(Connection connection) throws SQLException {
+        Map<PartitionCursor, List<UnackedMessage>> windows = topic.windowsForLanes();
+        if (windows.isEmpty()) {
+            return Outcome.FINISHED;
+        }
+        Group group = topic.group();
+        Map<String, Boolean> open = context.processes().openLanes(connection, group.name(), topic.topic());
+        hasOpenLanes = !open.isEmpty();
+        List<Integer> parts =
+                windows.keySet().stream().map(PartitionCursor::part).toList();
+        List<OfferRows.Offer> offers = context.offers().of(connection, group.id(), parts);
+        LaneRouting routing = new LaneRouting(open, offers, context.time().nowMs());
+        boolean isWaiting;
+        synchronized (topic) {
+            windows.forEach(routing::route);
+            isWaiting = windows.keySet().stream().anyMatch(PartitionCursor::hasLaneMessages);
+        }
+        topic.serve();
+        context.offers().delete(connection, group.id(), routing.removed);
+        context.offers().insert(connection, group.id(), routing.added);
+        if (!routing.added.isEmpty()) {
+            local.forEach(LaneLeases::wake);
+        }
+        if (!routing.added.isEmpty() || !routing.removed.isEmpty()) {
+            return Outcome.PROGRESS;
+        }
+        return isWaiting || hasOpenLanes ? Outcome.WAITING : Outcome.FINISHED;
+    }
+
+    void close() {
+        local.forEach(LaneLeases::close);
+    }
+}

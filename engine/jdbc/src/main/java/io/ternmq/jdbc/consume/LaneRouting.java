@@ -1,0 +1,106 @@
+package io.ternmq.jdbc.consume;
+
+import io.ternmq.jdbc.consume.OfferRows.Offer;
+import io.ternmq.jdbc.consume.UnackedMessage.Route;
+import io.ternmq.jdbc.message.MessageRow;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * One pass that reconciles the windows of partitions with their stored offers. It derives everything from those two, so
+ * a pass whose writes fail, or a new owner, needs no recovery. Pure state; the caller supplies the locking.
+ */
+final class LaneRouting {
+
+    /** The number of a partition's messages that may wait for lanes. Later ones go to the base, so it never stalls. */
+    static final int ROUTED_MAX = PartitionCursor.UNACKED_MAX / 2;
+
+    /** Beyond this, the bodies of a partition's messages that wait for the base are evicted. */
+    private static final long WAITING_BYTES_MAX = 4 << 20;
+
+    /** The offers to insert. */
+    final List<Offer> added = new ArrayList<>();
+
+    /** The offers to delete: acknowledged or obsolete ones, and those that a closed lane leaves to the base. */
+    final List<Offer> removed = new ArrayList<>();
+
+    private final Map<String, Boolean> open;
+    private final Map<Integer, Map<Long, Offer>> stored = new HashMap<>();
+    private final long nowMs;
+
+    /** @param open whether each open lane is consumed in order */
+    LaneRouting(Map<String, Boolean> open, List<Offer> offers, long nowMs) {
+        this.open = open;
+        this.nowMs = nowMs;
+        offers.forEach(offer ->
+                stored.computeIfAbsent(offer.part(), part -> new HashMap<>()).put(offer.pos(), offer));
+    }
+
+    /** @param window the cursor's window from before the open lanes were read, so that no later lane is missed */
+    void route(PartitionCursor cursor, List<UnackedMessage> window) {
+        Map<Long, Offer> offers = stored.getOrDefault(cursor.part(), new HashMap<>());
+        Set<String> earlierGroups = new HashSet<>();
+        boolean isEarlierUnknown = false;
+        int routed = 0;
+        long waitingBytes = 0;
+        for (UnackedMessage each : window) {
+            if (cursor.open(each.pos) == null) {
+                continue;
+            }
+            Offer offer = offers.remove(each.pos);
+            if (offer != null && offer.untilMs() == LateAcks.ACKED) {
+                cursor.done(each.pos);
+                removed.add(offer);
+                continue;
+            }
+            boolean isFirstOfGroup = earlierGroups.add(each.orderingGroup) && !isEarlierUnknown;
+            isEarlierUnknown |= each.orderingGroup == null;
+            if (offer != null) {
+                follow(each, offer);
+            } else if (!each.lane.isEmpty() && !each.isForeign && each.dueMs <= nowMs) {
+                decide(cursor.part(), each, routed < ROUTED_MAX, isFirstOfGroup);
+            }
+            MessageRow row = each.row;
+            if (each.route != Route.BASE) {
+                routed++;
+                each.row = each.route == Route.UNDECIDED ? row : null;
+            } else if (row != null && each.lease == 0) {
+                each.row = waitingBytes > WAITING_BYTES_MAX ? null : row;
+                waitingBytes += row.body().length;
+            }
+        }
+        offers.values().stream()
+                .filter(offer -> cursor.open(offer.pos()) == null)
+                .forEach(removed::add);
+        cursor.onRouted();
+    }
+
+    private void follow(UnackedMessage message, Offer offer) {
+        if (message.lease != 0) { // a previous owner offered it late, and the base has it already
+            removed.add(offer);
+            return;
+        }
+        message.route = Route.OFFERED;
+        message.attempts = offer.attempt();
+        if (!open.containsKey(offer.lane()) && offer.untilMs() <= nowMs) {
+            removed.add(offer);
+        }
+    }
+
+    private void decide(int part, UnackedMessage message, boolean hasRoom, boolean isFirstOfGroup) {
+        Boolean isOrdered = open.get(message.lane);
+        if (isOrdered == null || !hasRoom) {
+            message.route = Route.BASE;
+            return;
+        }
+        message.lease = 0;
+        message.route = isOrdered && !isFirstOfGroup ? Route.WAITING : Route.OFFERED;
+        if (message.route == Route.OFFERED) {
+            added.add(new Offer(part, message.pos, message.lane, message.attempts, nowMs));
+        }
+    }
+}

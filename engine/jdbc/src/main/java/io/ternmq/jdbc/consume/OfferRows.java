@@ -1,0 +1,152 @@
+package io.ternmq.jdbc.consume;
+
+import io.ternmq.jdbc.sql.Dialect;
+import io.ternmq.jdbc.sql.Statements;
+import io.ternmq.jdbc.topic.JdbcPartition;
+import io.ternmq.jdbc.topic.JdbcTopic;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * Accesses {@code tern_offer}, through which the owner of a partition passes messages to the consumers of a lane in any
+ * process. Immutable; runs on the thread that holds the connection.
+ */
+final class OfferRows {
+
+    /** The number of rows in one statement. */
+    private static final int ROWS_MAX = 256;
+
+    private static final String SELECT = "SELECT part, pos, lane, attempt, until FROM tern_offer WHERE grp = ? AND ";
+
+    private final Dialect dialect;
+
+    /**
+     * A message that is offered to a lane.
+     *
+     * @param attempt the delivery count
+     * @param untilMs the time until which it is invisible, or {@link LateAcks#ACKED}
+     */
+    record Offer(int part, long pos, String lane, int attempt, long untilMs) {
+        private static Offer of(ResultSet row) throws SQLException {
+            return new Offer(row.getInt(1), row.getLong(2), row.getString(3), row.getInt(4), row.getLong(5));
+        }
+    }
+
+    OfferRows(Dialect dialect) {
+        this.dialect = dialect;
+    }
+
+    /** Returns whether the schema has the table. */
+    boolean exists() {
+        return dialect.version() >= 3;
+    }
+
+    private static String in(Collection<Integer> parts) {
+        return parts.stream().map(String::valueOf).collect(Collectors.joining(", ", "part IN (", ")"));
+    }
+
+    private static String keys(List<Offer> offers, Function<Offer, String> condition) {
+        return offers.stream()
+                .map(each -> "part = " + each.part() + " AND pos = " + each.pos() + condition.apply(each))
+                .collect(Collectors.joining(" OR ", "(", ")"));
+    }
+
+    private static List<List<Offer>> chunks(List<Offer> offers) {
+        return IntStream.iterate(0, from -> from < offers.size(), from -> from + ROWS_MAX)
+                .mapToObj(from -> offers.subList(from, Math.min(offers.size(), from + ROWS_MAX)))
+                .toList();
+    }
+
+    /** @param parts at least one */
+    List<Offer> of(Connection connection, int group, Collection<Integer> parts) throws SQLException {
+        return exists() ? Statements.query(connection, dialect.sql(SELECT + in(parts)), Offer::of, group) : List.of();
+    }
+
+    void insert(Connection connection, int group, List<Offer> offers) throws SQLException {
+        for (List<Offer> some : chunks(offers)) {
+            String values = some.stream()
+                    .map(each -> "(" + group + ", " + each.part() + ", " + each.pos() + ", ?, " + each.attempt()
+                            + ", $now, 0)")
+                    .collect(Collectors.joining(", "));
+            Statements.update(
+                    connection,
+                    dialect.insertIgnore(
+                            "INSERT INTO tern_offer (grp, part, pos, lane, attempt, until, lease) VALUES " + values),
+                    some.stream().map(Offer::lane).toArray());
+        }
+    }
+
+    /** Deletes offers, except those that a consumer has leased or settled since they were read. */
+    void delete(Connection connection, int group, List<Offer> offers) throws SQLException {
+        for (List<Offer> some : chunks(offers)) {
+            String keys = keys(some, each -> " AND until = " + each.untilMs());
+            Statements.update(connection, dialect.sql("DELETE FROM tern_offer WHERE grp = ? AND " + keys), group);
+        }
+    }
+
+    /** Deletes all offers of a partition whose offset is being reset. */
+    void clear(Connection connection, int group, int part) throws SQLException {
+        if (exists()) {
+            Statements.update(
+                    connection, dialect.sql("DELETE FROM tern_offer WHERE grp = ? AND part = ?"), group, part);
+        }
+    }
+
+    /** Returns the visible offers to a lane that come first. */
+    List<Offer> visible(Connection connection, int group, JdbcTopic topic, String lane, int countMax)
+            throws SQLException {
+        // higher partitions were created later, and so have higher ids
+        String select = SELECT
+                + in(topic.parts().stream().map(JdbcPartition::id).toList())
+                + " AND lane = ? AND until <= (SELECT $now) ORDER BY " + (topic.isPrioritized() ? "part DESC" : "until")
+                + ", pos LIMIT " + Math.min(ROWS_MAX, countMax);
+        return Statements.query(connection, dialect.sql(select), Offer::of, group, lane);
+    }
+
+    /**
+     * Leases those of the offers that no other consumer has taken meanwhile, and returns them in the same order.
+     *
+     * @param lease a unique number other than 0
+     */
+    List<Offer> lease(Connection connection, int group, List<Offer> offers, long lease, long invisibleMs)
+            throws SQLException {
+        String update = "UPDATE tern_offer SET attempt = attempt + 1, until = $now + ?, lease = ? WHERE grp = ? AND "
+                + keys(offers, each -> " AND until = " + each.untilMs());
+        if (Statements.update(connection, dialect.sql(update), invisibleMs, lease, group) == 0) {
+            return List.of();
+        }
+        List<Offer> leased = Statements.query(
+                connection, dialect.sql(SELECT + "lease = ? AND " + keys(offers, each -> "")), Offer::of, group, lease);
+        return offers.stream()
+                .flatMap(wanted ->
+                        leased.stream().filter(each -> each.part() == wanted.part() && each.pos() == wanted.pos()))
+                .toList();
+    }
+
+    /**
+     * Stores the attempt and the time of a leased offer. Returns false if the lease is no longer current.
+     *
+     * @param nextLease the same lease to keep it, or 0 to end it
+     */
+    boolean settle(Connection connection, int group, Offer offer, long lease, long nextLease) throws SQLException {
+        String update =
+                "UPDATE tern_offer SET attempt = ?, until = ?, lease = ? WHERE grp = ? AND part = ? AND pos = ? AND lease = ?";
+        return Statements.update(
+                        connection,
+                        dialect.sql(update),
+                        offer.attempt(),
+                        offer.untilMs(),
+                        nextLease,
+                        group,
+                        offer.part(),
+                        offer.pos(),
+                        lease)
+                == 1;
+    }
+}

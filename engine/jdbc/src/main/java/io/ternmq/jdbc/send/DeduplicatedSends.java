@@ -1,0 +1,243 @@
+package io.ternmq.jdbc.send;
+
+import io.ternmq.BusyException;
+import io.ternmq.InvalidRequestException;
+import io.ternmq.Partition;
+import io.ternmq.SendReceipt;
+import io.ternmq.TernMQException;
+import io.ternmq.jdbc.send.SentRows.FirstSend;
+import io.ternmq.jdbc.sql.AppendPosition;
+import io.ternmq.jdbc.sql.Dialect;
+import io.ternmq.jdbc.sql.NewMessage;
+import io.ternmq.jdbc.sql.PartitionMessage;
+import io.ternmq.jdbc.sql.SentId;
+import io.ternmq.jdbc.sql.Session;
+import io.ternmq.jdbc.sql.SqlFailures;
+import io.ternmq.jdbc.topic.JdbcPartition;
+import io.ternmq.jdbc.topic.JdbcTopic;
+import io.ternmq.jdbc.topic.JdbcTopics;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+
+/**
+ * Sends to topics that have a deduplication window. An id is recorded in the transaction that stores its message, so a
+ * send whose response was lost is simply repeated. Thread-safe.
+ */
+public final class DeduplicatedSends {
+
+    /** Bounds the repetitions after another process has recorded an id, or a partition has rolled over. */
+    private static final int TRIES_MAX = 10;
+
+    private final Session appending;
+    private final Session transacting;
+    private final Dialect dialect;
+    private final JdbcTopics topics;
+    private final WaitingMessages waiting;
+    private final Appender.Listener listener;
+    private final SentRows rows;
+    private final SendQueue<Append> appends;
+    private final SendQueue<Runnable> transactions;
+
+    private record Append(
+            Partition partition,
+            List<NewMessage> messages,
+            List<SentId> ids,
+            CompletableFuture<List<FirstSend>> result) {}
+
+    /** @param transacting runs short transactions, which lock no partition */
+    public DeduplicatedSends(
+            Session appending,
+            Session transacting,
+            Dialect dialect,
+            JdbcTopics topics,
+            WaitingMessages waiting,
+            Appender.Listener listener) {
+        this.appending = appending;
+        this.transacting = transacting;
+        this.dialect = dialect;
+        this.topics = topics;
+        this.waiting = waiting;
+        this.listener = listener;
+        this.rows = new SentRows(dialect);
+        this.appends = new SendQueue<>(appending, dialect, Appender.BATCH_COUNT_MAX, this::store);
+        this.transactions = new SendQueue<>(transacting, dialect, 1, batch -> batch.forEach(Runnable::run));
+    }
+
+    /** Appends those messages whose ids are new, atomically. The others get the receipts of their first sends. */
+    public CompletableFuture<List<SendReceipt>> append(
+            JdbcTopic topic, Partition partition, List<NewMessage> messages, List<String> messageIds) {
+        List<SentId> ids =
+                messages.stream().map(each -> topic.sentId(each.id())).toList();
+        Append send = new Append(partition, messages, ids, new CompletableFuture<>());
+        return appends.add(send, messages, send.result())
+                .thenApply(firsts -> IntStream.range(0, firsts.size())
+                        .mapToObj(i -> firsts.get(i).receipt(topic.name(), messageIds.get(i)))
+                        .toList());
+    }
+
+    private void store(List<Append> batch) {
+        try {
+            boolean unused = appending.call("sending", connection -> store(connection, batch));
+        } catch (TernMQException e) {
+            boolean isOfOneSend = e instanceof BusyException || e instanceof InvalidRequestException;
+            if (batch.size() == 1 || !isOfOneSend) {
+                batch.forEach(each -> each.result().completeExceptionally(e));
+            } else {
+                batch.forEach(each -> store(List.of(each)));
+            }
+        }
+    }
+
+    private boolean store(Connection connection, List<Append> batch) throws SQLException {
+        for (int tries = 0; tries < TRIES_MAX; tries++) {
+            List<Append> left =
+                    batch.stream().filter(each -> !each.result().isDone()).toList();
+            if (left.isEmpty()) {
+                return true;
+            }
+            try {
+                storeInOneLog(connection, left);
+            } catch (SQLException e) {
+                if (!SqlFailures.isDuplicateKey(e)) {
+                    throw busyIfLocked(e);
+                }
+            }
+        }
+        throw new BusyException("sending: other processes keep sending the same ids (expected: a retry)");
+    }
+
+    private static SQLException busyIfLocked(SQLException e) {
+        if (SqlFailures.isLocked(e)) {
+            throw new BusyException("id: an open transaction is sending the same one (expected: its end)", e);
+        }
+        return e;
+    }
+
+    /** Stores the sends whose partitions write to the same log table as the first one's, which is normally all. */
+    private void storeInOneLog(Connection connection, List<Append> batch) throws SQLException {
+        Map<SentId, FirstSend> known = rows.find(
+                connection, batch.stream().flatMap(each -> each.ids().stream()).toList());
+        long log = topics.part(batch.get(0).partition()).log();
+        Map<SentId, PartitionMessage> fresh = new LinkedHashMap<>();
+        Map<Integer, Partition> partitions = new HashMap<>();
+        for (Append each : batch) {
+            JdbcPartition part = topics.part(each.partition());
+            for (int i = 0; i < each.ids().size() && part.log() == log; i++) {
+                SentId id = each.ids().get(i);
+                if (!known.containsKey(id)) {
+                    fresh.putIfAbsent(
+                            id, new PartitionMessage(part.id(), each.messages().get(i), id));
+                    partitions.put(part.id(), each.partition());
+                }
+            }
+        }
+        Map<Integer, AppendPosition> firsts =
+                fresh.isEmpty() ? Map.of() : dialect.append(connection, log, List.copyOf(fresh.values()));
+        Map<Integer, Integer> counts = new HashMap<>();
+        fresh.forEach((id, message) -> {
+            AppendPosition first = firsts.get(message.part());
+            if (first != null) {
+                long offset = first.first() + counts.merge(message.part(), 1, Integer::sum) - 1;
+                known.put(
+                        id,
+                        new FirstSend(
+                                Objects.requireNonNull(partitions.get(message.part()))
+                                        .id(),
+                                offset,
+                                Optional.empty()));
+            }
+        });
+        listener.stored(firsts.keySet());
+        for (Append each : batch) {
+            if (known.keySet().containsAll(each.ids())) {
+                each.result().complete(each.ids().stream().map(known::get).toList());
+            } else {
+                topics.refresh(connection, each.partition().topic());
+            }
+        }
+    }
+
+    /**
+     * Runs a send within the transaction of a connection, unless its id is in the window.
+     *
+     * @param send inserts the message on that connection
+     */
+    public SendReceipt within(
+            Connection connection, SentId id, Partition partition, String messageId, Supplier<SendReceipt> send)
+            throws SQLException {
+        Optional<FirstSend> first = rows.add(connection, id, partition.id(), -1);
+        if (first.isPresent()) {
+            return first.get().receipt(partition.topic(), messageId);
+        }
+        SendReceipt receipt;
+        try {
+            receipt = send.get();
+        } catch (RuntimeException e) { // the application may commit nevertheless
+            forget(connection, id, e);
+            throw e;
+        }
+        if (receipt.recallHandle().isPresent()) {
+            rows.setReceipt(
+                    connection, id, receipt.offset(), receipt.recallHandle().get());
+        }
+        return receipt;
+    }
+
+    private void forget(Connection connection, SentId id, RuntimeException failure) {
+        try {
+            rows.forget(connection, id);
+        } catch (SQLException e) { // PostgreSQL has aborted the transaction
+            failure.addSuppressed(e);
+        }
+    }
+
+    /** Runs a send that calls {@link #within} in a transaction of its own. */
+    public CompletableFuture<SendReceipt> inTransaction(SentId id, NewMessage message, Session.Work<SendReceipt> send) {
+        CompletableFuture<SendReceipt> result = new CompletableFuture<>();
+        return transactions.add(
+                () -> result.complete(transacting.call("sending", connection -> transaction(connection, id, send))),
+                List.of(message),
+                result);
+    }
+
+    /** Commits a half message, or deletes it if its id is in the window. Completes with false if it was decided before. */
+    CompletableFuture<Boolean> commit(JdbcTopic topic, Partition partition, long seq, String idColumn) {
+        SentId id = topic.sentId(idColumn);
+        return transacting.submit(
+                "committing message " + idColumn,
+                outer -> transaction(outer, id, connection -> {
+                    if (rows.add(connection, id, partition.id(), seq).isPresent()) {
+                        return waiting.rollBack(connection, seq, idColumn);
+                    }
+                    boolean isCommitted = waiting.commit(connection, seq, idColumn);
+                    if (!isCommitted) {
+                        rows.forget(connection, id);
+                    }
+                    return isCommitted;
+                }));
+    }
+
+    private <T> T transaction(Connection connection, SentId id, Session.Work<T> work) throws SQLException {
+        connection.setAutoCommit(false);
+        try {
+            rows.failIfHeld(connection, id);
+            T result = work.run(connection);
+            connection.commit();
+            return result;
+        } catch (SQLException e) {
+            throw busyIfLocked(e);
+        } finally {
+            connection.rollback();
+            connection.setAutoCommit(true);
+        }
+    }
+}

@@ -1,0 +1,158 @@
+package io.ternmq.jdbc.send;
+
+import io.ternmq.Partition;
+import io.ternmq.SendReceipt;
+import io.ternmq.jdbc.sql.Dialect;
+import io.ternmq.jdbc.sql.SentId;
+import io.ternmq.jdbc.sql.Statements;
+import io.ternmq.jdbc.topic.JdbcTopics;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Accesses the message ids in the deduplication windows. Immutable; runs on the thread that holds the connection. */
+public final class SentRows {
+
+    private static final String COLUMNS = "SELECT s.high, s.low, s.until <= $now, s.no, s.pos, s.handle FROM ";
+    private static final String KEY = " WHERE high = ? AND low = ?";
+
+    private final Dialect dialect;
+    private final boolean isMySql;
+
+    /**
+     * What the receipt of a message's first send said.
+     *
+     * @param no the number of its partition
+     */
+    record FirstSend(int no, long offset, Optional<String> handle) {
+        SendReceipt receipt(String topic, String id) {
+            return new SendReceipt(id, new Partition(topic, JdbcTopics.BROKER, no), offset, handle);
+        }
+    }
+
+    private record Row(List<Long> key, boolean isExpired, FirstSend first) {
+        static Row of(ResultSet row) throws SQLException {
+            return new Row(
+                    List.of(row.getLong(1), row.getLong(2)),
+                    row.getBoolean(3),
+                    new FirstSend(row.getInt(4), row.getLong(5), Optional.ofNullable(row.getString(6))));
+        }
+    }
+
+    public SentRows(Dialect dialect) {
+        this.dialect = dialect;
+        this.isMySql = dialect.family().equals("mysql");
+    }
+
+    /**
+     * Returns the first sends of those ids that are in their window, and deletes those that have left it. Fails rather
+     * than wait for an application's transaction.
+     */
+    Map<SentId, FirstSend> find(Connection connection, Collection<SentId> ids) throws SQLException {
+        Map<List<Long>, FirstSend> live = new HashMap<>();
+        for (Row row : isMySql ? lockOnMySql(connection, ids) : readOnPostgres(connection, ids)) {
+            if (row.isExpired()) {
+                dialect.deleteUnlocked(
+                        connection,
+                        "tern_sent",
+                        List.of("high", "low"),
+                        "high = " + row.key().get(0) + " AND low = " + row.key().get(1) + " AND until <= $now");
+            } else {
+                live.put(row.key(), row.first());
+            }
+        }
+        Map<SentId, FirstSend> found = new HashMap<>();
+        ids.forEach(id -> found.compute(id, (same, none) -> live.get(List.of(id.high(), id.low()))));
+        return found;
+    }
+
+    /** The join touches no other rows, and NOWAIT reveals the ids that an open transaction has inserted. */
+    private List<Row> lockOnMySql(Connection connection, Collection<SentId> ids) throws SQLException {
+        String keys = ids.stream()
+                .map(id -> "SELECT " + id.high() + " AS high, " + id.low() + " AS low")
+                .collect(Collectors.joining(" UNION ALL "));
+        return Statements.query(
+                connection,
+                dialect.sql(COLUMNS + "(" + keys + ") k STRAIGHT_JOIN tern_sent s FORCE INDEX (PRIMARY)"
+                        + " ON s.high = k.high AND s.low = k.low FOR UPDATE NOWAIT"),
+                Row::of);
+    }
+
+    private List<Row> readOnPostgres(Connection connection, Collection<SentId> ids) throws SQLException {
+        return Statements.query(
+                connection,
+                dialect.sql(COLUMNS + "tern_sent s WHERE s.high = ANY (?)"),
+                Row::of,
+                connection.createArrayOf("int8", ids.stream().map(SentId::high).toArray(Long[]::new)));
+    }
+
+    /** Makes the engine's own transaction fail rather than wait for an application's transaction that holds an id. */
+    void failIfHeld(Connection connection, SentId id) throws SQLException {
+        if (isMySql) {
+            List<Row> unused = lockOnMySql(connection, List.of(id));
+        } else {
+            Statements.update(connection, "SET LOCAL lock_timeout = '50ms'");
+        }
+    }
+
+    /**
+     * Records an id within a transaction, unless it is in its window. Waits for a transaction that is recording it.
+     *
+     * @return the first send of the id; empty if this is the first
+     */
+    Optional<FirstSend> add(Connection connection, SentId id, int no, long offset) throws SQLException {
+        String insert =
+                dialect.insertIgnore("INSERT INTO tern_sent (high, low, until, no, pos) VALUES (?, ?, $now + ?, ?, ?)");
+        // MySQL's plain reads would not see a row that was committed after the transaction's snapshot
+        String select = dialect.sql(COLUMNS + "tern_sent s" + KEY + (isMySql ? " LOCK IN SHARE MODE" : ""));
+        while (Statements.update(connection, insert, id.high(), id.low(), id.windowMs(), no, offset) == 0) {
+            for (Row row : Statements.query(connection, select, Row::of, id.high(), id.low())) {
+                if (!row.isExpired()) {
+                    return Optional.of(row.first());
+                }
+                Statements.update(
+                        connection,
+                        dialect.sql("DELETE FROM tern_sent" + KEY + " AND until <= $now"),
+                        id.high(),
+                        id.low());
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Completes the row that {@link #add} has inserted with the receipt of a delayed message. */
+    void setReceipt(Connection connection, SentId id, long offset, String handle) throws SQLException {
+        Statements.update(
+                connection,
+                dialect.sql("UPDATE tern_sent SET pos = ?, handle = ?" + KEY),
+                offset,
+                handle,
+                id.high(),
+                id.low());
+    }
+
+    void forget(Connection connection, SentId id) throws SQLException {
+        Statements.update(connection, dialect.sql("DELETE FROM tern_sent" + KEY), id.high(), id.low());
+    }
+
+    /**
+     * Lets the id of a delayed message that is being recalled be sent again.
+     *
+     * @param seq the key of the message in {@code tern_waiting}, with which its handle begins
+     */
+    public void forgetDelayed(Connection connection, SentId id, long seq) throws SQLException {
+        Statements.update(
+                connection,
+                dialect.sql("DELETE FROM tern_sent" + KEY + " AND (handle LIKE ? OR handle LIKE ?)"),
+                id.high(),
+                id.low(),
+                seq + " %",
+                seq + "/%");
+    }
+}

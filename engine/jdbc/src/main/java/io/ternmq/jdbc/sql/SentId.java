@@ -1,0 +1,19 @@
+package io.ternmq.jdbc.sql;
+
+import java.nio.ByteBuffer;
+
+/**
+ * A message id in a topic's deduplication window.
+ *
+ * @param high the first half of a hash of topic and id
+ * @param low its second half
+ * @param windowMs how long the id is remembered
+ */
+public record SentId(long high, long low, long windowMs) {
+
+    /** @param topic the topic's database id, so that a recreated topic remembers nothing */
+    public static SentId of(int topic, String id, long windowMs) {
+        ByteBuffer hash = ByteBuffer.wrap(NewMessage.digest(topic + " " + id));
+        return new SentId(hash.getLong() >>> 1, hash.getLong() >>> 1, windowMs);
+    }
+}

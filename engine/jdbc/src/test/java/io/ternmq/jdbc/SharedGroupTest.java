@@ -1,0 +1,191 @@
+package io.ternmq.jdbc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.ternmq.Filter;
+import io.ternmq.Health;
+import io.ternmq.Lag;
+import io.ternmq.Lease;
+import io.ternmq.Message;
+import io.ternmq.Receiver;
+import io.ternmq.Subscription;
+import io.ternmq.TernMQ;
+import io.ternmq.UnsupportedException;
+import io.ternmq.jdbc.server.DatabaseKind;
+import io.ternmq.jdbc.server.DatabaseServer;
+import io.ternmq.jdbc.server.Queries;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The members of one group in several processes, for which several engines stand. */
+@ParameterizedClass
+@EnumSource(names = {"POSTGRESQL", "MARIADB"})
+class SharedGroupTest {
+
+    private final DatabaseServer database;
+    private final TernMQ first;
+    private final TernMQ second;
+    private final List<String> base = new CopyOnWriteArrayList<>();
+    private final List<String> blue = new CopyOnWriteArrayList<>();
+    private String topic = "";
+
+    SharedGroupTest(DatabaseKind kind) {
+        database = DatabaseServer.shared(kind);
+        first = open();
+        second = open();
+    }
+
+    private TernMQ open() {
+        return TernMQ.at(database.url())
+                .set("prefix", "shared_")
+                .set("beat", "1s")
+                .set("poll", "20ms")
+                .set("partitions", "1")
+                .open();
+    }
+
+    @BeforeEach
+    void name(TestInfo test) {
+        topic = test.getTestMethod().orElseThrow().getName();
+    }
+
+    @AfterEach
+    void close() {
+        first.close();
+        second.close();
+    }
+
+    private Message tagged(String tag, String body) {
+        return Message.to(topic).tag(tag).body(body);
+    }
+
+    @Test
+    void aLaneInAnotherProcessGetsItsMessagesAtOnceByItsOwnFilter() {
+        first.consumer(topic)
+                .on(topic, Filter.tags("old"), message -> base.add(message.text()))
+                .start();
+        Subscription lane = second.consumer(topic)
+                .lane("blue")
+                .on(topic, Filter.tags("new"), message -> blue.add(message.text()))
+                .start();
+
+        first.send(List.of(
+                tagged("new", "for blue").lane("blue"),
+                tagged("old", "filtered").lane("blue"),
+                tagged("old", "for base"),
+                tagged("new", "filtered"),
+                tagged("old", "green").lane("green"),
+                tagged("new", "filtered").lane("green")));
+
+        await().until(() -> first.admin().lag(topic, topic).equals(Lag.NONE));
+        assertThat(blue).containsExactly("for blue");
+        assertThat(base).containsExactlyInAnyOrder("for base", "green");
+        lane.close();
+        first.send(tagged("old", "closed").lane("blue"));
+        await().until(() -> base.contains("closed"));
+        await().until(() -> Queries.number(database.url(), "SELECT count(*) FROM shared_offer") == 0);
+    }
+
+    @Test
+    void orderHoldsWhileThePartitionMovesFromTheLaneToTheBase() {
+        List<String> all = new CopyOnWriteArrayList<>();
+        second.consumer(topic)
+                .lane("blue")
+                .on(topic, message -> all.add("blue" + message.text()))
+                .ordered()
+                .start();
+        List<String> sent = IntStream.range(0, 30)
+                .mapToObj(i -> (i % 3 == 2 ? "base" : "blue") + i)
+                .toList();
+        for (String each : sent) {
+            Message message = Message.to(topic).orderingGroup("a").body(each.substring(4));
+            first.send(each.startsWith("blue") ? message.lane("blue") : message);
+        }
+        await().until(() -> all.size() == 2);
+
+        first.consumer(topic)
+                .on(topic, message -> all.add("base" + message.text()))
+                .ordered()
+                .start();
+
+        await().untilAsserted(() -> assertThat(all).isEqualTo(sent));
+    }
+
+    @Test
+    void aLeaseOfALaneOutlastsTheOwnerOfItsPartition() {
+        Subscription owner = first.consumer(topic)
+                .on(topic, message -> base.add(message.text()))
+                .start();
+        try (Receiver lane = second.receiver(topic, topic).lane("blue").open()) {
+            first.send(tagged("t", "held").lane("blue"));
+            Lease held = lane.receive(1, Duration.ofMinutes(1)).get(0);
+            owner.close();
+            first.send(tagged("t", "next").lane("blue"));
+
+            List<Lease> next = lane.receive(2, Duration.ofMinutes(1));
+            assertThat(next).extracting(lease -> lease.message().text()).containsExactly("next");
+            held.ack();
+            next.get(0).ack();
+            await().until(() -> second.admin().lag(topic, topic).equals(Lag.NONE));
+        }
+        assertThat(base).isEmpty();
+    }
+
+    @Test
+    void aStuckLaneDoesNotStopTheBase() {
+        first.consumer(topic).on(topic, message -> base.add(message.text())).start();
+        Receiver stuck = second.receiver(topic, topic).lane("blue").open();
+        first.send(Collections.nCopies(2_050, tagged("t", "overflow").lane("blue")));
+        first.send(tagged("t", "plain"));
+
+        await().untilAsserted(() -> assertThat(base).containsExactlyInAnyOrder("overflow", "overflow", "plain"));
+        stuck.close();
+        await().until(() -> base.size() == 2_051);
+    }
+
+    @Test
+    void healthReportsMoreProcessesThanPartitions() {
+        first.consumer(topic).on(topic, message -> {}).start();
+        second.consumer(topic).lane("blue").on(topic, message -> {}).start();
+        assertThat(first.admin().health()).isEqualTo(Health.UP);
+
+        second.consumer(topic).on(topic, message -> {}).start();
+        assertThat(first.admin().health().reasons())
+                .singleElement()
+                .asString()
+                .contains("2 processes of group '" + topic + "'", "at most 1");
+
+        first.admin().putTopic(topic, 2);
+        assertThat(second.admin().health()).isEqualTo(Health.UP);
+    }
+
+    @Test
+    void whatAProcessOfThePreviousReleaseWouldIgnoreIsRejected() {
+        Map<String, String> window = Map.of("deduplication.window", "1m");
+        database.execute("INSERT INTO shared_process (id, until, members) VALUES ('shop-0123456789ab', "
+                + Long.MAX_VALUE + ", '')");
+        try {
+            assertThatThrownBy(() -> first.admin().putTopic(topic, 1, window))
+                    .isInstanceOf(UnsupportedException.class)
+                    .hasMessageContainingAll("deduplication.window", "shop-0123456789ab");
+            assertThatThrownBy(() -> first.receiver(topic, topic).lane("blue").open())
+                    .isInstanceOf(UnsupportedException.class)
+                    .hasMessageContainingAll("lane 'blue'", "shop-0123456789ab");
+        } finally {
+            database.execute("DELETE FROM shared_process WHERE id = 'shop-0123456789ab'");
+        }
+        first.admin().putTopic(topic, 1, window);
+    }
+}
