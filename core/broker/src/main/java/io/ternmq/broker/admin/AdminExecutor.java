@@ -1,5 +1,6 @@
 package io.ternmq.broker.admin;
 
+import io.ternmq.admin.common.Jobs;
 import io.ternmq.admin.AdminException;
 import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.core.Broker;
@@ -63,7 +64,7 @@ public final class AdminExecutor implements AutoCloseable {
                 threads,
                 broker::timeMs,
                 () -> shard.label() == null ? lastJobId.incrementAndGet() : Jobs.clusterWideId(broker.timeMs()),
-                shard::label);
+                shard::label, failure -> failure instanceof RejectedException rejected ? rejected.detail() : null, LOG::error);
         this.shared = new AdminService.Shared(
                 shard, new ConsumerRules(broker, creation), jobs, new Backlog(shard), new ReentrantLock());
     }

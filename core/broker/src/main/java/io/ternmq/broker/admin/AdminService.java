@@ -1,5 +1,6 @@
 package io.ternmq.broker.admin;
 
+import io.ternmq.admin.common.Jobs;
 import io.ternmq.admin.MessageAdmin;
 import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.core.ConsumerRules;

@@ -1,5 +1,6 @@
 package io.ternmq.broker.admin;
 
+import io.ternmq.admin.common.Jobs;
 import io.ternmq.admin.DeadLetterAdmin;
 import io.ternmq.admin.JobAdmin;
 import io.ternmq.admin.MessageAdmin.Edit;

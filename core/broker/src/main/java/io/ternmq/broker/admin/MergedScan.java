@@ -1,5 +1,6 @@
 package io.ternmq.broker.admin;
 
+import io.ternmq.admin.common.PageSize;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.MessageView;
 import io.ternmq.admin.Page;

@@ -1,5 +1,6 @@
 package io.ternmq.broker.admin;
 
+import io.ternmq.admin.common.PageSize;
 import io.ternmq.admin.IndexPage;
 import io.ternmq.admin.Merges;
 import io.ternmq.admin.MessageAdmin;

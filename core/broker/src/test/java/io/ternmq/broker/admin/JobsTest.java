@@ -1,5 +1,6 @@
 package io.ternmq.broker.admin;
 
+import io.ternmq.admin.common.Jobs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class JobsTest {
     private final ScheduledExecutorService threads = Executors.newSingleThreadScheduledExecutor();
-    private final Jobs jobs = new Jobs(threads, () -> 0, () -> 1, () -> null);
+    private final Jobs jobs = new Jobs(threads, () -> 0, () -> 1, () -> null, failure -> failure instanceof RejectedException rejected ? rejected.detail() : null, (text, failure) -> {});
     private final AtomicInteger ends = new AtomicInteger();
 
     @AfterEach

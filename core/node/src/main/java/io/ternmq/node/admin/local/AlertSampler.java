@@ -65,13 +65,16 @@ final class AlertSampler {
 
     /** Returns null if the lag is unknown because the server has stopped. */
     private static @Nullable Map<String, GroupLag> lags(AdminService adminService) {
-        Map<String, GroupLag> lags = new HashMap<>();
-        List<Backlog.Lag> all;
         try {
-            all = adminService.backlog().lags();
+            return byGroup(adminService, adminService.backlog().lags());
         } catch (RejectedException unknown) {
             return null;
         }
+    }
+
+    /** Sums the lag of each group that has any, without its retries. */
+    static Map<String, GroupLag> byGroup(AdminService adminService, List<Backlog.Lag> all) {
+        Map<String, GroupLag> lags = new HashMap<>();
         for (Backlog.Lag lag : all) {
             if (!lag.isRetry() && lag.messages() > 0) {
                 int members = adminService.members().consumerCount(lag.group());

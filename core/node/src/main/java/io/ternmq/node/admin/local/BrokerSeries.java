@@ -1,6 +1,8 @@
 package io.ternmq.node.admin.local;
 
 import io.ternmq.admin.MetricsSnapshot;
+import io.ternmq.admin.common.MetricFamilies;
+import io.ternmq.admin.common.QueueSeries;
 import io.ternmq.broker.admin.AdminService;
 import io.ternmq.broker.admin.Backlog;
 import io.ternmq.broker.admin.ServerStats;
@@ -9,25 +11,21 @@ import io.ternmq.broker.core.Follower;
 import io.ternmq.broker.core.Replicas;
 import io.ternmq.broker.member.ConsumerGroupView;
 import io.ternmq.broker.member.Member;
+import io.ternmq.broker.traffic.Latencies;
 import io.ternmq.broker.traffic.Traffic;
 import io.ternmq.shard.ShardStats;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.catalog.SettingKey;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.function.ToLongFunction;
 
 /** Converts broker state to series with RocketMQ's names and labels. Admin threads only. */
 final class BrokerSeries {
-    /** Maximum number of group and topic pairs reported individually; the rest are summed under {@value #REST}. */
-    static final int PAIRS_MAX = 10_000;
-
-    static final String REST = "_rest";
+    private static final String REST = QueueSeries.REST;
 
     private static final long[] NONE = {0, 0};
 
@@ -40,12 +38,10 @@ final class BrokerSeries {
     List<MetricsSnapshot.Family> read(AdminService adminService) {
         MetricFamilies metrics = new MetricFamilies();
         traffic(metrics);
-        metrics.histogram(
-                "ternmq_send_latency_seconds",
+        histogram(metrics, "ternmq_send_latency_seconds",
                 "Latency of send requests until their messages were stored",
                 broker.traffic().sendLatencies());
-        metrics.histogram(
-                "ternmq_delivery_latency_seconds",
+        histogram(metrics, "ternmq_delivery_latency_seconds",
                 "Age of the oldest message in a response when it was delivered to a consumer",
                 broker.traffic().deliveryLatencies());
         lags(metrics, adminService.backlog().recent().lags());
@@ -54,6 +50,10 @@ final class BrokerSeries {
         storage(metrics, adminService.serverStats().stats());
         replicas(metrics, broker.replicas());
         return metrics.list();
+    }
+
+    private static void histogram(MetricFamilies metrics, String name, String help, Latencies latencies) {
+        metrics.histogram(name, help, Latencies.boundsMs(), latencies.counts(), latencies.sumMs());
     }
 
     private static void replicas(MetricFamilies metrics, Replicas replicas) {
@@ -154,55 +154,9 @@ final class BrokerSeries {
     }
 
     private static void lags(MetricFamilies metrics, List<Backlog.Lag> lags) {
-        List<Backlog.Lag> shown = lags;
-        if (lags.size() > PAIRS_MAX) {
-            List<Backlog.Lag> sorted = lags.stream()
-                    .sorted(Comparator.comparingLong(Backlog.Lag::messages).reversed())
-                    .toList();
-            shown = new ArrayList<>(sorted.subList(0, PAIRS_MAX));
-            shown.add(sum(sorted.subList(PAIRS_MAX, sorted.size())));
-        }
-        List<String> labels = shown.stream().map(BrokerSeries::labels).toList(); // formatted once, used by five metrics
-        metrics.gauge("rocketmq_consumer_lag_messages", "Messages that a group has not acknowledged");
-        each(metrics, shown, labels, Backlog.Lag::messages);
-        metrics.gauge("rocketmq_consumer_ready_messages", "Messages waiting for delivery to a group");
-        each(metrics, shown, labels, Backlog.Lag::ready);
-        metrics.gauge("rocketmq_consumer_inflight_messages", "Messages delivered to a group but not acknowledged");
-        each(metrics, shown, labels, Backlog.Lag::inFlight);
-        metrics.gauge("rocketmq_consumer_lag_latency_milliseconds", "Age of a group's oldest unacknowledged message");
-        each(metrics, shown, labels, Backlog.Lag::waitingMs);
-        metrics.gauge("rocketmq_consumer_queueing_latency_milliseconds", "Age of a group's oldest undelivered message");
-        each(metrics, shown, labels, lag -> lag.ready() == 0 ? 0 : lag.waitingMs());
-        metrics.gauge("ternmq_consumer_lag_summed_up", "Group and topic pairs whose lag is summed under " + REST);
-        metrics.value(Math.max(0, lags.size() - PAIRS_MAX));
-    }
-
-    private static void each(
-            MetricFamilies metrics, List<Backlog.Lag> lags, List<String> labels, ToLongFunction<Backlog.Lag> metric) {
-        for (int i = 0; i < labels.size(); i++) {
-            metrics.value(metric.applyAsLong(lags.get(i)), labels.get(i));
-        }
-    }
-
-    private static String labels(Backlog.Lag lag) {
-        return MetricsSnapshot.labels(
-                "consumer_group",
-                lag.group(),
-                "topic",
-                lag.topic(),
-                "is_retry",
-                Boolean.toString(lag.isRetry()),
-                "is_system",
-                isSystem(lag.topic()));
-    }
-
-    private static Backlog.Lag sum(List<Backlog.Lag> rest) {
-        return new Backlog.Lag(
-                REST,
-                REST,
-                rest.stream().mapToLong(Backlog.Lag::ready).sum(),
-                rest.stream().mapToLong(Backlog.Lag::inFlight).sum(),
-                rest.stream().mapToLong(Backlog.Lag::waitingMs).max().orElse(0));
+        QueueSeries.lags(metrics, lags.stream()
+                .map(lag -> new QueueSeries.Pair(lag.group(), lag.topic(), lag.isRetry(), Names.isSystemTopic(lag.topic()), lag.ready(), lag.inFlight(), lag.waitingMs()))
+                .toList());
     }
 
     private void clients(MetricFamilies metrics) {
@@ -264,22 +218,12 @@ final class BrokerSeries {
     }
 
     private void waiting(MetricFamilies metrics, ServerStats.Waiting waiting) {
-        metrics.gauge("rocketmq_timing_messages", "Scheduled messages that are not due yet");
-        waiting.timed().forEach((topic, count) -> metrics.value(count, "topic", topic));
-        metrics.gauge("rocketmq_half_messages", "Pending transactional messages")
-                .value(waiting.undecided());
-        metrics.gauge("ternmq_dead_letters", "Stored dead letters");
-        waiting.deadLetters().forEach((group, count) -> metrics.value(count, "consumer_group", group));
-        metrics.counter("rocketmq_send_to_dlq_messages", "Messages that became dead letters");
-        waiting.buried().forEach((group, count) -> metrics.value(count, "consumer_group", group));
+        QueueSeries.waiting(metrics, waiting.timed(), waiting.undecided(), waiting.deadLetters(), waiting.buried());
         Catalog catalog = broker.catalog();
-        metrics.gauge("rocketmq_topic_number", "Application topics")
-                .value(catalog.topics().stream()
+        QueueSeries.catalog(metrics, catalog.topics().stream()
                         .filter(topic -> !Names.isSystemTopic(topic.name())
                                 && !topic.name().startsWith(SettingKey.MQTT))
-                        .count());
-        metrics.gauge("rocketmq_consumer_group_number", "Consumer groups")
-                .value(catalog.groups().size());
+                        .count(), catalog.groups().size());
     }
 
     private static void storage(MetricFamilies metrics, ShardStats stats) {

@@ -1,14 +1,13 @@
-package io.ternmq.node.admin.local;
+package io.ternmq.admin.common;
 
 import io.ternmq.admin.MetricsSnapshot;
 import io.ternmq.admin.MetricsSnapshot.Family;
 import io.ternmq.admin.MetricsSnapshot.Sample;
-import io.ternmq.broker.traffic.Latencies;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Collects metrics, one family after the other. Not thread-safe. */
-final class MetricFamilies {
+public final class MetricFamilies {
     private static final double SECOND_MS = 1_000;
 
     private final List<Family> families = new ArrayList<>();
@@ -16,26 +15,27 @@ final class MetricFamilies {
     private String suffix = "";
 
     /** @param name without the _total suffix, which is added */
-    MetricFamilies counter(String name, String help) {
+    public MetricFamilies counter(String name, String help) {
         return begin(name, MetricsSnapshot.Type.COUNTER, help, "_total");
     }
 
-    MetricFamilies gauge(String name, String help) {
+    public MetricFamilies gauge(String name, String help) {
         return begin(name, MetricsSnapshot.Type.GAUGE, help, "");
     }
 
-    /** @param name ending in _seconds */
-    void histogram(String name, String help, Latencies latencies) {
+    /**
+     * @param name ending in _seconds
+     * @param counts one for each bound, and one for larger values
+     */
+    public void histogram(String name, String help, long[] boundsMs, long[] counts, long sumMs) {
         begin(name, MetricsSnapshot.Type.HISTOGRAM, help, "_bucket");
-        long[] boundsMs = Latencies.boundsMs();
-        long[] counts = latencies.counts();
         long count = 0;
         for (int i = 0; i < counts.length; i++) {
             count += counts[i];
             value(count, "le", i < boundsMs.length ? Double.toString(boundsMs[i] / SECOND_MS) : "+Inf");
         }
         samples.add(new Sample("_count", "", (double) count));
-        samples.add(new Sample("_sum", "", latencies.sumMs() / SECOND_MS));
+        samples.add(new Sample("_sum", "", sumMs / SECOND_MS));
     }
 
     private MetricFamilies begin(String name, MetricsSnapshot.Type type, String help, String sampleSuffix) {
@@ -46,16 +46,16 @@ final class MetricFamilies {
     }
 
     /** Adds a series to the current family, with alternating label names and values. */
-    void value(long value, String... labels) {
+    public void value(long value, String... labels) {
         value(value, MetricsSnapshot.labels(labels));
     }
 
     /** Adds a series whose labels are formatted already. */
-    void value(long value, String labels) {
+    public void value(long value, String labels) {
         samples.add(new Sample(suffix, labels, (double) value));
     }
 
-    List<Family> list() {
+    public List<Family> list() {
         return families;
     }
 }

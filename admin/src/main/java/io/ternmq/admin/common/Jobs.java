@@ -1,8 +1,7 @@
-package io.ternmq.broker.admin;
+package io.ternmq.admin.common;
 
+import io.ternmq.admin.AdminException;
 import io.ternmq.admin.JobAdmin;
-import io.ternmq.shard.command.ErrorCode;
-import io.ternmq.shard.command.RejectedException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -12,14 +11,14 @@ import java.util.Map;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Runs long admin jobs step by step, rate-limited, on the admin threads. Jobs do not survive a restart. Thread-safe.
+ * Runs long admin jobs step by step, rate-limited. Jobs do not survive a restart. Thread-safe.
  */
 public final class Jobs implements JobAdmin {
     static final int RUNNING_MAX = 16;
@@ -32,16 +31,25 @@ public final class Jobs implements JobAdmin {
 
     private static final int TICKS_PER_SECOND = 10;
     private static final long SECOND_MS = 1_000;
-    private static final Logger LOG = LoggerFactory.getLogger(Jobs.class);
+    
 
     private final Map<Long, Run> runs = new LinkedHashMap<>();
     private final ScheduledExecutorService threads;
     private final LongSupplier clockMs;
     private final Supplier<@Nullable String> label;
     private final LongSupplier newId;
+    private final Function<RuntimeException, @Nullable String> rejection;
+    private final BiConsumer<String, Throwable> errorLog;
 
-    /** @param clockMs epoch milliseconds */
-    Jobs(ScheduledExecutorService threads, LongSupplier clockMs, LongSupplier newId, Supplier<@Nullable String> label) {
+    /**
+     * @param clockMs epoch milliseconds
+     * @param label the shard's name in outcomes; null if there is only one
+     * @param rejection returns the detail of an exception that fails only its step, or null to abort the job
+     */
+    public Jobs(ScheduledExecutorService threads, LongSupplier clockMs, LongSupplier newId, Supplier<@Nullable String> label,
+            Function<RuntimeException, @Nullable String> rejection, BiConsumer<String, Throwable> errorLog) {
+        this.rejection = rejection;
+        this.errorLog = errorLog;
         this.newId = newId;
         this.label = label;
         this.threads = threads;
@@ -49,10 +57,8 @@ public final class Jobs implements JobAdmin {
     }
 
     /** The work of a job. Called by one admin thread at a time. */
-    interface Work {
-        /**
-         * Performs the next step, or returns false if none is left. A {@link RejectedException} fails only this step.
-         */
+    public interface Work {
+        /** Performs the next step, or returns false if none is left. A rejection fails only this step. */
         boolean step();
 
         /** Returns the subject of the last step, such as a message id. */
@@ -73,15 +79,14 @@ public final class Jobs implements JobAdmin {
      * @param perSecond the maximum number of steps per second
      * @param id null to choose one
      */
-    synchronized Job start(String name, long total, int perSecond, @Nullable Long id, Work work) {
+    public synchronized Job start(String name, long total, int perSecond, @Nullable Long id, Work work) {
         if (perSecond < 1) {
-            throw AdminErrors.illegal("rate: " + perSecond + " (expected: 1 or more a second)");
+            throw AdminException.invalid("rate: " + perSecond + " (expected: 1 or more a second)");
         }
         long running =
                 runs.values().stream().filter(run -> run.state == State.RUNNING).count();
         if (running >= RUNNING_MAX) {
-            throw new RejectedException(
-                    ErrorCode.BUSY, "jobs: " + running + " running (expected: fewer than " + RUNNING_MAX + ")");
+            throw new AdminException(AdminException.Kind.BUSY, "busy", "jobs: " + running + " running (expected: fewer than " + RUNNING_MAX + ")");
         }
         Run run = new Run(
                 id == null ? newId.getAsLong() : id,
@@ -91,7 +96,7 @@ public final class Jobs implements JobAdmin {
                 work,
                 Instant.ofEpochMilli(clockMs.getAsLong()));
         if (runs.putIfAbsent(run.id, run) != null) {
-            throw AdminErrors.illegal("job: " + run.id + " (expected: an id that is not in use)");
+            throw AdminException.invalid("job: " + run.id + " (expected: an id that is not in use)");
         }
         runs.values().stream()
                 .filter(one -> one.state != State.RUNNING)
@@ -126,8 +131,7 @@ public final class Jobs implements JobAdmin {
     private synchronized Run find(long id) {
         Run run = runs.get(id);
         if (run == null) {
-            throw new RejectedException(
-                    ErrorCode.UNKNOWN_MESSAGE, "job: " + id + " (expected: a running or recently finished job)");
+            throw new AdminException(AdminException.Kind.NOT_FOUND, "unknown-message", "job: " + id + " (expected: a running or recently finished job)");
         }
         return run;
     }
@@ -192,7 +196,7 @@ public final class Jobs implements JobAdmin {
         }
 
         private synchronized void abort(RuntimeException failure) {
-            LOG.error("Job {} failed: {}", id, name, failure);
+            errorLog.accept("Job " + id + " failed: " + name, failure);
             failures.add(failure.toString());
         }
 
@@ -216,8 +220,11 @@ public final class Jobs implements JobAdmin {
             boolean hasMore = true;
             try {
                 hasMore = work.step();
-            } catch (RejectedException rejected) {
-                problem = rejected.detail();
+            } catch (RuntimeException failure) {
+                problem = rejection.apply(failure);
+                if (problem == null) {
+                    throw failure;
+                }
             }
             synchronized (this) {
                 if (problem != null) {

@@ -1,10 +1,10 @@
-package io.ternmq.broker.admin;
+package io.ternmq.admin.common;
 
 import io.ternmq.admin.MessageView;
 import java.util.Map;
 
 /** Bounds the heap that a list of messages takes. Its first message may exceed the limits. Not thread-safe. */
-final class PageSize {
+public final class PageSize {
     /** The limit on the bodies, and separately on the properties. */
     private static final int BYTES_MAX = 4 * 1024 * 1024;
 
@@ -16,7 +16,7 @@ final class PageSize {
     private int count;
 
     /** Counts a message whose body will have this size, and returns whether the list can take it. */
-    boolean add(MessageView message, int messageBodyBytes) {
+    public boolean add(MessageView message, int messageBodyBytes) {
         bodyBytes += Math.max(0, messageBodyBytes);
         for (Map.Entry<String, String> property : message.properties().entrySet()) {
             propertyBytes += PROPERTY_OVERHEAD_BYTES
@@ -26,7 +26,7 @@ final class PageSize {
         return ++count == 1 || (bodyBytes <= BYTES_MAX && propertyBytes <= BYTES_MAX);
     }
 
-    boolean isFull() {
+    public boolean isFull() {
         return bodyBytes >= BYTES_MAX || propertyBytes >= BYTES_MAX;
     }
 }

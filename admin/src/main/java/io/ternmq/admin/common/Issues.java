@@ -1,0 +1,77 @@
+package io.ternmq.admin.common;
+
+import io.ternmq.admin.DeadLetterAdmin;
+import io.ternmq.admin.MessageQuery;
+import io.ternmq.admin.MonitorAdmin;
+import io.ternmq.admin.MonitorAdmin.Attention;
+import io.ternmq.admin.MonitorAdmin.Kind;
+import io.ternmq.admin.MonitorAdmin.Severity;
+import io.ternmq.admin.Page;
+import io.ternmq.admin.Reading;
+import io.ternmq.admin.TransactionAdmin;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Decides what needs an operator's attention: lagging groups, dead letters and pending transactions. */
+public final class Issues {
+    private static final long NO_CONSUMER_MS_MIN = 60_000;
+    private static final long LAG_MS_MIN = 300_000;
+    private static final int CHECKS_MIN = 3;
+    private static final int PENDING_MAX = 100;
+
+    /** The property that holds the reason why a delivery failed. */
+    private static final String FAILURE = "FAILURE";
+
+    private Issues() {}
+
+    /**
+     * Returns the result of {@link MonitorAdmin#attention}.
+     *
+     * @param ofServer the issues of the server or database itself
+     * @param lags by group
+     */
+    public static List<Attention> list(
+            List<Attention> ofServer,
+            Map<String, Reading.GroupLag> lags,
+            DeadLetterAdmin deadLetters,
+            TransactionAdmin transactions) {
+        List<Attention> all = new ArrayList<>(ofServer);
+        lags.forEach((group, lag) -> {
+            boolean hasNoConsumers = lag.members() == 0;
+            if (lag.waitingMs() >= (hasNoConsumers ? NO_CONSUMER_MS_MIN : LAG_MS_MIN)) {
+                all.add(new Attention(
+                        hasNoConsumers ? Kind.NOBODY_CONSUMES : Kind.BEHIND,
+                        hasNoConsumers ? Severity.BAD : Severity.WARN,
+                        group,
+                        lag.topic(),
+                        lag.messages(),
+                        lag.waitingMs() / 1_000,
+                        null));
+            }
+        });
+        deadLetters.summaries().stream()
+                .filter(group -> group.left() > 0)
+                .sorted(Comparator.comparingLong(DeadLetterAdmin.Summary::left).reversed())
+                .limit(MonitorAdmin.ISSUES_MAX)
+                .forEach(group -> all.add(new Attention(
+                        Kind.DEAD_LETTERS, Severity.WARN, group.group(), null, group.left(), 0, reason(deadLetters, group.group()))));
+        long pending = transactions.list(PENDING_MAX).stream()
+                .filter(transaction -> transaction.checks() >= CHECKS_MIN)
+                .count();
+        if (pending > 0) {
+            all.add(new Attention(Kind.UNDECIDED, Severity.WARN, null, null, pending, 0, null));
+        }
+        return all.stream().sorted(Attention.MOST_SEVERE_FIRST).limit(MonitorAdmin.ISSUES_MAX).toList();
+    }
+
+    /** Returns the failure reason of the newest dead letter; null if the consumer gave none. */
+    private static @Nullable String reason(DeadLetterAdmin deadLetters, String group) {
+        return deadLetters.list(group, true, MessageQuery.Filter.ALL, Page.Request.first(1), 0).items().stream()
+                .findFirst()
+                .map(dead -> dead.message().properties().get(FAILURE))
+                .orElse(null);
+    }
+}

@@ -1,0 +1,5 @@
+/** What the implementations of the admin interface share: jobs, page limits, metrics and the rules for issues. */
+@NullMarked
+package io.ternmq.admin.common;
+
+import org.jspecify.annotations.NullMarked;
