@@ -5,8 +5,12 @@ package io.ternmq.admin;
  * health.
  */
 public enum Capability {
-    /** Settings of topics and groups beyond the number of partitions. */
+    /**
+     * All settings of topics and groups. Without it, there are no permissions, compaction, rate limits, retry delays or
+     * restrictions on broadcasting.
+     */
     SETTINGS,
+    /** The addresses of clients, and requests to them. Every engine lists the names of consumers. */
     MEMBERS,
     IN_FLIGHT,
     TRACES,

@@ -93,9 +93,15 @@ final class DlqShowCommand implements Callable<Integer> {
 
     private void show(DeadLetterAdmin.DeadLetter letter) {
         shownCount++;
-        MessageDetails message = MessageDetails.of(letter.message());
+
         boolean redriven = letter.isRedriven();
         String origin = Objects.requireNonNullElse(letter.originTopic(), "");
+        // for a database, the released output has the original topic in place of the dead-letter topic
+        MessageDetails message = MessageDetails.of(
+                letter.message(),
+                server.isDatabase() && !origin.isEmpty()
+                        ? origin
+                        : letter.message().topic());
         if (common.json()) {
             Map<String, Object> fields = MessageFormat.fields(message);
             fields.put("originTopic", origin);

@@ -11,7 +11,6 @@ import io.ternmq.cli.client.CliConnection;
 import io.ternmq.cli.client.CredentialsFile;
 import io.ternmq.cli.client.QueueAccess;
 import io.ternmq.cli.client.ServerQueue;
-import io.ternmq.cli.database.DatabaseAdmin;
 import io.ternmq.cli.database.DatabaseQueueAccess;
 import io.ternmq.cli.rest.RestConnection;
 import io.ternmq.cli.rest.RestQueue;
@@ -329,7 +328,7 @@ public final class ServerOptions {
             throws IOException {
         if (isDatabase()) {
             try (DatabaseQueueAccess database = database(context, createTables)) {
-                return work.run(new DatabaseAdmin(database));
+                return work.run(database.serverAdmin());
             }
         }
         if (isHttp()) {

@@ -57,14 +57,23 @@ public final class Issues {
                 .sorted(Comparator.comparingLong(DeadLetterAdmin.Summary::left).reversed())
                 .limit(MonitorAdmin.ISSUES_MAX)
                 .forEach(group -> all.add(new Attention(
-                        Kind.DEAD_LETTERS, Severity.WARN, group.group(), null, group.left(), 0, reason(deadLetters, group.group()))));
+                        Kind.DEAD_LETTERS,
+                        Severity.WARN,
+                        group.group(),
+                        null,
+                        group.left(),
+                        0,
+                        reason(deadLetters, group.group()))));
         long pending = transactions.list(PENDING_MAX).stream()
                 .filter(transaction -> transaction.checks() >= CHECKS_MIN)
                 .count();
         if (pending > 0) {
             all.add(new Attention(Kind.UNDECIDED, Severity.WARN, null, null, pending, 0, null));
         }
-        return all.stream().sorted(Attention.MOST_SEVERE_FIRST).limit(MonitorAdmin.ISSUES_MAX).toList();
+        return all.stream()
+                .sorted(Attention.MOST_SEVERE_FIRST)
+                .limit(MonitorAdmin.ISSUES_MAX)
+                .toList();
     }
 
     /** Returns the failure reason of the newest dead letter; null if the consumer gave none. */

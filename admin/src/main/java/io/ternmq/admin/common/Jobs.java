@@ -31,7 +31,6 @@ public final class Jobs implements JobAdmin {
 
     private static final int TICKS_PER_SECOND = 10;
     private static final long SECOND_MS = 1_000;
-    
 
     private final Map<Long, Run> runs = new LinkedHashMap<>();
     private final ScheduledExecutorService threads;
@@ -46,8 +45,13 @@ public final class Jobs implements JobAdmin {
      * @param label the shard's name in outcomes; null if there is only one
      * @param rejection returns the detail of an exception that fails only its step, or null to abort the job
      */
-    public Jobs(ScheduledExecutorService threads, LongSupplier clockMs, LongSupplier newId, Supplier<@Nullable String> label,
-            Function<RuntimeException, @Nullable String> rejection, BiConsumer<String, Throwable> errorLog) {
+    public Jobs(
+            ScheduledExecutorService threads,
+            LongSupplier clockMs,
+            LongSupplier newId,
+            Supplier<@Nullable String> label,
+            Function<RuntimeException, @Nullable String> rejection,
+            BiConsumer<String, Throwable> errorLog) {
         this.rejection = rejection;
         this.errorLog = errorLog;
         this.newId = newId;
@@ -86,7 +90,10 @@ public final class Jobs implements JobAdmin {
         long running =
                 runs.values().stream().filter(run -> run.state == State.RUNNING).count();
         if (running >= RUNNING_MAX) {
-            throw new AdminException(AdminException.Kind.BUSY, "busy", "jobs: " + running + " running (expected: fewer than " + RUNNING_MAX + ")");
+            throw new AdminException(
+                    AdminException.Kind.BUSY,
+                    "busy",
+                    "jobs: " + running + " running (expected: fewer than " + RUNNING_MAX + ")");
         }
         Run run = new Run(
                 id == null ? newId.getAsLong() : id,
@@ -131,7 +138,10 @@ public final class Jobs implements JobAdmin {
     private synchronized Run find(long id) {
         Run run = runs.get(id);
         if (run == null) {
-            throw new AdminException(AdminException.Kind.NOT_FOUND, "unknown-message", "job: " + id + " (expected: a running or recently finished job)");
+            throw new AdminException(
+                    AdminException.Kind.NOT_FOUND,
+                    "unknown-message",
+                    "job: " + id + " (expected: a running or recently finished job)");
         }
         return run;
     }

@@ -29,12 +29,16 @@ public final class QueueSeries {
             return ready + inFlight;
         }
 
-        String labels() {
+        public String labels() {
             return MetricsSnapshot.labels(
-                    "consumer_group", group,
-                    "topic", topic,
-                    "is_retry", Boolean.toString(isRetry),
-                    "is_system", Boolean.toString(isSystem));
+                    "consumer_group",
+                    group,
+                    "topic",
+                    topic,
+                    "is_retry",
+                    Boolean.toString(isRetry),
+                    "is_system",
+                    Boolean.toString(isSystem));
         }
     }
 
@@ -62,7 +66,8 @@ public final class QueueSeries {
         metrics.value(Math.max(0, lags.size() - PAIRS_MAX));
     }
 
-    private static void each(MetricFamilies metrics, List<Pair> lags, List<String> labels, ToLongFunction<Pair> metric) {
+    private static void each(
+            MetricFamilies metrics, List<Pair> lags, List<String> labels, ToLongFunction<Pair> metric) {
         for (int i = 0; i < labels.size(); i++) {
             metrics.value(metric.applyAsLong(lags.get(i)), labels.get(i));
         }
@@ -95,7 +100,8 @@ public final class QueueSeries {
             Map<String, Long> deadLettered) {
         metrics.gauge("rocketmq_timing_messages", "Scheduled messages that are not due yet");
         timed.forEach((topic, count) -> metrics.value(count, "topic", topic));
-        metrics.gauge("rocketmq_half_messages", "Pending transactional messages").value(undecided);
+        metrics.gauge("rocketmq_half_messages", "Pending transactional messages")
+                .value(undecided);
         metrics.gauge("ternmq_dead_letters", "Stored dead letters");
         deadLetters.forEach((group, count) -> metrics.value(count, "consumer_group", group));
         metrics.counter("rocketmq_send_to_dlq_messages", "Messages that became dead letters");

@@ -34,8 +34,13 @@ public record MessageDetails(
         Map<String, String> properties,
         byte[] body) {
     public static MessageDetails of(MessageView message) {
+        return of(message, message.topic());
+    }
+
+    /** Shows the message under another topic. */
+    public static MessageDetails of(MessageView message, String topic) {
         return new MessageDetails(
-                message.topic(),
+                topic,
                 message.partition(),
                 message.offset(),
                 message.offsetId(),

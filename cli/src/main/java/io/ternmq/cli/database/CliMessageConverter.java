@@ -2,14 +2,12 @@ package io.ternmq.cli.database;
 
 import io.ternmq.Message;
 import io.ternmq.admin.MessageKeys;
-import io.ternmq.admin.MessageView;
 import io.ternmq.cli.client.CliMessage;
 import io.ternmq.cli.client.MessageDetails;
 import io.ternmq.client.lease.RetryDelayLevels;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.protocol.message.PropertyNames;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -40,29 +38,6 @@ final class CliMessageConverter {
                 message.body());
     }
 
-    static MessageView toView(StoredMessage message, String offsetId, int bodyBytesMax) {
-        MessageDetails details = toDetails(message);
-        Map<String, String> properties = details.properties();
-        byte[] body = message.body();
-        return new MessageView(
-                message.id(),
-                offsetId,
-                details.topic(),
-                details.queueId(),
-                message.offset(),
-                properties.get(PropertyNames.KEYS),
-                properties.get(PropertyNames.TAGS),
-                message.sentAt(),
-                message.storedAt(),
-                "",
-                details.reconsumeTimes(),
-                properties,
-                body.length,
-                body.length <= bodyBytesMax ? body : Arrays.copyOf(body, bodyBytesMax),
-                false,
-                null);
-    }
-
     static Message toMessage(CliMessage outgoing) {
         return withProperties(Message.to(outgoing.topic()).body(outgoing.body()), outgoing.properties());
     }
@@ -81,24 +56,5 @@ final class CliMessageConverter {
             };
         }
         return message;
-    }
-
-    /** Returns a dead letter as a new message, without its retry state. */
-    static Message toRedriveMessage(StoredMessage dead, String topic) {
-        StoredMessage.SenderHeaders senderHeaders = dead.headers();
-        Message message =
-                Message.to(topic).body(dead.body()).keys(senderHeaders.keys()).priority(senderHeaders.priority());
-        for (Map.Entry<String, String> each : dead.properties().entrySet()) {
-            message = message.property(each.getKey(), each.getValue());
-        }
-        if (senderHeaders.tag().isPresent()) {
-            message = message.tag(senderHeaders.tag().get());
-        }
-        if (senderHeaders.orderingGroup().isPresent()) {
-            message = message.orderingGroup(senderHeaders.orderingGroup().get());
-        }
-        return senderHeaders.lane().isPresent()
-                ? message.lane(senderHeaders.lane().get())
-                : message;
     }
 }

@@ -7,6 +7,7 @@ import io.ternmq.Partition;
 import io.ternmq.QueueSelector;
 import io.ternmq.QueueSelectors;
 import io.ternmq.SendReceipt;
+import io.ternmq.admin.ServerAdmin;
 import io.ternmq.cli.client.CliConsumer;
 import io.ternmq.cli.client.CliMessage;
 import io.ternmq.cli.client.MessageDetails;
@@ -14,7 +15,6 @@ import io.ternmq.cli.client.QueueAccess;
 import io.ternmq.client.offset.PullClient;
 import io.ternmq.client.send.RawSendResult;
 import io.ternmq.engine.Engine;
-import io.ternmq.engine.EngineAdmin;
 import io.ternmq.engine.OffsetRange;
 import io.ternmq.engine.ReadRequest;
 import io.ternmq.engine.ReadResponse;
@@ -53,9 +53,8 @@ public final class DatabaseQueueAccess implements QueueAccess {
         this.nanoClock = nanoClock;
     }
 
-    /** Returns the database-specific operations. */
-    DatabaseTools tools() {
-        return tools;
+    public ServerAdmin serverAdmin() {
+        return tools.admin(timeout);
     }
 
     /**
@@ -63,12 +62,8 @@ public final class DatabaseQueueAccess implements QueueAccess {
      *
      * @throws io.ternmq.OutcomeUnknownException on timeout
      */
-    <T> T await(CompletableFuture<T> response) {
+    private <T> T await(CompletableFuture<T> response) {
         return Awaiting.get(response, timeout);
-    }
-
-    EngineAdmin admin() {
-        return engine().admin();
     }
 
     private Engine engine() {
@@ -108,7 +103,7 @@ public final class DatabaseQueueAccess implements QueueAccess {
     }
 
     /** Reads up to {@code countMax} messages in their stored form. */
-    ReadResponse stored(Partition queue, long offset, int countMax) {
+    private ReadResponse stored(Partition queue, long offset, int countMax) {
         return await(engine().read(new ReadRequest(
                 ReadRequest.TOOLS_GROUP, queue, offset, Filter.all(), countMax, Duration.ZERO)));
     }

@@ -1,7 +1,4 @@
-/**
- * Gives the commands access to a queue that is stored in a database: access to its messages, and an implementation of
- * the admin interface. Start at {@link io.ternmq.cli.database.DatabaseAdmin}.
- */
+/** Gives the commands access to the messages of a queue in a database. Start at {@link io.ternmq.cli.database.DatabaseQueueAccess}. */
 @NullMarked
 package io.ternmq.cli.database;
 

@@ -6,6 +6,7 @@ import io.ternmq.Lag;
 import io.ternmq.Partition;
 import io.ternmq.RecallResult;
 import io.ternmq.SendReceipt;
+import io.ternmq.admin.ServerAdmin;
 import io.ternmq.engine.Engine;
 import io.ternmq.engine.EngineAdmin;
 import io.ternmq.engine.GroupMember;
@@ -18,6 +19,8 @@ import io.ternmq.engine.ReadResponse;
 import io.ternmq.engine.RequestState;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.engine.Wakeups;
+import io.ternmq.jdbc.admin.AdminParts;
+import io.ternmq.jdbc.admin.DatabaseAdmin;
 import io.ternmq.jdbc.consume.JdbcConsumers;
 import io.ternmq.jdbc.message.MessageRows;
 import io.ternmq.jdbc.message.RowOrigin;
@@ -26,6 +29,8 @@ import io.ternmq.jdbc.read.LogTableReader;
 import io.ternmq.jdbc.schedule.DatabaseSchedules;
 import io.ternmq.jdbc.send.Appender;
 import io.ternmq.jdbc.send.DeduplicatedSends;
+import io.ternmq.jdbc.send.DelayedMessages;
+import io.ternmq.jdbc.send.JdbcRecallHandle;
 import io.ternmq.jdbc.send.OutboxRelay;
 import io.ternmq.jdbc.send.PreparedMessages;
 import io.ternmq.jdbc.send.WaitingMessages;
@@ -42,6 +47,7 @@ import io.ternmq.jdbc.topic.JdbcTopics;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.runtime.CallbackThread;
 import io.ternmq.runtime.EngineMQ;
+import io.ternmq.runtime.message.Awaiting;
 import io.ternmq.runtime.message.EpochMillis;
 import io.ternmq.spi.OpenOptions;
 import java.time.Duration;
@@ -99,7 +105,8 @@ final class JdbcEngine implements Engine {
     private final SharedState state;
     private final DatabaseSchedules schedules;
     private final JdbcRecalls jdbcRecalls;
-    private final DatabaseTools.Components tools;
+    private final AdminParts adminParts;
+    private @Nullable ServerAdmin serverAdmin;
     private final AtomicBoolean closed = new AtomicBoolean();
 
     /** @param process a unique id of this process; never reused */
@@ -141,7 +148,7 @@ final class JdbcEngine implements Engine {
                 new DeduplicatedSends(appending, recalling, dialect, jdbcTopics, waiting, parts -> tail.wake());
         this.prepared = new PreparedMessages(waiting, outboxRelay, databaseClock, dialect, jdbcTopics, deduplicated);
         this.sends = new JdbcSends(jdbcTopics, appender, waiting, deduplicated, outboxRelay, databaseClock, clock);
-        this.offsetReads = new OffsetReads(reading, log, tail, jdbcTopics, this::schedule);
+        this.offsetReads = new OffsetReads(!settings.deletes(), reading, log, tail, jdbcTopics, this::schedule);
         this.jdbcRequestReply =
                 new JdbcRequestReply(jdbcTopics, reading, log, tail, appender, this::schedule, process.hashCode());
         this.jdbcConsumers = new JdbcConsumers(
@@ -160,22 +167,32 @@ final class JdbcEngine implements Engine {
                 process,
                 settings.heartbeat());
         this.lag = new GroupLag(checkpointing, jdbcTopics, log, jdbcConsumers, databaseClock);
-        this.admin = new JdbcAdmin(
-                checkpointing,
-                dialect,
-                jdbcTopics,
-                log,
-                jdbcConsumers,
-                new DatabaseHealth(appending, checkpointing, dialect, failures, jdbcConsumers::surplusProcesses));
+        DatabaseHealth health =
+                new DatabaseHealth(appending, checkpointing, dialect, failures, jdbcConsumers::surplusProcesses);
+        this.admin = new JdbcAdmin(checkpointing, dialect, jdbcTopics, log, jdbcConsumers, health);
         this.once = new OnceRows(dialect);
         this.state = new SharedState(checkpointing, dialect, process);
-        DelayedMessages delayed = new DelayedMessages(checkpointing, dialect, databaseClock);
+        Session administering = session.apply("ternmq-admin");
+        DelayedMessages delayed = new DelayedMessages(administering, dialect, databaseClock);
         this.jdbcRecalls = new JdbcRecalls(recalling, dialect, delayed, log, jdbcTopics, this::schedule);
         this.schedules = new DatabaseSchedules(
                 checkpointing, dialect, state, jdbcTopics, outboxRelay, databaseClock, settings.heartbeat());
         every(settings.heartbeat(), schedules::poll);
         outboxRelay.start();
-        this.tools = new DatabaseTools.Components(checkpointing, dialect, jdbcTopics, jdbcConsumers, waiting, delayed);
+        this.adminParts = new AdminParts(
+                this,
+                administering,
+                dialect,
+                databaseClock,
+                jdbcTopics,
+                jdbcConsumers,
+                appender,
+                waiting,
+                prepared,
+                outboxRelay,
+                delayed,
+                schedules.service(),
+                health::check);
         if (settings.deletes()) {
             JdbcRetention jdbcRetention =
                     new JdbcRetention(dialect, process, settings.retention(), settings.truncates(dialect), nanoTime);
@@ -195,8 +212,17 @@ final class JdbcEngine implements Engine {
         }
     }
 
-    DatabaseTools.Components parts() {
-        return tools;
+    /** Returns the same object each time, because it holds the running jobs. */
+    @Override
+    public synchronized ServerAdmin serverAdmin() {
+        if (serverAdmin == null) {
+            serverAdmin = serverAdmin(Awaiting.DEFAULT);
+        }
+        return serverAdmin;
+    }
+
+    ServerAdmin serverAdmin(Duration timeout) {
+        return new DatabaseAdmin(adminParts, timeout);
     }
 
     DatabaseSchedules schedules() {
@@ -424,7 +450,7 @@ final class JdbcEngine implements Engine {
                 jdbcConsumers.close();
                 appender.close();
             } finally {
-                Session.closeAll(reading, background, recalling, checkpointing, appending);
+                Session.closeAll(adminParts.session(), reading, background, recalling, checkpointing, appending);
             }
         }
     }

@@ -4,6 +4,8 @@ import io.ternmq.BusyException;
 import io.ternmq.RecallResult;
 import io.ternmq.engine.Engine.Scheduled;
 import io.ternmq.jdbc.read.LogTableReader;
+import io.ternmq.jdbc.send.DelayedMessages;
+import io.ternmq.jdbc.send.JdbcRecallHandle;
 import io.ternmq.jdbc.send.SentRows;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.Session;

@@ -8,6 +8,7 @@ import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.jdbc.message.MessageRows;
 import io.ternmq.jdbc.send.Appender;
 import io.ternmq.jdbc.send.DeduplicatedSends;
+import io.ternmq.jdbc.send.JdbcRecallHandle;
 import io.ternmq.jdbc.send.OutboxRelay;
 import io.ternmq.jdbc.send.WaitingMessages;
 import io.ternmq.jdbc.sql.DatabaseClock;

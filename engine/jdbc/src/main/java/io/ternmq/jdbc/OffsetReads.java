@@ -33,6 +33,7 @@ final class OffsetReads implements AutoCloseable {
     /** The minimum number of rows per query, since a filter may discard most of them. */
     private static final int SCAN_COUNT = 256;
 
+    private final boolean isTool;
     private final Session session;
     private final LogTableReader log;
     private final LogPoller tail;
@@ -40,12 +41,15 @@ final class OffsetReads implements AutoCloseable {
     private final BiFunction<Duration, Runnable, Scheduled> schedule;
     private final Set<PendingRead> waiting = ConcurrentHashMap.newKeySet();
 
+    /** @param isTool whether a read without a group also gets the dead letters that were retried for one group */
     OffsetReads(
+            boolean isTool,
             Session session,
             LogTableReader log,
             LogPoller tail,
             JdbcTopics jdbcTopics,
             BiFunction<Duration, Runnable, Scheduled> schedule) {
+        this.isTool = isTool;
         this.session = session;
         this.log = log;
         this.tail = tail;
@@ -55,7 +59,9 @@ final class OffsetReads implements AutoCloseable {
 
     /** @param group the id of the reading group; 0 for none */
     CompletableFuture<ReadResponse> read(ReadRequest request, int group) {
-        PendingRead read = new PendingRead(request, RowFilters.by(request.filter()), group);
+        boolean seesAll = isTool && request.group().equals(ReadRequest.TOOLS_GROUP);
+        PendingRead read = new PendingRead(
+                request, RowFilters.by(request.filter()).and(row -> seesAll || row.isFor(request.group())), group);
         return session.submit("reading " + request.partition(), read::readNow).thenCompose(found -> {
             if (found || request.waitAtMost().isZero()) {
                 return CompletableFuture.completedFuture(read.response());
@@ -91,6 +97,9 @@ final class OffsetReads implements AutoCloseable {
         /** Returns whether any message was found. */
         boolean readNow(Connection connection) throws SQLException {
             jdbcTopics.refresh(connection, request.partition().topic());
+            if (jdbcTopics.isPaused(request.group())) {
+                return false;
+            }
             while (messages.isEmpty()) {
                 FetchRange fetchRange = next();
                 List<MessageRow> rows = log.read(connection, fetchRange);
@@ -132,7 +141,7 @@ final class OffsetReads implements AutoCloseable {
         @Override
         public @Nullable FetchRange nextRange() {
             try {
-                return result.isDone() ? null : next();
+                return result.isDone() || jdbcTopics.isPaused(request.group()) ? null : next();
             } catch (TernMQException e) { // the topic was deleted
                 result.completeExceptionally(e);
                 return null;

@@ -1,7 +1,7 @@
 package io.ternmq.broker.admin;
 
-import io.ternmq.admin.common.Jobs;
 import io.ternmq.admin.AdminException;
+import io.ternmq.admin.common.Jobs;
 import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.ConsumerRules;
@@ -64,7 +64,9 @@ public final class AdminExecutor implements AutoCloseable {
                 threads,
                 broker::timeMs,
                 () -> shard.label() == null ? lastJobId.incrementAndGet() : Jobs.clusterWideId(broker.timeMs()),
-                shard::label, failure -> failure instanceof RejectedException rejected ? rejected.detail() : null, LOG::error);
+                shard::label,
+                failure -> failure instanceof RejectedException rejected ? rejected.detail() : null,
+                LOG::error);
         this.shared = new AdminService.Shared(
                 shard, new ConsumerRules(broker, creation), jobs, new Backlog(shard), new ReentrantLock());
     }

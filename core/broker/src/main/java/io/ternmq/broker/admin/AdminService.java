@@ -1,7 +1,7 @@
 package io.ternmq.broker.admin;
 
-import io.ternmq.admin.common.Jobs;
 import io.ternmq.admin.MessageAdmin;
+import io.ternmq.admin.common.Jobs;
 import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.core.ConsumerRules;
 import java.util.Map;

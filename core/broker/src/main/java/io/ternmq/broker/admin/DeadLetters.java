@@ -1,6 +1,5 @@
 package io.ternmq.broker.admin;
 
-import io.ternmq.admin.common.Jobs;
 import io.ternmq.admin.DeadLetterAdmin;
 import io.ternmq.admin.JobAdmin;
 import io.ternmq.admin.MessageAdmin.Edit;
@@ -8,6 +7,7 @@ import io.ternmq.admin.MessageQuery;
 import io.ternmq.admin.MessageView;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.SentMessage;
+import io.ternmq.admin.common.Jobs;
 import io.ternmq.log.ReadLimits;
 import io.ternmq.log.ReadResult;
 import io.ternmq.log.TagFilter;

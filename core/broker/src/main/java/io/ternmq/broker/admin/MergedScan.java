@@ -1,9 +1,9 @@
 package io.ternmq.broker.admin;
 
-import io.ternmq.admin.common.PageSize;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.MessageView;
 import io.ternmq.admin.Page;
+import io.ternmq.admin.common.PageSize;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

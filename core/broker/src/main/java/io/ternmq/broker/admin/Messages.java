@@ -1,6 +1,5 @@
 package io.ternmq.broker.admin;
 
-import io.ternmq.admin.common.PageSize;
 import io.ternmq.admin.IndexPage;
 import io.ternmq.admin.Merges;
 import io.ternmq.admin.MessageAdmin;
@@ -12,6 +11,7 @@ import io.ternmq.admin.MessageView;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.PartitionOffsets;
 import io.ternmq.admin.SentMessage;
+import io.ternmq.admin.common.PageSize;
 import io.ternmq.log.ReadLimits;
 import io.ternmq.log.ReadResult;
 import io.ternmq.log.RecordSink;

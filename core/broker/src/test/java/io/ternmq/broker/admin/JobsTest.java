@@ -1,10 +1,10 @@
 package io.ternmq.broker.admin;
 
-import io.ternmq.admin.common.Jobs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ternmq.admin.JobAdmin;
+import io.ternmq.admin.common.Jobs;
 import io.ternmq.shard.command.RejectedException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -15,7 +15,13 @@ import org.junit.jupiter.api.Test;
 
 class JobsTest {
     private final ScheduledExecutorService threads = Executors.newSingleThreadScheduledExecutor();
-    private final Jobs jobs = new Jobs(threads, () -> 0, () -> 1, () -> null, failure -> failure instanceof RejectedException rejected ? rejected.detail() : null, (text, failure) -> {});
+    private final Jobs jobs = new Jobs(
+            threads,
+            () -> 0,
+            () -> 1,
+            () -> null,
+            failure -> failure instanceof RejectedException rejected ? rejected.detail() : null,
+            (text, failure) -> {});
     private final AtomicInteger ends = new AtomicInteger();
 
     @AfterEach

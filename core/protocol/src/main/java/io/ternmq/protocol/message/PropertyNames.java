@@ -80,6 +80,12 @@ public final class PropertyNames {
     /** The time at which consumption failed, in epoch milliseconds. */
     public static final String FAILURE_MS = "FAILURE_MS";
 
+    /** In a database: the only group that receives the message, which is a retried dead letter. */
+    public static final String RETRY_GROUP = "TERN_RETRY_GROUP";
+
+    /** In a database: how often a dead letter had been delivered again. */
+    public static final String DEAD_LETTER_RETRIES = "TERN_DLQ_RETRIES";
+
     /** Separates the keys in {@link #KEYS}. */
     public static final char KEY_SEPARATOR = ' ';
 

@@ -26,6 +26,8 @@ public final class ReservedProperties {
             PRODUCER_GROUP,
             ORIGIN_MESSAGE_ID,
             "ORIGIN_GROUP",
+            PropertyNames.RETRY_GROUP,
+            PropertyNames.DEAD_LETTER_RETRIES,
             DEAD_LETTER_ORIGIN_TOPIC,
             DEAD_LETTER_ORIGIN_MESSAGE_ID,
             RECONSUME_TIME,

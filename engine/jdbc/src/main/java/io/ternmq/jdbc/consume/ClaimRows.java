@@ -97,7 +97,7 @@ final class ClaimRows {
         }
     }
 
-    private void put(Connection connection, int group, int part, long done) throws SQLException {
+    void put(Connection connection, int group, int part, long done) throws SQLException {
         String insert = dialect.insertIgnore("INSERT INTO tern_claim (grp, part, epoch, done, mark, open, noted)"
                 + " VALUES (?, ?, 0, ?, ?, '', $now)");
         try (PreparedStatement statement = connection.prepareStatement(insert)) {

@@ -39,8 +39,12 @@ final class FailureRouter {
 
     /** @param attemptsMax the consumer's limit; applies only if it exceeds the group's */
     boolean isExhausted(StoredMessage message, Group group, int attemptsMax) {
-        return message.attempt()
-                >= Math.max(attemptsMax, jdbcTopics.current(group).attempts());
+        return message.attempt() >= Math.max(attemptsMax, current(group).attempts());
+    }
+
+    /** Returns the group with its latest settings. */
+    Group current(Group group) {
+        return jdbcTopics.current(group);
     }
 
     /** @param reason why the handler failed; empty if unknown */
@@ -49,7 +53,14 @@ final class FailureRouter {
                 .getOrCreate(JdbcNames.DEAD_LETTER_PREFIX + group.name())
                 .thenCompose(jdbcTopic -> appender.append(
                         jdbcTopic.partitions().get(0),
-                        List.of(copy(message, Map.of(PropertyNames.RECONSUME_TIME, "0"), reason))))
+                        List.of(copy(
+                                message,
+                                Map.of(
+                                        PropertyNames.RECONSUME_TIME,
+                                        "0",
+                                        PropertyNames.DEAD_LETTER_RETRIES,
+                                        Integer.toString(message.attempt() - 1)),
+                                reason))))
                 .thenAccept(appendPosition -> {});
     }
 

@@ -433,7 +433,7 @@ final class GroupTopic implements Leases {
     /** @param isStrict whether to deliver nothing while a higher priority may have a message that is not ready */
     private List<LeasedMessage> messages(PendingReceive receive, boolean isStrict) {
         List<LeasedMessage> messages = new ArrayList<>();
-        if (!context.time().holdsLease()) {
+        if (!context.time().holdsLease() || context.topics().isPaused(group.name())) {
             return messages;
         }
         long nowMs = context.time().nowMs();

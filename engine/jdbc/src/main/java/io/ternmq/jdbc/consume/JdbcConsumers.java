@@ -14,6 +14,8 @@ import io.ternmq.jdbc.send.WaitingMessages;
 import io.ternmq.jdbc.sql.DatabaseClock;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.Session;
+import io.ternmq.jdbc.topic.Group;
+import io.ternmq.jdbc.topic.JdbcPartition;
 import io.ternmq.jdbc.topic.JdbcTopics;
 import io.ternmq.runtime.read.LatestStart;
 import java.sql.Connection;
@@ -33,6 +35,7 @@ import java.util.function.Predicate;
 /** The entry point for consumption: creates group members and reports group progress. Thread-safe. */
 public final class JdbcConsumers implements AutoCloseable {
 
+    private final Dependencies dependencies;
     private final JdbcTopics jdbcTopics;
     private final PartitionAssignor partitionAssignor;
     private final FailureRouter failed;
@@ -71,6 +74,7 @@ public final class JdbcConsumers implements AutoCloseable {
      */
     public JdbcConsumers(Dependencies dependencies, String process, Duration heartbeat) {
         this.jdbcTopics = dependencies.topics();
+        this.dependencies = dependencies;
         this.process = process;
         this.failed = new FailureRouter(
                 dependencies.topics(), dependencies.appender(), dependencies.waiting(), dependencies.clock());
@@ -106,7 +110,9 @@ public final class JdbcConsumers implements AutoCloseable {
      */
     public CompletableFuture<GroupMember> join(Engine engine, MemberOptions terms, Runnable events) {
         Map<String, Predicate<MessageRow>> wanted = new HashMap<>();
-        terms.topics().forEach((topic, filter) -> wanted.put(topic, RowFilters.by(filter)));
+        terms.topics()
+                .forEach((topic, filter) ->
+                        wanted.put(topic, RowFilters.by(filter).and(row -> row.isFor(terms.group()))));
         String name = process + '-' + memberNumber.incrementAndGet();
         List<CompletableFuture<?>> creations = new ArrayList<>();
         if (terms.mode() == MemberOptions.Mode.LEASED) {
@@ -132,9 +138,20 @@ public final class JdbcConsumers implements AutoCloseable {
         return partitionAssignor.commit(group, offsets);
     }
 
-    /** Returns a group's committed offset for each partition that it has consumed. */
-    public CompletableFuture<Map<Partition, Long>> committed(String group) {
-        return partitionAssignor.committed(group);
+    /** Completes once the progress of this process's consumers is stored. */
+    public CompletableFuture<Boolean> checkpoint() {
+        return partitionAssignor.checkpointAll();
+    }
+
+    /** Acknowledges a message for a group. It must be unacknowledged, or the next to be delivered. */
+    public CompletableFuture<Boolean> skip(Group group, JdbcPartition part, long offset) {
+        return checkpoint()
+                .thenCompose(stored -> dependencies.checkpointing().submit("skipping a message", connection -> {
+                    StoredProgress.skip(
+                            connection, dependencies.dialect(), group.id(), part.id(), part.begin(), offset);
+                    return true;
+                }))
+                .thenCompose(skipped -> partitionAssignor.heartbeat());
     }
 
     /**
@@ -144,9 +161,9 @@ public final class JdbcConsumers implements AutoCloseable {
         return partitionAssignor.positions(group);
     }
 
-    /** Returns the sorted names of a group's members in all processes. */
-    public CompletableFuture<List<String>> members(String group) {
-        return partitionAssignor.members(group);
+    /** Returns the members of all groups in all processes. */
+    public CompletableFuture<List<Subscriptions>> subscriptions() {
+        return partitionAssignor.subscriptions();
     }
 
     /** Describes where processes are idle for lack of partitions, on the thread that holds the connection. */

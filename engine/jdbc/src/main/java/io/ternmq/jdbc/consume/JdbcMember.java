@@ -71,7 +71,8 @@ final class JdbcMember implements GroupMember {
             return CompletableFuture.failedFuture(new InvalidRequestException(
                     "topic: '" + request.topic() + "' (expected: one of " + topics.keySet() + ")"));
         }
-        return topic.receive(request, filter, terms.ordered());
+        return topic.receive(
+                request, filter, terms.ordered() || failed.current(group).isOrdered());
     }
 
     private Leases topicOf(LeasedMessage lease) {

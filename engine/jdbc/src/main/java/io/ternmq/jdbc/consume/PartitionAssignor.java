@@ -216,11 +216,10 @@ public final class PartitionAssignor {
         return List.copyOf(names);
     }
 
-    /** Like {@link #membersOf}, but refreshes the list of processes first. */
-    CompletableFuture<List<String>> members(String group) {
-        return session.submit("listing the members of '" + group + "'", connection -> {
+    CompletableFuture<List<Subscriptions>> subscriptions() {
+        return session.submit("listing the members of all groups", connection -> {
             processes.refresh(connection);
-            return membersOf(group);
+            return processes.subscriptions();
         });
     }
 
@@ -246,6 +245,11 @@ public final class PartitionAssignor {
         Map<String, Set<String>> before = others();
         processes.heartbeat(connection, joined());
         jdbcTopics.refresh(connection);
+        for (Processes.Registration each : joined()) {
+            if (each.mode() != MemberOptions.Mode.LEASED) {
+                jdbcTopics.refreshGroup(connection, each.group());
+            }
+        }
         boolean isBelowShare = false;
         for (GroupTopic each : consumed.values()) {
             Group unused = jdbcTopics.refresh(connection, each.group());

@@ -346,6 +346,7 @@ final class PartitionCursor {
                     "message " + message.pos + ": not loaded (expected: loaded before delivery)");
         }
         message.attempts++;
+        message.isReleased = false;
         message.dueMs = nowMs + invisibleMs;
         message.lease = ++leases;
         dueMs = Math.min(dueMs, message.dueMs);
@@ -371,6 +372,7 @@ final class PartitionCursor {
     /** Ends the lease and makes the message available again at the given time. */
     void release(UnackedMessage message, long newDueMs, int attempts) {
         message.lease = 0;
+        message.isReleased = true;
         message.dueMs = newDueMs;
         dueMs = Math.min(dueMs, newDueMs);
         message.attempts = attempts;

@@ -305,6 +305,14 @@ final class Processes {
         return names;
     }
 
+    /** Returns the members in all live processes. */
+    List<Subscriptions> subscriptions() {
+        return alive.stream()
+                .flatMap(row -> row.members().stream())
+                .map(each -> new Subscriptions(each.group(), each.lane(), each.name(), each.topics()))
+                .toList();
+    }
+
     /** Returns the ids of the live processes. */
     Set<String> ids() {
         Set<String> ids = new HashSet<>();

@@ -27,6 +27,9 @@ final class UnackedMessage {
      */
     boolean isForeign;
 
+    /** Whether it waits for a retry. Only administration needs this. */
+    boolean isReleased;
+
     /** The message's content. Null until it has been loaded, and after it has been evicted from memory. */
     @Nullable
     MessageRow row;

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * one entry.
  * <pre>
  *   1200/60000 1188+3@1766495000000*1 1196+1@1766495120000*4
- *   │    │     │    │ │             └ delivery count
+ *   │    │     │    │ │             └ delivery count; after a 0 if it waits for a retry
  *   │    │     │    │ └ invisible until
  *   │    │     │    └ number of messages
  *   │    │     └ first offset
@@ -39,6 +39,7 @@ record UnackedText(long next, long hiddenMs, List<UnackedMessage> open) {
             boolean isSame = first != null
                     && each.pos == first.pos + count
                     && each.attempts == first.attempts
+                    && each.isReleased == first.isReleased
                     && each.dueMs >= first.dueMs
                     && each.dueMs - first.dueMs < TOGETHER_MS;
             if (isSame) {
@@ -63,7 +64,7 @@ record UnackedText(long next, long hiddenMs, List<UnackedMessage> open) {
                     .append(count)
                     .append('@')
                     .append(dueMs);
-            text.append('*').append(first.attempts);
+            text.append(first.isReleased ? "*0" : "*").append(first.attempts);
         }
     }
 
@@ -85,7 +86,9 @@ record UnackedText(long next, long hiddenMs, List<UnackedMessage> open) {
             long dueMs = Long.parseLong(entry.substring(at + 1, star));
             int attempts = Integer.parseInt(entry.substring(star + 1));
             for (int n = 0; n < count; n++) {
-                open.add(new UnackedMessage(pos + n, attempts, dueMs));
+                UnackedMessage message = new UnackedMessage(pos + n, attempts, dueMs);
+                message.isReleased = entry.charAt(star + 1) == '0' && entry.length() > star + 2;
+                open.add(message);
             }
         }
         return new UnackedText(

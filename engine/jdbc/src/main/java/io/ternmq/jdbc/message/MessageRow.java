@@ -67,6 +67,17 @@ public record MessageRow(long pos, String id, long sentMs, long storedMs, Map<St
                 new RowOrigin(group, jdbcPartition.id(), pos, all));
     }
 
+    /** Returns how often the message was delivered again before it became this retry or dead letter. */
+    public int retries() {
+        return number(all.getOrDefault(PropertyNames.DEAD_LETTER_RETRIES, all.get(PropertyNames.RECONSUME_TIME)));
+    }
+
+    /** Returns false if the message is a dead letter that was retried for another group. */
+    public boolean isFor(String group) {
+        String only = all.get(PropertyNames.RETRY_GROUP);
+        return only == null || only.equals(group);
+    }
+
     private StoredMessage.SenderHeaders marks() {
 
         return new StoredMessage.SenderHeaders(

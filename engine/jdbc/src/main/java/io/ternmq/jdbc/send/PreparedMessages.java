@@ -45,7 +45,7 @@ public final class PreparedMessages {
     private static final int CHECK_BATCH_MAX = 16;
 
     /** A check time that is never reached: the end of the year 9999. */
-    private static final long NEVER_MS = 253_402_300_799_999L;
+    public static final long NEVER_MS = 253_402_300_799_999L;
 
     private final WaitingMessages waiting;
     private final OutboxRelay outboxRelay;
@@ -108,7 +108,8 @@ public final class PreparedMessages {
         }
     }
 
-    private CompletableFuture<Boolean> decide(Partition partition, long seq, String id, Decision decision) {
+    /** Commits or rolls back a half message. Completes with false if it has been decided already. */
+    public CompletableFuture<Boolean> decide(Partition partition, long seq, String id, Decision decision) {
         String idColumn = NewMessage.idColumn(id);
         if (decision != Decision.COMMIT) {
             return waiting.rollBack(seq, idColumn);

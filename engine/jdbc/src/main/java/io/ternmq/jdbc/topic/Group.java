@@ -13,8 +13,15 @@ public record Group(int id, String name, int attempts, Map<String, String> attri
     /** The attribute that is {@code true} while the group receives nothing. */
     public static final String PAUSED = "paused";
 
+    /** The attribute that is {@code true} if the group leases the messages of an ordering group one at a time. */
+    public static final String ORDERED = "ordered";
+
     public Group {
         attributes = Map.copyOf(attributes);
+    }
+
+    public boolean isOrdered() {
+        return attributes.containsKey(ORDERED);
     }
 
     public boolean isPaused() {

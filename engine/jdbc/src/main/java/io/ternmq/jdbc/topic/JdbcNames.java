@@ -33,7 +33,7 @@ public final class JdbcNames {
         return topic.startsWith(RETRY_PREFIX) || topic.startsWith(DEAD_LETTER_PREFIX);
     }
 
-    static void checkGroup(String group) {
+    public static void checkGroup(String group) {
         check("group", group, DERIVED_CHARS_MAX - RETRY_PREFIX.length());
     }
 

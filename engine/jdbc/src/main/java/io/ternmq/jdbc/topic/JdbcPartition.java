@@ -25,7 +25,7 @@ public record JdbcPartition(int id, Partition partition, List<Span> spans) {
      * @param first the partition's first offset in the current log
      * @param earlier the partition's first offset in each older log, as space-separated {@code logNumber:offset} pairs
      */
-    static JdbcPartition of(int id, Partition partition, long log, long first, String earlier) {
+    public static JdbcPartition of(int id, Partition partition, long log, long first, String earlier) {
         List<Span> spans = new ArrayList<>();
         for (String each : earlier.split(" ", -1)) {
             int colon = each.indexOf(':');

@@ -31,7 +31,7 @@ public final class JdbcTopics {
     public static final String BROKER = "database";
 
     /** Retries after the first delivery. */
-    private static final int RETRIES = 16;
+    public static final int RETRIES = 16;
 
     private static final int PARTITIONS_MAX = 1_024;
     private static final int CACHED_MAX = 10_000;
@@ -134,14 +134,24 @@ public final class JdbcTopics {
      */
     public CompletableFuture<JdbcTopic> put(String name, int count, Map<String, String> attributes) {
         try {
-            JdbcNames.checkTopic(name);
-            if (count < 1 || count > PARTITIONS_MAX) {
-                throw new InvalidRequestException("partitions: " + count + " (expected: 1 to " + PARTITIONS_MAX + ")");
-            }
+            check(name, count);
         } catch (InvalidRequestException e) {
             return CompletableFuture.failedFuture(e);
         }
         return session.submit("putting topic '" + name + "'", connection -> put(connection, name, count, attributes));
+    }
+
+    /** @throws InvalidRequestException if a topic's name or partition count is invalid */
+    public static void check(String name, int count) {
+        JdbcNames.checkTopic(name);
+        if (count < 1 || count > PARTITIONS_MAX) {
+            throw new InvalidRequestException("partitions: " + count + " (expected: 1 to " + PARTITIONS_MAX + ")");
+        }
+    }
+
+    /** Returns the partition count of auto-created topics. */
+    public int defaultPartitions() {
+        return partitions;
     }
 
     private JdbcTopic put(Connection connection, String name, int count, Map<String, String> attributes)
@@ -317,6 +327,17 @@ public final class JdbcTopics {
             }
             return found;
         });
+    }
+
+    /** Reloads a group, on the thread that holds the connection. */
+    public void refreshGroup(Connection connection, String name) throws SQLException {
+        Group unused = loadGroup(connection, name);
+    }
+
+    /** Returns whether a cached group was paused when it was last loaded. */
+    public boolean isPaused(String name) {
+        Group group = groups.get(name);
+        return group != null && group.isPaused();
     }
 
     /** Returns the id of a cached group, or 0. */

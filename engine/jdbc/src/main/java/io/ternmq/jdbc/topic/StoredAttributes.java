@@ -12,7 +12,6 @@ import io.ternmq.protocol.attribute.Priority;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -42,13 +41,13 @@ public final class StoredAttributes {
     }
 
     /** Returns an SQL expression that {@link #read} decodes, so that loading attributes takes no extra statement. */
-    String column(String id) {
+    public String column(String id) {
         return dialect.version() < 3
                 ? "NULL"
                 : "(SELECT e.value FROM tern_entry e WHERE e.space = '" + space + "' AND e.name = concat(" + id + "))";
     }
 
-    static Map<String, String> read(ResultSet row, int column) throws SQLException {
+    public static Map<String, String> read(ResultSet row, int column) throws SQLException {
         byte[] text = row.getBytes(column);
         return text == null ? Map.of() : parse(new String(text, UTF_8));
     }
@@ -62,14 +61,14 @@ public final class StoredAttributes {
         return attributes;
     }
 
-    /** Returns the attributes by id, of all that have any. */
-    public Map<Integer, Map<String, String>> all(Connection connection) throws SQLException {
-        Map<Integer, Map<String, String>> all = new HashMap<>();
-        if (dialect.version() >= 3) {
-            rows.list(connection, space, "", Integer.MAX_VALUE)
-                    .forEach(entry -> all.put(Integer.parseInt(entry.name()), parse(entry.value())));
-        }
-        return all;
+    /** @throws InvalidRequestException if a name or a value is invalid */
+    public void check(Map<String, String> changes) {
+        changes.forEach((name, value) -> {
+            String problem = value.isEmpty() ? null : problem(name, value);
+            if (problem != null) {
+                throw new InvalidRequestException(problem);
+            }
+        });
     }
 
     /**
@@ -81,12 +80,9 @@ public final class StoredAttributes {
      */
     Map<String, String> checked(Connection connection, Map<String, String> current, Map<String, String> changes)
             throws SQLException {
+        check(changes);
         Map<String, String> differing = new TreeMap<>();
         changes.forEach((name, value) -> {
-            String problem = value.isEmpty() ? null : problem(name, value);
-            if (problem != null) {
-                throw new InvalidRequestException(problem);
-            }
             String plain = value.replaceAll("[\\x00- ]", "");
             if (!plain.equals(current.getOrDefault(name, ""))) {
                 differing.put(name, plain);
@@ -110,7 +106,7 @@ public final class StoredAttributes {
         }
         return switch (name) {
             case Priority.FACTOR -> Priority.problem(value);
-            case Group.PAUSED -> value.equals("true") ? null : name + ": " + value + " (expected: true)";
+            case Group.PAUSED, Group.ORDERED -> value.equals("true") ? null : name + ": " + value + " (expected: true)";
             default -> "attribute: " + name + " (expected: " + Priority.FACTOR + ")";
         };
     }

@@ -26,7 +26,8 @@ final class AttentionList {
         }
         return Issues.list(
                 ofServer,
-                AlertSampler.byGroup(adminService, adminService.backlog().recent().lags()),
+                AlertSampler.byGroup(
+                        adminService, adminService.backlog().recent().lags()),
                 adminService.deadLetters(),
                 adminService.transactions());
     }

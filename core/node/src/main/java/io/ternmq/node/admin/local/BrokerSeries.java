@@ -38,10 +38,14 @@ final class BrokerSeries {
     List<MetricsSnapshot.Family> read(AdminService adminService) {
         MetricFamilies metrics = new MetricFamilies();
         traffic(metrics);
-        histogram(metrics, "ternmq_send_latency_seconds",
+        histogram(
+                metrics,
+                "ternmq_send_latency_seconds",
                 "Latency of send requests until their messages were stored",
                 broker.traffic().sendLatencies());
-        histogram(metrics, "ternmq_delivery_latency_seconds",
+        histogram(
+                metrics,
+                "ternmq_delivery_latency_seconds",
                 "Age of the oldest message in a response when it was delivered to a consumer",
                 broker.traffic().deliveryLatencies());
         lags(metrics, adminService.backlog().recent().lags());
@@ -154,9 +158,18 @@ final class BrokerSeries {
     }
 
     private static void lags(MetricFamilies metrics, List<Backlog.Lag> lags) {
-        QueueSeries.lags(metrics, lags.stream()
-                .map(lag -> new QueueSeries.Pair(lag.group(), lag.topic(), lag.isRetry(), Names.isSystemTopic(lag.topic()), lag.ready(), lag.inFlight(), lag.waitingMs()))
-                .toList());
+        QueueSeries.lags(
+                metrics,
+                lags.stream()
+                        .map(lag -> new QueueSeries.Pair(
+                                lag.group(),
+                                lag.topic(),
+                                lag.isRetry(),
+                                Names.isSystemTopic(lag.topic()),
+                                lag.ready(),
+                                lag.inFlight(),
+                                lag.waitingMs()))
+                        .toList());
     }
 
     private void clients(MetricFamilies metrics) {
@@ -220,10 +233,13 @@ final class BrokerSeries {
     private void waiting(MetricFamilies metrics, ServerStats.Waiting waiting) {
         QueueSeries.waiting(metrics, waiting.timed(), waiting.undecided(), waiting.deadLetters(), waiting.buried());
         Catalog catalog = broker.catalog();
-        QueueSeries.catalog(metrics, catalog.topics().stream()
+        QueueSeries.catalog(
+                metrics,
+                catalog.topics().stream()
                         .filter(topic -> !Names.isSystemTopic(topic.name())
                                 && !topic.name().startsWith(SettingKey.MQTT))
-                        .count(), catalog.groups().size());
+                        .count(),
+                catalog.groups().size());
     }
 
     private static void storage(MetricFamilies metrics, ShardStats stats) {

@@ -7,7 +7,7 @@ import io.ternmq.admin.Merges;
 import io.ternmq.admin.MessageAdmin;
 import io.ternmq.admin.MessageQuery;
 import io.ternmq.admin.Page;
-import io.ternmq.broker.admin.Jobs;
+import io.ternmq.admin.common.Jobs;
 import io.ternmq.node.ShardHandle;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

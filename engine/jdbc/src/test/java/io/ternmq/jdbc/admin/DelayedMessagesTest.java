@@ -1,19 +1,22 @@
-package io.ternmq.jdbc;
+package io.ternmq.jdbc.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.ternmq.Message;
 import io.ternmq.RecallResult;
 import io.ternmq.SendReceipt;
 import io.ternmq.TernMQ;
-import io.ternmq.jdbc.DelayedMessages.Delayed;
+import io.ternmq.admin.TimerAdmin;
+import io.ternmq.admin.TimerAdmin.TimedMessage;
+import io.ternmq.jdbc.DatabaseTools;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -31,37 +34,35 @@ class DelayedMessagesTest {
             SendReceipt sooner = mq.send(Message.to("reminders").body("sooner").delay(HOUR));
             SendReceipt later = mq.send(Message.to("reminders").body("later").delay(HOUR.plusMinutes(1)));
             try (DatabaseTools tools = DatabaseTools.open(url, Map.of("prefix", "delayed_"))) {
-                List<Delayed> waiting = next(tools, Optional.empty());
-                assertThat(waiting).extracting(Delayed::id).containsExactly(sooner.id(), later.id());
+                TimerAdmin timers = tools.admin(Duration.ofSeconds(30)).timers();
+                List<TimedMessage> waiting = next(timers, "");
+                assertThat(waiting).extracting(timed -> timed.message().id()).containsExactly(sooner.id(), later.id());
                 assertThat(waiting)
-                        .extracting(Delayed::handle)
+                        .extracting(TimedMessage::handle)
                         .containsExactly(
                                 sooner.recallHandle().orElseThrow(),
                                 later.recallHandle().orElseThrow());
-                long nowMs = waiting.get(0).dueMs() - HOUR.toMillis();
-                assertThat(move(tools, waiting.get(1), nowMs + 2 * HOUR.toMillis()))
-                        .isTrue();
-                assertThat(move(tools, waiting.get(0), nowMs)).isTrue();
 
+                Instant now = waiting.get(0).deliverAt().minus(HOUR);
+                timers.move(waiting.get(1).handle(), now.plus(HOUR.multipliedBy(2)));
+                timers.move(waiting.get(0).handle(), now);
                 await().atMost(Duration.ofSeconds(30))
                         .until(() -> mq.admin().topic("reminders").orElseThrow().messages() == 1);
+
                 assertThat(mq.recall(sooner)).isEqualTo(RecallResult.DELIVERED);
-                assertThat(move(tools, waiting.get(0), nowMs + 1)).isFalse();
-                assertThat(next(tools, Optional.of(sooner.id()))).isEmpty();
-                assertThat(next(tools, Optional.of(later.id())))
-                        .extracting(Delayed::dueMs)
-                        .containsExactly(nowMs + 2 * HOUR.toMillis());
+                assertThatThrownBy(() -> timers.move(waiting.get(0).handle(), now.plusMillis(1)))
+                        .hasMessageContaining("still waits");
+                assertThat(next(timers, sooner.id())).isEmpty();
+                assertThat(next(timers, later.id()))
+                        .extracting(TimedMessage::deliverAt)
+                        .containsExactly(now.plus(HOUR.multipliedBy(2)));
                 assertThat(mq.recall(later)).isEqualTo(RecallResult.CANCELLED);
-                assertThat(next(tools, Optional.empty())).isEmpty();
+                assertThat(next(timers, "")).isEmpty();
             }
         }
     }
 
-    private static List<Delayed> next(DatabaseTools tools, Optional<String> id) {
-        return tools.delayed().next(Optional.of("reminders"), id, 10).join();
-    }
-
-    private static boolean move(DatabaseTools tools, Delayed message, long dueMs) {
-        return tools.delayed().move(message, dueMs).join();
+    private static List<TimedMessage> next(TimerAdmin timers, String id) {
+        return timers.next("reminders", id, 10).messages();
     }
 }

@@ -1,4 +1,4 @@
-package io.ternmq.jdbc;
+package io.ternmq.jdbc.send;
 
 import io.ternmq.InvalidRequestException;
 
@@ -11,7 +11,7 @@ import io.ternmq.InvalidRequestException;
  * @param dueMs the original due time, by the database's clock
  * @param id the message id
  */
-record JdbcRecallHandle(long seq, long transaction, int partition, long dueMs, String id) {
+public record JdbcRecallHandle(long seq, long transaction, int partition, long dueMs, String id) {
 
     private static final int WORDS = 4;
 
@@ -19,15 +19,15 @@ record JdbcRecallHandle(long seq, long transaction, int partition, long dueMs, S
      * Returns a reserved handle: one that is issued before the message is sent, when it has neither a row nor a
      * partition.
      */
-    static JdbcRecallHandle reserved(long dueMs, String id) {
+    public static JdbcRecallHandle reserved(long dueMs, String id) {
         return new JdbcRecallHandle(0, 0, -1, dueMs, id);
     }
 
-    boolean isReserved() {
+    public boolean isReserved() {
         return partition == -1;
     }
 
-    static JdbcRecallHandle parse(String text) {
+    public static JdbcRecallHandle parse(String text) {
         String[] words = text.split(" ", WORDS);
         String[] row = words[0].split("/", 2);
         try {

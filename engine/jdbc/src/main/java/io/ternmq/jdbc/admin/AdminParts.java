@@ -1,0 +1,38 @@
+package io.ternmq.jdbc.admin;
+
+import io.ternmq.Health;
+import io.ternmq.engine.Engine;
+import io.ternmq.jdbc.consume.JdbcConsumers;
+import io.ternmq.jdbc.send.Appender;
+import io.ternmq.jdbc.send.DelayedMessages;
+import io.ternmq.jdbc.send.OutboxRelay;
+import io.ternmq.jdbc.send.PreparedMessages;
+import io.ternmq.jdbc.send.WaitingMessages;
+import io.ternmq.jdbc.sql.DatabaseClock;
+import io.ternmq.jdbc.sql.Dialect;
+import io.ternmq.jdbc.sql.Session;
+import io.ternmq.jdbc.topic.JdbcTopics;
+import io.ternmq.schedule.ScheduleService;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * The engine's components that administration uses.
+ *
+ * @param session for administration alone, so that a scan delays neither sends nor heartbeats
+ * @param health fails if the database is unreachable or read-only
+ */
+public record AdminParts(
+        Engine engine,
+        Session session,
+        Dialect dialect,
+        DatabaseClock clock,
+        JdbcTopics topics,
+        JdbcConsumers consumers,
+        Appender appender,
+        WaitingMessages waiting,
+        PreparedMessages prepared,
+        OutboxRelay relay,
+        DelayedMessages delayed,
+        ScheduleService schedules,
+        Supplier<CompletableFuture<Health>> health) {}

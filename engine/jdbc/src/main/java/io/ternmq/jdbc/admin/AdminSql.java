@@ -1,0 +1,56 @@
+package io.ternmq.jdbc.admin;
+
+import io.ternmq.admin.AdminException;
+import io.ternmq.jdbc.sql.Dialect;
+import io.ternmq.jdbc.sql.Session;
+import io.ternmq.jdbc.sql.Statements;
+import io.ternmq.runtime.message.Awaiting;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Runs statements for a caller that may block. Each is a unit of work of its own, so that a long scan never holds a
+ * connection of the application's pool for more than one statement. Thread-safe.
+ */
+final class AdminSql {
+    private static final String OPERATION = "an admin request";
+
+    private final Session session;
+    private final Dialect dialect;
+    private final Duration timeout;
+
+    AdminSql(Session session, Dialect dialect, Duration timeout) {
+        this.session = session;
+        this.dialect = dialect;
+        this.timeout = timeout;
+    }
+
+    <T> T await(CompletableFuture<T> result) {
+        return Awaiting.get(result, timeout);
+    }
+
+    <T> T call(Session.Work<T> work) {
+        return await(session.submit(OPERATION, work));
+    }
+
+    /** @param select as for {@link Dialect#sql} */
+    <T> List<T> list(String select, Statements.RowReader<T> reader, List<?> values) {
+        for (Object value : values) {
+            if (value instanceof String text && text.indexOf(0) >= 0) { // PostgreSQL would fail the statement
+                throw AdminException.invalid("text: '" + text.replace("\0", "\\0") + "' (expected: no NUL character)");
+            }
+        }
+        return call(connection -> Statements.query(connection, dialect.sql(select), reader, values.toArray()));
+    }
+
+    List<Long> numbers(String select, Object... values) {
+        return list(select, row -> row.getLong(1), List.of(values));
+    }
+
+    /** Returns the condition that a column has one of the values, which the caller binds. */
+    static String in(String column, Collection<?> values) {
+        return values.isEmpty() ? "1 = 0" : column + " IN (?" + ", ?".repeat(values.size() - 1) + ")";
+    }
+}

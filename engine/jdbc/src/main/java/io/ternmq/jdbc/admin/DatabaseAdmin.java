@@ -1,0 +1,134 @@
+package io.ternmq.jdbc.admin;
+
+import io.ternmq.InvalidRequestException;
+import io.ternmq.admin.AdminAreas;
+import io.ternmq.admin.AdminCall;
+import io.ternmq.admin.AdminException;
+import io.ternmq.admin.Capability;
+import io.ternmq.admin.DeadLetterAdmin;
+import io.ternmq.admin.DefinitionAdmin;
+import io.ternmq.admin.ForwardingAdmin;
+import io.ternmq.admin.GroupAdmin;
+import io.ternmq.admin.JobAdmin;
+import io.ternmq.admin.MemberAdmin;
+import io.ternmq.admin.MessageAdmin;
+import io.ternmq.admin.MonitorAdmin;
+import io.ternmq.admin.OffsetAdmin;
+import io.ternmq.admin.ScheduleAdmin;
+import io.ternmq.admin.ServerAdmin;
+import io.ternmq.admin.TimerAdmin;
+import io.ternmq.admin.TopicAdmin;
+import io.ternmq.admin.TransactionAdmin;
+import io.ternmq.admin.common.Jobs;
+import io.ternmq.jdbc.sql.DatabaseClock;
+import io.ternmq.jdbc.topic.JdbcTopics;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The admin interface of a queue in a database, which counts as one shard. It neither authorizes nor audits: whoever
+ * can open the database can change its tables anyway. Thread-safe.
+ */
+public final class DatabaseAdmin extends ForwardingAdmin implements ServerAdmin {
+    private static final Logger LOG = LoggerFactory.getLogger(DatabaseAdmin.class);
+    private static final long JOB_THREAD_IDLE_S = 5;
+
+    private final boolean hasSchedules;
+    private final Map<Class<?>, Object> areas = new HashMap<>();
+
+    /** @param timeout how long to wait for each statement */
+    public DatabaseAdmin(AdminParts parts, Duration timeout) {
+        this.hasSchedules = parts.dialect().version() >= 3;
+        AdminContext context = AdminContext.of(parts, timeout);
+        Jobs jobs = jobs(parts.clock());
+        Resender resender = new Resender(context);
+        areas.put(TopicAdmin.class, new DatabaseTopicAdmin(context));
+        areas.put(GroupAdmin.class, new DatabaseGroupAdmin(context));
+        areas.put(MemberAdmin.class, new DatabaseMemberAdmin(context));
+        areas.put(OffsetAdmin.class, new DatabaseOffsetAdmin(context));
+        areas.put(MessageAdmin.class, new DatabaseMessageAdmin(context, resender));
+        areas.put(DeadLetterAdmin.class, new DatabaseDeadLetterAdmin(context, resender, jobs));
+        areas.put(JobAdmin.class, jobs);
+        areas.put(TimerAdmin.class, new DatabaseTimerAdmin(context));
+        areas.put(TransactionAdmin.class, new DatabaseTransactionAdmin(context));
+        areas.put(ScheduleAdmin.class, parts.schedules());
+        areas.put(DefinitionAdmin.class, new DatabaseDefinitionAdmin(context, this));
+        areas.put(MonitorAdmin.class, new DatabaseMonitorAdmin(context, this));
+    }
+
+    /** The thread exists only while a job runs. A job fails at its next step once the engine is closed. */
+    private static Jobs jobs(DatabaseClock clock) {
+        ScheduledThreadPoolExecutor threads = new ScheduledThreadPoolExecutor(1, task -> {
+            Thread thread = new Thread(task, "ternmq-jobs");
+            thread.setDaemon(true);
+            return thread;
+        });
+        threads.setKeepAliveTime(JOB_THREAD_IDLE_S, TimeUnit.SECONDS);
+        threads.allowCoreThreadTimeOut(true);
+        return new Jobs(
+                threads,
+                clock::nowMs,
+                () -> Jobs.clusterWideId(clock.nowMs()),
+                () -> null,
+                failure -> failure instanceof AdminException || failure instanceof InvalidRequestException
+                        ? failure.getMessage()
+                        : null,
+                LOG::error);
+    }
+
+    @Override
+    protected @Nullable Object invoke(AdminCall call) {
+        Object area = areas.get(call.operation().area().getReturnType());
+        if (area != null) {
+            return Rejections.<@Nullable Object>translating(() -> call.applyToArea(area));
+        }
+        return switch (call.operation().name()) {
+            case "cluster.nodes" -> List.of();
+            case "cluster.offersWrites" -> true;
+            default -> throw Rejections.unsupported(call.operation().area().getName());
+        };
+    }
+
+    @Override
+    public Set<Capability> capabilities() {
+        Set<Capability> capabilities = EnumSet.of(
+                Capability.IN_FLIGHT,
+                Capability.TRACES,
+                Capability.JOBS,
+                Capability.TIMERS,
+                Capability.TRANSACTIONS,
+                Capability.DEFINITIONS,
+                Capability.METRICS);
+        if (hasSchedules) {
+            capabilities.add(Capability.SCHEDULES);
+        }
+        return capabilities;
+    }
+
+    @Override
+    public List<String> shards() {
+        return List.of(JdbcTopics.BROKER);
+    }
+
+    @Override
+    public AdminAreas shard(String broker) {
+        if (!broker.equals(JdbcTopics.BROKER)) {
+            throw AdminException.invalid("broker: " + broker + " (expected: " + JdbcTopics.BROKER + ")");
+        }
+        return this;
+    }
+
+    @Override
+    public List<String> missingShards() {
+        return List.of();
+    }
+}

@@ -1,0 +1,243 @@
+package io.ternmq.jdbc.admin;
+
+import io.ternmq.admin.AdminException;
+import io.ternmq.admin.GroupAdmin;
+import io.ternmq.admin.GroupView;
+import io.ternmq.admin.GroupView.PartitionProgress;
+import io.ternmq.admin.GroupView.TopicProgress;
+import io.ternmq.admin.Page;
+import io.ternmq.jdbc.admin.GroupProgress.PartitionLag;
+import io.ternmq.jdbc.admin.GroupProgress.TopicLag;
+import io.ternmq.jdbc.consume.Subscriptions;
+import io.ternmq.jdbc.topic.Group;
+import io.ternmq.jdbc.topic.JdbcNames;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** The consumer groups of a queue in a database. Each consumer has its own retry delays; a group stores none. */
+final class DatabaseGroupAdmin implements GroupAdmin {
+    private static final int RETRIES_MAX = 1_000_000;
+
+    /** The stored attributes that the admin interface has components for. */
+    private static final Set<String> FLAGS = Set.of(Group.PAUSED, Group.ORDERED);
+
+    private final AdminContext context;
+
+    DatabaseGroupAdmin(AdminContext context) {
+        this.context = context;
+    }
+
+    @Override
+    public Page<GroupView> list(String text, Sort sort, Page.Request page) {
+        String part = text.toLowerCase(Locale.ROOT);
+        List<Group> groups = context.catalog().groups().stream()
+                .filter(group -> group.name().toLowerCase(Locale.ROOT).contains(part))
+                .toList();
+        Page<Group> found;
+        if (sort == Sort.NAME) {
+            found = Page.byName(groups, Group::name, page);
+        } else {
+            Map<String, Long> lags = context.progress().all().stream()
+                    .collect(Collectors.toMap(TopicLag::group, TopicLag::messages, Long::sum));
+            found = Page.byValue(groups, group -> lags.getOrDefault(group.name(), 0L), Group::name, page);
+        }
+        return new Page<>(views(found.items(), false), found.next());
+    }
+
+    @Override
+    public GroupView get(String name) {
+        return views(List.of(context.catalog().group(name)), true).get(0);
+    }
+
+    private List<GroupView> views(List<Group> groups, boolean withPartitions) {
+        List<String> names = groups.stream().map(Group::name).toList();
+        Map<String, List<TopicLag>> lags =
+                context.progress().ofGroups(names).stream().collect(Collectors.groupingBy(TopicLag::group));
+        Map<String, List<Subscriptions>> members = context.progress().members();
+        Map<String, Long> deadLetters =
+                context
+                        .catalog()
+                        .topics(names.stream()
+                                .map(JdbcNames.DEAD_LETTER_PREFIX::concat)
+                                .toList())
+                        .stream()
+                        .collect(Collectors.toMap(
+                                topic -> DatabaseDeadLetterAdmin.group(topic.name()), TopicState::messages));
+        List<GroupView> views = new ArrayList<>();
+        for (Group group : groups) {
+            List<TopicLag> own = lags.getOrDefault(group.name(), List.of());
+            List<Subscriptions> present = members.getOrDefault(group.name(), List.of());
+            Settings settings = settings(group);
+            views.add(new GroupView(
+                    group.name(),
+                    present.size(),
+                    own.stream().mapToLong(TopicLag::messages).sum(),
+                    own.stream().mapToLong(TopicLag::waitingMs).max().orElse(0) / 1_000,
+                    context.rates().givenPerSecond(own),
+                    deadLetters.getOrDefault(group.name(), 0L),
+                    settings.consumeEnabled(),
+                    settings.broadcastEnabled(),
+                    settings.ordered(),
+                    settings.retriesMax(),
+                    List.of(),
+                    settings.attributes(),
+                    progress(own, present, withPartitions)));
+        }
+        return views;
+    }
+
+    private static List<TopicProgress> progress(
+            List<TopicLag> lags, List<Subscriptions> members, boolean withPartitions) {
+        Map<String, String> filters = new HashMap<>();
+        members.forEach(member ->
+                member.filters().forEach((topic, filter) -> filters.put(topic, filter.replaceFirst("^SQL ", "SQL: "))));
+        Map<String, TopicProgress> topics = new TreeMap<>();
+        filters.forEach((topic, filter) -> topics.put(topic, new TopicProgress(topic, 0, 0, filter, null)));
+        lags.forEach(lag -> topics.put(
+                lag.topic(),
+                new TopicProgress(
+                        lag.topic(),
+                        lag.messages(),
+                        lag.waitingMs() / 1_000,
+                        filters.get(lag.topic()),
+                        withPartitions
+                                ? lag.partitions().stream()
+                                        .map(DatabaseGroupAdmin::progress)
+                                        .toList()
+                                : null)));
+        return List.copyOf(topics.values());
+    }
+
+    private static PartitionProgress progress(PartitionLag lag) {
+        GroupProgress.Claim claim = lag.claim();
+        return new PartitionProgress(
+                lag.range().number(),
+                claim == null ? null : lag.oldest(),
+                lag.range().end(),
+                lag.messages(),
+                lag.waitingMs() / 1_000,
+                claim == null ? null : claim.owner(),
+                null);
+    }
+
+    @Override
+    public List<LaneView> lanes(String name) {
+        return context
+                .progress()
+                .members()
+                .getOrDefault(context.catalog().group(name).name(), List.of())
+                .stream()
+                .filter(member -> !member.lane().isEmpty())
+                .flatMap(member -> member.filters().keySet().stream().map(topic -> new LaneView(topic, member.lane())))
+                .distinct()
+                .sorted(Comparator.comparing(LaneView::topic).thenComparing(LaneView::lane))
+                .toList();
+    }
+
+    @Override
+    public GroupView put(String name, Change change) {
+        store(name, change);
+        return get(name);
+    }
+
+    private void store(String name, Change change) {
+        Integer retries = change.retriesMax();
+        Group unused = context.await(
+                context.parts().topics().putGroup(name, retries == null ? 0 : retries + 1, checked(change)));
+    }
+
+    /** Returns the attributes to change. */
+    static Map<String, String> checked(Change change) {
+        Rejections.requireDefault("broadcastEnabled", change.broadcastEnabled(), true);
+        Backoff delays = change.retryDelays();
+        if (delays != null && !List.of().equals(delays.delaysMs())) {
+            Rejections.requireDefault("retryDelays", delays, Backoff.CLASSIC);
+        }
+        Integer retries = change.retriesMax();
+        if (retries != null && (retries < 0 || retries > RETRIES_MAX)) {
+            throw AdminException.invalid("retriesMax: " + retries + " (expected: 0.." + RETRIES_MAX + ")");
+        }
+        Map<String, String> attributes = new HashMap<>(Objects.requireNonNullElse(change.attributes(), Map.of()));
+        if (!Collections.disjoint(attributes.keySet(), FLAGS)) {
+            throw AdminException.invalid(
+                    "attributes: " + attributes + " (expected: the settings consumeEnabled and ordered instead)");
+        }
+        if (change.consumeEnabled() != null) {
+            attributes.put(Group.PAUSED, change.consumeEnabled() ? "" : "true");
+        }
+        if (change.ordered() != null) {
+            attributes.put(Group.ORDERED, change.ordered() ? "true" : "");
+        }
+        return attributes;
+    }
+
+    @Override
+    public GroupView delete(String name) {
+        GroupView before = get(name);
+        boolean unused = remove(name, true);
+        return before;
+    }
+
+    @Override
+    public boolean remove(String name, boolean withOffsets) {
+        Rejections.requireDefault("withOffsets", withOffsets, true);
+        return context.catalog().findGroup(name).isPresent()
+                && context.await(context.parts().topics().deleteGroup(name));
+    }
+
+    @Override
+    public Settings settings(String name) {
+        return settings(context.catalog().group(name));
+    }
+
+    @Override
+    public List<Settings> allSettings() {
+        return context.catalog().groups().stream()
+                .map(DatabaseGroupAdmin::settings)
+                .toList();
+    }
+
+    private static Settings settings(Group group) {
+        Map<String, String> attributes = new TreeMap<>(group.attributes());
+        attributes.keySet().removeAll(FLAGS);
+
+        return new Settings(
+                group.name(),
+                !group.isPaused(),
+                true,
+                group.isOrdered(),
+                1,
+                group.attempts() - 1,
+                true,
+                attributes,
+                Backoff.CLASSIC);
+    }
+
+    @Override
+    public void replace(Settings settings) {
+        Rejections.requireDefault("retryQueues", settings.retryQueues(), 1);
+        Rejections.requireDefault("notifyMembers", settings.notifyMembers(), true);
+        Map<String, String> before = context.catalog()
+                .findGroup(settings.name())
+                .map(group -> settings(group).attributes())
+                .orElse(Map.of());
+        store(
+                settings.name(),
+                new Change(
+                        settings.consumeEnabled(),
+                        settings.broadcastEnabled(),
+                        settings.ordered(),
+                        settings.retriesMax(),
+                        settings.retryDelays(),
+                        DatabaseTopicAdmin.replacing(before, settings.attributes())));
+    }
+}

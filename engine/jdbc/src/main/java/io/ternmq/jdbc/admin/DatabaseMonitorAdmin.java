@@ -1,0 +1,195 @@
+package io.ternmq.jdbc.admin;
+
+import io.ternmq.TernMQException;
+import io.ternmq.admin.AdminAreas;
+import io.ternmq.admin.AlertMetric;
+import io.ternmq.admin.HistoryMetric;
+import io.ternmq.admin.MetricsSnapshot;
+import io.ternmq.admin.MonitorAdmin;
+import io.ternmq.admin.Reading;
+import io.ternmq.admin.TopicAdmin.Purpose;
+import io.ternmq.admin.common.Issues;
+import io.ternmq.admin.common.MetricFamilies;
+import io.ternmq.admin.common.QueueSeries;
+import io.ternmq.jdbc.admin.GroupProgress.PartitionLag;
+import io.ternmq.jdbc.admin.GroupProgress.TopicLag;
+import io.ternmq.jdbc.consume.Subscriptions;
+import io.ternmq.jdbc.topic.JdbcTopics;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** Health, statistics and metrics of a queue in a database. They cover all processes that use its tables. */
+final class DatabaseMonitorAdmin implements MonitorAdmin {
+    private static final Reading.State HEALTHY = new Reading.State(0, "");
+    private static final Set<AlertMetric> LAGS =
+            Set.of(AlertMetric.LAG_MESSAGES, AlertMetric.LAG_SECONDS, AlertMetric.NO_CONSUMER);
+
+    private final AdminContext context;
+    private final AdminAreas admin;
+    private final String process = Long.toHexString(ThreadLocalRandom.current().nextLong());
+
+    DatabaseMonitorAdmin(AdminContext context, AdminAreas admin) {
+        this.context = context;
+        this.admin = admin;
+    }
+
+    @Override
+    public Health health() {
+        try {
+            io.ternmq.Health health = context.await(context.parts().health().get());
+            return new Health(Status.valueOf(health.status().name()), health.reasons());
+        } catch (TernMQException down) {
+            return new Health(Status.DOWN, List.of(String.valueOf(down.getMessage())));
+        }
+    }
+
+    @Override
+    public List<Attention> attention() {
+        Health health = health();
+        boolean isDown = health.status() == Status.DOWN;
+        List<Attention> ofDatabase = health.reasons().stream()
+                .map(reason -> Attention.ofServer(isDown ? Severity.BAD : Severity.WARN, reason))
+                .toList();
+        return isDown ? ofDatabase : Issues.list(ofDatabase, lagsByGroup(), admin.deadLetters(), admin.transactions());
+    }
+
+    private Map<String, Reading.GroupLag> lagsByGroup() {
+        Map<String, List<Subscriptions>> members = context.progress().members();
+        return context.progress().all().stream()
+                .filter(lag -> lag.messages() > 0 && TopicState.purpose(lag.topic()) != Purpose.RETRY)
+                .collect(Collectors.toMap(
+                        TopicLag::group,
+                        lag -> new Reading.GroupLag(
+                                lag.messages(),
+                                lag.waitingMs(),
+                                lag.topic(),
+                                members.getOrDefault(lag.group(), List.of()).size()),
+                        Reading.GroupLag::merge));
+    }
+
+    /** Totals count since each topic was created. */
+    @Override
+    public Stats stats() {
+        List<TopicLag> lags = context.progress().all();
+        List<TopicState> all = context.catalog().topics();
+        List<TopicState> topics = only(all, Purpose.NORMAL);
+        return new Stats(
+                topics.stream().mapToLong(TopicState::total).sum(),
+                lags.stream().mapToLong(DatabaseMonitorAdmin::given).sum(),
+                (double) sum(context.rates().sent(topics, TrafficRates.MINUTE)) / TrafficRates.MINUTE.toSeconds(),
+                context.rates().givenPerSecond(lags),
+                topics.size(),
+                context.catalog().groups().size(),
+                lags.stream().mapToLong(TopicLag::messages).sum(),
+                lags.stream().mapToLong(TopicLag::waitingMs).max().orElse(0) / 1_000,
+                sum(deadLetters(all, TopicState::messages)),
+                sum(admin.timers().counts()),
+                DatabaseTransactionAdmin.count(context),
+                sum(context.rows().bytes(all)));
+    }
+
+    private static List<TopicState> only(List<TopicState> topics, Purpose purpose) {
+        return topics.stream().filter(topic -> topic.is(purpose)).toList();
+    }
+
+    private static long given(TopicLag lag) {
+        return lag.claims().mapToLong(claim -> claim.progress().next()).sum();
+    }
+
+    private static long sum(Map<String, Long> counts) {
+        return counts.values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    private static Map<String, Long> deadLetters(List<TopicState> topics, Function<TopicState, Long> count) {
+        return only(topics, Purpose.DEAD_LETTERS).stream()
+                .collect(Collectors.toMap(topic -> DatabaseDeadLetterAdmin.group(topic.name()), count));
+    }
+
+    @Override
+    public List<Point> history(HistoryMetric metric, String topic, String group, Duration span) {
+        throw Rejections.unsupported("history");
+    }
+
+    @Override
+    public List<MetricsSnapshot> metrics() {
+        List<TopicLag> lags = context.progress().all();
+        List<TopicState> all = context.catalog().topics();
+        List<TopicState> topics = only(all, Purpose.NORMAL);
+        MetricFamilies metrics = new MetricFamilies();
+        metrics.counter("rocketmq_messages_in", "Messages sent by producers");
+        topics.forEach(topic ->
+                metrics.value(topic.total(), "topic", topic.name(), "message_type", "normal", "is_system", "false"));
+        metrics.counter("rocketmq_messages_out", "Messages delivered to consumers");
+        lags.stream()
+                .limit(QueueSeries.PAIRS_MAX)
+                .forEach(lag -> metrics.value(given(lag), pair(lag).labels()));
+        QueueSeries.lags(metrics, lags.stream().map(DatabaseMonitorAdmin::pair).toList());
+        metrics.gauge("rocketmq_consumer_connections", "Connected consumers");
+        context.progress()
+                .members()
+                .forEach((group, members) ->
+                        metrics.value(members.size(), "consumer_group", group, "protocol_type", "jdbc"));
+        QueueSeries.waiting(
+                metrics,
+                admin.timers().counts(),
+                DatabaseTransactionAdmin.count(context),
+                deadLetters(all, TopicState::messages),
+                deadLetters(all, TopicState::total));
+        QueueSeries.catalog(metrics, topics.size(), context.catalog().groups().size());
+        metrics.gauge("rocketmq_storage_size_bytes", "Estimated size of the messages")
+                .value(sum(context.rows().bytes(all)), "storage_type", "database");
+        metrics.gauge("ternmq_writable", "1 while messages can be written")
+                .value(health().status() == Status.DOWN ? 0 : 1);
+        return List.of(new MetricsSnapshot(JdbcTopics.BROKER, process, metrics.list(), List.of()));
+    }
+
+    private static QueueSeries.Pair pair(TopicLag lag) {
+        Purpose purpose = TopicState.purpose(lag.topic());
+        long ready =
+                lag.partitions().stream().mapToLong(PartitionLag::undelivered).sum();
+        return new QueueSeries.Pair(
+                lag.group(),
+                lag.topic(),
+                purpose == Purpose.RETRY,
+                purpose == Purpose.SYSTEM,
+                ready,
+                lag.messages() - ready,
+                lag.waitingMs());
+    }
+
+    /** The database's disk is not visible from here. A database that is down counts as damage. */
+    @Override
+    public Reading reading(Set<AlertMetric> metrics) {
+        Health health = health();
+        if (health.status() == Status.DOWN) {
+            var down = new Reading.State(Long.MAX_VALUE, String.join("; ", health.reasons()));
+            return new Reading(JdbcTopics.BROKER, null, Map.of(), Map.of(), HEALTHY, down);
+        }
+        return new Reading(
+                JdbcTopics.BROKER,
+                Collections.disjoint(metrics, LAGS) ? Map.of() : lagsByGroup(),
+                deadLetters(context.catalog().deadLetterTopics(), TopicState::total),
+                metrics.contains(AlertMetric.RATE_DROP) ? sent() : Map.of(),
+                HEALTHY,
+                HEALTHY);
+    }
+
+    private Map<String, Reading.Sent> sent() {
+        List<TopicState> topics = only(context.catalog().topics(), Purpose.NORMAL);
+        Map<String, Long> minute = context.rates().sent(topics, TrafficRates.MINUTE);
+        Map<String, Long> hour = context.rates().sent(topics, TrafficRates.HOUR);
+        Map<String, Reading.Sent> sent = new HashMap<>();
+        context.rates()
+                .sent(topics, Duration.ofDays(1))
+                .forEach((topic, day) -> sent.put(
+                        topic, new Reading.Sent(minute.getOrDefault(topic, 0L), hour.getOrDefault(topic, 0L), day)));
+        return sent;
+    }
+}

@@ -1,0 +1,151 @@
+package io.ternmq.jdbc.admin;
+
+import io.ternmq.Partition;
+import io.ternmq.admin.AdminException;
+import io.ternmq.admin.OffsetAdmin;
+import io.ternmq.admin.TopicAdmin;
+import io.ternmq.jdbc.admin.GroupProgress.PartitionLag;
+import io.ternmq.jdbc.admin.GroupProgress.TopicLag;
+import io.ternmq.jdbc.consume.StoredProgress;
+import io.ternmq.runtime.message.EpochMillis;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The offsets of groups in a database. A change fences the partition's owner, which resumes at its next heartbeat. */
+final class DatabaseOffsetAdmin implements OffsetAdmin {
+    private final AdminContext context;
+
+    DatabaseOffsetAdmin(AdminContext context) {
+        this.context = context;
+    }
+
+    @Override
+    public Reset preview(String group, Target target) {
+        return plan(context.catalog().group(group).name(), target, true, false);
+    }
+
+    @Override
+    public Reset reset(String group, Target target) {
+        return forceReset(context.catalog().group(group).name(), target, true);
+    }
+
+    /** Creates the group if needed, so that {@code tern group reset} can position a group before its first start. */
+    @Override
+    public Reset forceReset(String group, Target target, boolean maySkip) {
+        return plan(group, target, maySkip, true);
+    }
+
+    private Reset plan(String group, Target target, boolean maySkip, boolean applies) {
+        List<LogRange> ranges = context.catalog().topic(target.topic()).select(target.partition());
+        Map<Integer, PartitionLag> lags = context.progress().ofGroups(List.of(group)).stream()
+                .flatMap(lag -> lag.partitions().stream())
+                .collect(Collectors.toMap(lag -> lag.range().id(), lag -> lag));
+        Map<Integer, Long> atTime =
+                target.time() == null ? Map.of() : context.rows().offsetsAt(ranges, EpochMillis.ms(target.time()));
+        List<PartitionReset> partitions = new ArrayList<>();
+        Map<Partition, Long> offsets = new LinkedHashMap<>();
+        long again = 0;
+        long skipped = 0;
+        for (LogRange range : ranges) {
+            PartitionLag lag = lags.getOrDefault(range.id(), new PartitionLag(range, null, 0));
+            Long from = lag.claim() == null ? null : lag.oldest();
+            long to = atTime.getOrDefault(range.id(), offset(range, target));
+            if (!maySkip && from != null && from < to) {
+                partitions.add(new PartitionReset(range.number(), from, from, null));
+                continue;
+            }
+            again += Math.max(0, lag.position().next() - to)
+                    - lag.position().unacked().stream()
+                            .filter(offset -> offset >= to)
+                            .count();
+            skipped += lag.position().lag(range.begin(), to);
+            partitions.add(new PartitionReset(range.number(), from, to, null));
+            offsets.put(range.part().partition(), to);
+        }
+        if (applies) {
+            store(group, offsets);
+        }
+        return new Reset(group, target.topic(), again, skipped, applies, partitions);
+    }
+
+    private static long offset(LogRange range, Target target) {
+        Long offset = target.offset();
+        if (offset == null) {
+            return target.edge() == Edge.EARLIEST ? range.begin() : range.end();
+        }
+        if (offset < range.begin() || offset > range.end()) {
+            throw AdminException.invalid(
+                    "offset: " + offset + " (expected: " + range.begin() + ".." + range.end() + ")");
+        }
+        return offset;
+    }
+
+    private void store(String group, Map<Partition, Long> offsets) {
+        offsets.keySet().stream().map(Partition::topic).distinct().forEach(context::load);
+        context.await(context.parts().consumers().reset(group, offsets));
+        context.rates().forget(group);
+    }
+
+    @Override
+    public void copy(String group, String source, @Nullable String topic) {
+        store(
+                group,
+                lags(source).stream()
+                        .filter(lag -> topic == null
+                                ? TopicState.purpose(lag.topic()) != TopicAdmin.Purpose.RETRY
+                                : topic.equals(lag.topic()))
+                        .flatMap(lag -> lag.partitions().stream())
+                        .filter(lag -> lag.claim() != null)
+                        .collect(Collectors.toMap(lag -> lag.range().part().partition(), PartitionLag::oldest)));
+    }
+
+    private List<TopicLag> lags(String group) {
+        return context.progress()
+                .ofGroups(List.of(context.catalog().group(group).name()));
+    }
+
+    /** Checkpoints have no delivery times, so the partitions whose oldest message has waited longest come first. */
+    @Override
+    public List<Given> inFlight(String group, int countMax) {
+        Rejections.checkCount(countMax);
+        return lags(group).stream()
+                .flatMap(lag -> lag.partitions().stream())
+                .sorted(Comparator.comparingLong(PartitionLag::waitingMs).reversed())
+                .flatMap(lag -> lag.pending().stream()
+                        .filter(pending -> pending.attempts() > 0)
+                        .map(pending -> given(lag, pending, context.nowMs())))
+                .limit(countMax)
+                .toList();
+    }
+
+    static Given given(PartitionLag lag, StoredProgress.Pending pending, long nowMs) {
+        boolean isDue = pending.untilMs() <= nowMs;
+        return new Given(
+                lag.range().topic(),
+                lag.range().number(),
+                pending.offset(),
+                pending.attempts(),
+                isDue ? LeaseState.READY : pending.isReleased() ? LeaseState.DELAYED : LeaseState.HELD,
+                null,
+                isDue ? null : Instant.ofEpochMilli(pending.untilMs()),
+                lag.claim() == null ? null : lag.claim().owner(),
+                null);
+    }
+
+    @Override
+    public void skip(String group, String topic, int partition, long offset) {
+        LogRange range = context.catalog().topic(topic).select(partition).get(0);
+        if (offset < range.begin() || offset >= range.end()) {
+            throw AdminException.invalid("offset: " + offset + " (expected: that of a stored message, at least "
+                    + range.begin() + " and below " + range.end() + ")");
+        }
+        boolean unused =
+                context.await(context.parts().consumers().skip(context.catalog().group(group), range.part(), offset));
+    }
+}

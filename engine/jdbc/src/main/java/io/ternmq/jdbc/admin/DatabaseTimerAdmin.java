@@ -1,0 +1,100 @@
+package io.ternmq.jdbc.admin;
+
+import io.ternmq.Message;
+import io.ternmq.RecallResult;
+import io.ternmq.admin.AdminException;
+import io.ternmq.admin.Page;
+import io.ternmq.admin.TimerAdmin;
+import io.ternmq.jdbc.admin.WaitingRows.Waiting;
+import io.ternmq.jdbc.send.JdbcRecallHandle;
+import io.ternmq.runtime.message.EpochMillis;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The delayed messages of a queue in a database. A message's recall handles stay valid when it is moved. */
+final class DatabaseTimerAdmin implements TimerAdmin {
+    /** Counts that took longer than this are reused, so that counting takes at most a twentieth of the time. */
+    private static final long SLOW_MS = 1_000;
+
+    private static final long COST_FACTOR = 20;
+
+    private final AdminContext context;
+    private final WaitingRows rows;
+    private Map<String, Long> counts = Map.of();
+    private long recountMs = Long.MIN_VALUE;
+
+    DatabaseTimerAdmin(AdminContext context) {
+        this.context = context;
+        this.rows = new WaitingRows(context);
+    }
+
+    @Override
+    public synchronized Map<String, Long> counts() {
+        long beganMs = context.nowMs();
+        if (beganMs >= recountMs) {
+            counts = Collections.unmodifiableMap(rows.counts());
+            long costMs = context.nowMs() - beganMs;
+            recountMs = costMs < SLOW_MS ? Long.MIN_VALUE : beganMs + COST_FACTOR * costMs;
+        }
+        return counts;
+    }
+
+    @Override
+    public Listing next(String topic, String id, int countMax) {
+        Rejections.checkCount(countMax);
+        if (topic.isEmpty() && !id.isEmpty()) {
+            throw AdminException.invalid("topic: '' (expected: that of the message " + id + ")");
+        }
+        WaitingRows.Delayed next = rows.delayed(topic, id, countMax);
+        return new Listing(next.rows().stream().map(DatabaseTimerAdmin::view).toList(), next.isComplete());
+    }
+
+    @Override
+    public Page<TimedMessage> pending(Page.Request page) {
+        return rows.all(page).map(DatabaseTimerAdmin::view);
+    }
+
+    private static TimedMessage view(Waiting waiting) {
+        var handle =
+                new JdbcRecallHandle(waiting.seq(), 0, waiting.partition().id(), waiting.dueMs(), waiting.idColumn());
+        return new TimedMessage(
+                handle.toString(), waiting.partition().topic(), Instant.ofEpochMilli(waiting.dueMs()), waiting.view());
+    }
+
+    @Override
+    public void cancel(String handle) {
+        TimedMessage pending = view(find(handle));
+        if (context.await(context.parts().engine().recall(pending.topic(), pending.handle()))
+                != RecallResult.CANCELLED) {
+            throw unknown(handle);
+        }
+    }
+
+    @Override
+    public void move(String handle, @Nullable Instant deliverAt) {
+        long dueMs = deliverAt == null ? context.nowMs() : EpochMillis.ms(deliverAt);
+        if (dueMs - context.nowMs() > Message.DELAY_MAX.toMillis()) {
+            throw AdminException.invalid("deliverAt: " + deliverAt + " (expected: at most ten years from now)");
+        }
+        Waiting pending = find(handle);
+        if (!context.await(context.parts().delayed().move(pending.seq(), pending.idColumn(), pending.dueMs(), dueMs))) {
+            throw unknown(handle);
+        }
+        context.parts().relay().expect(dueMs);
+    }
+
+    private Waiting find(String text) {
+        JdbcRecallHandle handle = JdbcRecallHandle.parse(text);
+        List<Waiting> found = handle.isReserved()
+                ? rows.delayed("", handle.id(), 1).rows()
+                : rows.read("w.seq = ? AND w.id = ? AND w.half IS NULL", List.of(handle.seq(), handle.id()), 1);
+        return found.stream().findFirst().orElseThrow(() -> unknown(text));
+    }
+
+    private static AdminException unknown(String handle) {
+        return Rejections.notFound("message", "handle: " + handle + " (expected: that of a message that still waits)");
+    }
+}

@@ -1,0 +1,248 @@
+package io.ternmq.jdbc.admin;
+
+import io.ternmq.admin.AdminException;
+import io.ternmq.admin.Page;
+import io.ternmq.admin.PartitionView;
+import io.ternmq.admin.TopicAdmin;
+import io.ternmq.admin.TopicView;
+import io.ternmq.jdbc.admin.GroupProgress.TopicLag;
+import io.ternmq.jdbc.consume.Subscriptions;
+import io.ternmq.jdbc.topic.JdbcTopic;
+import io.ternmq.protocol.attribute.MessageType;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The topics of a queue in a database. They are always readable and writable, and never compacted. */
+final class DatabaseTopicAdmin implements TopicAdmin {
+    static final int READ_WRITE = 6;
+
+    private static final String ANY = "any";
+
+    private final AdminContext context;
+
+    DatabaseTopicAdmin(AdminContext context) {
+        this.context = context;
+    }
+
+    @Override
+    public Page<TopicView> list(Selection selection, Sort sort, Page.Request page) {
+        String text = selection.text().toLowerCase(Locale.ROOT);
+        List<String> names = context.catalog().topicNames().stream()
+                .filter(name -> selection.all() || TopicState.purpose(name) == Purpose.NORMAL)
+                .filter(name -> name.toLowerCase(Locale.ROOT).contains(text))
+                .toList();
+        Page<String> found;
+        if (sort == Sort.NAME) {
+            found = Page.byName(names, name -> name, page);
+        } else {
+            Map<String, Long> values = values(names, sort);
+            found = Page.byValue(names, name -> values.getOrDefault(name, 0L), name -> name, page);
+        }
+        List<TopicState> topics = new ArrayList<>(context.catalog().topics(found.items()));
+        topics.sort(Comparator.comparingInt(topic -> found.items().indexOf(topic.name())));
+        return new Page<>(views(topics), found.next());
+    }
+
+    private Map<String, Long> values(List<String> names, Sort sort) {
+        if (sort == Sort.WAITING) {
+            return context.progress().all().stream()
+                    .collect(Collectors.toMap(TopicLag::topic, TopicLag::messages, Long::sum));
+        }
+        List<TopicState> topics = context.catalog().topics(names);
+        return sort == Sort.RATE
+                ? context.rates().sent(topics, TrafficRates.MINUTE)
+                : topics.stream().collect(Collectors.toMap(TopicState::name, TopicState::messages));
+    }
+
+    @Override
+    public TopicView get(String name) {
+        return views(List.of(context.catalog().topic(name))).get(0);
+    }
+
+    private List<TopicView> views(List<TopicState> topics) {
+        Map<String, List<TopicLag>> lags =
+                context
+                        .progress()
+                        .ofTopics(topics.stream().map(TopicState::name).toList())
+                        .stream()
+                        .collect(Collectors.groupingBy(TopicLag::topic));
+        Map<String, Long> bytes = context.rows().bytes(topics);
+        Map<String, Long> minute = context.rates().sent(topics, TrafficRates.MINUTE);
+        Map<String, Long> hour = context.rates().sent(topics, TrafficRates.HOUR);
+        List<TopicView> views = new ArrayList<>();
+        for (TopicState topic : topics) {
+            List<TopicLag> groups = lags.getOrDefault(topic.name(), List.of());
+            views.add(new TopicView(
+                    topic.name(),
+                    TopicState.purpose(topic.name()),
+                    topic.parts().size(),
+                    topic.messages(),
+                    bytes.getOrDefault(topic.name(), 0L),
+                    (double) minute.getOrDefault(topic.name(), 0L) / TrafficRates.MINUTE.toSeconds(),
+                    hour.getOrDefault(topic.name(), 0L),
+                    groups.size(),
+                    groups.stream().mapToLong(TopicLag::messages).sum(),
+                    topic.attributes().getOrDefault(MessageType.ATTRIBUTE, ANY).toLowerCase(Locale.ROOT),
+                    false,
+                    true,
+                    true,
+                    topic.attributes()));
+        }
+        return views;
+    }
+
+    @Override
+    public Page<PartitionView> partitions(String name, Page.Request page) {
+        TopicState topic = context.catalog().topic(name);
+        if (!page.after().matches("\\d{0,5}")) {
+            throw AdminException.invalidCursor(page.after());
+        }
+        int from = page.after().isEmpty() ? 0 : Integer.parseInt(page.after()) + 1;
+        List<LogRange> ranges =
+                topic.parts().stream().skip(from).limit(page.limit()).toList();
+        Map<LogRows.Location, Long> times = context.rows().storedMs(LogRows.edges(ranges));
+        int to = from + ranges.size();
+        return new Page<>(
+                ranges.stream()
+                        .map(range -> new PartitionView(
+                                range.number(),
+                                range.begin(),
+                                range.end(),
+                                range.count(),
+                                true,
+                                range.number() < topic.writable(),
+                                instant(times.get(new LogRows.Location(range, range.begin()))),
+                                instant(times.get(new LogRows.Location(range, range.end() - 1))),
+                                null))
+                        .toList(),
+                to < topic.parts().size() ? Integer.toString(to - 1) : null);
+    }
+
+    private static @Nullable Instant instant(@Nullable Long timeMs) {
+        return timeMs == null ? null : Instant.ofEpochMilli(timeMs);
+    }
+
+    @Override
+    public List<TopicGroup> groups(String name) {
+        Map<String, List<Subscriptions>> members = context.progress().members();
+        return context.progress().ofTopics(List.of(context.catalog().topic(name).name())).stream()
+                .map(lag -> new TopicGroup(
+                        lag.group(),
+                        members.getOrDefault(lag.group(), List.of()).size(),
+                        lag.messages(),
+                        lag.waitingMs() / 1_000))
+                .toList();
+    }
+
+    @Override
+    public TopicView create(String name, Change change) {
+        if (context.catalog().find(name).isPresent()) {
+            throw AdminException.invalid("name: " + name + " (expected: one that does not exist yet)");
+        }
+        return put(name, change);
+    }
+
+    @Override
+    public TopicView put(String name, Change change) {
+        Rejections.requireDefault("compacted", change.compacted(), false);
+        Rejections.requireDefault("readable", change.readable(), true);
+        Rejections.requireDefault("writable", change.writable(), true);
+        Map<String, String> attributes = new HashMap<>(Objects.requireNonNullElse(change.attributes(), Map.of()));
+        String type = change.type();
+        if (type != null) {
+            attributes.put(MessageType.ATTRIBUTE, type.equalsIgnoreCase(ANY) ? "" : type.toUpperCase(Locale.ROOT));
+        }
+        int partitions = Objects.requireNonNullElseGet(
+                change.partitions(),
+                () -> context.catalog()
+                        .find(name)
+                        .map(TopicState::writable)
+                        .orElse(context.parts().topics().defaultPartitions()));
+        JdbcTopic unused = context.await(context.parts().topics().put(name, partitions, attributes));
+        TopicView view = get(name);
+        // Surplus partitions stay readable, but the caller is told the number that now accepts sends.
+        return new TopicView(
+                name,
+                view.purpose(),
+                partitions,
+                view.messages(),
+                view.bytes(),
+                view.sentPerSecond(),
+                view.sentLastHour(),
+                view.groups(),
+                view.waiting(),
+                view.type(),
+                false,
+                true,
+                true,
+                view.attributes());
+    }
+
+    @Override
+    public TopicView update(String name, Change change) {
+        return put(context.catalog().topic(name).name(), change);
+    }
+
+    @Override
+    public TopicView delete(String name) {
+        TopicView before = get(name);
+        boolean unused = remove(name);
+        return before;
+    }
+
+    @Override
+    public boolean remove(String name) {
+        return context.catalog().find(name).isPresent()
+                && context.await(context.parts().topics().delete(name));
+    }
+
+    @Override
+    public Settings settings(String name) {
+        return settings(context.catalog().topic(name));
+    }
+
+    @Override
+    public List<Settings> allSettings() {
+        return context.catalog().topics().stream()
+                .map(DatabaseTopicAdmin::settings)
+                .toList();
+    }
+
+    private static Settings settings(TopicState topic) {
+        return new Settings(
+                topic.name(), topic.parts().size(), topic.writable(), READ_WRITE, false, topic.attributes());
+    }
+
+    @Override
+    public void replace(Settings settings) {
+        Optional<TopicState> before = context.catalog().find(settings.name());
+        int readable = Math.max(
+                settings.writeQueues(),
+                before.map(topic -> topic.parts().size()).orElse(0));
+        if (settings.readQueues() != settings.writeQueues()) {
+            Rejections.requireDefault("readQueues", settings.readQueues(), readable);
+        }
+        Rejections.requireDefault("permission", settings.permission(), READ_WRITE);
+        Rejections.requireDefault("ordered", settings.ordered(), false);
+        Map<String, String> changes =
+                replacing(before.map(TopicState::attributes).orElse(Map.of()), settings.attributes());
+        JdbcTopic unused =
+                context.await(context.parts().topics().put(settings.name(), settings.writeQueues(), changes));
+    }
+
+    /** Returns the changes that turn one set of attributes into another. */
+    static Map<String, String> replacing(Map<String, String> before, Map<String, String> after) {
+        Map<String, String> changes = new HashMap<>(after);
+        before.keySet().forEach(name -> changes.putIfAbsent(name, ""));
+        return changes;
+    }
+}

@@ -1,0 +1,141 @@
+package io.ternmq.jdbc.admin;
+
+import io.ternmq.admin.Merges;
+import io.ternmq.admin.MessageTrace;
+import io.ternmq.admin.MessageTrace.Failure;
+import io.ternmq.admin.MessageTrace.GroupTrace;
+import io.ternmq.admin.MessageTrace.Standing;
+import io.ternmq.admin.OffsetAdmin;
+import io.ternmq.jdbc.admin.GroupProgress.PartitionLag;
+import io.ternmq.jdbc.admin.GroupProgress.TopicLag;
+import io.ternmq.jdbc.message.MessageRow;
+import io.ternmq.jdbc.topic.JdbcNames;
+import io.ternmq.protocol.message.PropertyNames;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Builds the trace of one message from the groups' checkpoints and from its copies. Not thread-safe. */
+final class DatabaseTrace {
+    private static final int GROUPS_MAX = 100;
+    private static final int COPIES_MAX = 256;
+
+    private final AdminContext context;
+    private final LogEntry message;
+    private final String topic;
+
+    DatabaseTrace(AdminContext context, LogEntry message) {
+        this.context = context;
+        this.message = message;
+        this.topic = message.range().topic();
+    }
+
+    MessageTrace build() {
+        List<String> groups = context.progress().ofTopics(List.of(topic)).stream()
+                .map(TopicLag::group)
+                .limit(GROUPS_MAX)
+                .toList();
+        List<TopicLag> lags = context.progress().ofGroups(groups);
+        List<String> failed = groups.stream()
+                .flatMap(group -> Stream.of(JdbcNames.RETRY_PREFIX + group, JdbcNames.DEAD_LETTER_PREFIX + group))
+                .toList();
+        List<LogEntry> copies = new ArrayList<>(copiesIn(failed));
+        copies.removeIf(copy -> !topic.equals(copy.property(PropertyNames.RETRY_TOPIC)));
+        if (!copies.isEmpty()) { // only a dead letter can have been retried
+            copies.addAll(copiesIn(List.of(topic)));
+        }
+        return new MessageTrace(
+                context.rows().whole(message),
+                groups.stream().map(group -> trace(group, lags, copies)).toList(),
+                List.of(),
+                false);
+    }
+
+    private List<LogEntry> copiesIn(List<String> topics) {
+        List<LogRange> ranges = context.catalog().topics(topics).stream()
+                .flatMap(each -> each.parts().stream())
+                .toList();
+        return context.search()
+                .find(ranges, LogSearch.Sought.id(message.row().id()), COPIES_MAX, found -> false)
+                .entries();
+    }
+
+    private GroupTrace trace(String group, List<TopicLag> lags, List<LogEntry> copies) {
+        String retries = JdbcNames.RETRY_PREFIX + group;
+        String deadLetters = JdbcNames.DEAD_LETTER_PREFIX + group;
+        List<Failure> failures = new ArrayList<>();
+        LogEntry latest = message; // the copy that decides where the message stands
+        for (LogEntry copy : copies.stream().sorted(LogEntry.OLDEST_FIRST).toList()) {
+            boolean isDead = copy.range().topic().equals(deadLetters);
+            boolean isFailure = isDead || copy.range().topic().equals(retries);
+            if (isFailure) {
+                failures.add(failure(copy.row(), isDead));
+            }
+            boolean isOwn = isFailure
+                    || (copy.range().topic().equals(topic) && group.equals(copy.property(PropertyNames.RETRY_GROUP)));
+            if (isOwn && copy.row().storedMs() >= latest.row().storedMs()) {
+                latest = copy;
+            }
+        }
+        int attempts = failures.stream().mapToInt(Failure::attempt).max().orElse(0);
+        if (latest.range().topic().equals(deadLetters) && !topic.equals(deadLetters)) {
+            return new GroupTrace(group, Standing.DEAD, attempts, failures, null, null);
+        }
+        return live(group, lagOn(lags, group, latest.range()), latest, attempts, failures);
+    }
+
+    private GroupTrace live(String group, PartitionLag lag, LogEntry copy, int attempts, List<Failure> failures) {
+        Optional<OffsetAdmin.Given> given = lag.pending().stream()
+                .filter(pending -> pending.offset() == copy.offset())
+                .map(pending -> DatabaseOffsetAdmin.given(lag, pending, context.nowMs()))
+                .findFirst();
+        if (given.isPresent() && given.get().attempts() > 0) {
+            boolean isHeld = given.get().standing() == OffsetAdmin.LeaseState.HELD;
+            return new GroupTrace(
+                    group,
+                    isHeld ? Standing.HELD : Standing.RETRYING,
+                    Math.max(attempts, given.get().attempts()),
+                    failures,
+                    isHeld ? given.get().holder() : null,
+                    given.get().until());
+        }
+        if (given.isPresent() || copy.offset() >= lag.position().next()) {
+            return new GroupTrace(
+                    group, failures.isEmpty() ? Standing.WAITING : Standing.RETRYING, attempts, failures, null, null);
+        }
+        // A consumer that reads by offset sends a failed message back, and it waits outside the log until it is due.
+        return context.catalog().find(JdbcNames.RETRY_PREFIX + group).stream()
+                .flatMap(retries -> new WaitingRows(context)
+                        .delayed(retries.name(), message.row().id(), 1).rows().stream())
+                .findFirst()
+                .map(waiting -> new GroupTrace(
+                        group,
+                        Standing.RETRYING,
+                        Math.max(attempts, waiting.row().retries()),
+                        Merges.concat(failures, List.of(failure(waiting.row(), false))),
+                        null,
+                        Instant.ofEpochMilli(waiting.dueMs())))
+                .orElseGet(() -> new GroupTrace(group, Standing.DONE, attempts, failures, null, null));
+    }
+
+    private static PartitionLag lagOn(List<TopicLag> lags, String group, LogRange range) {
+        return lags.stream()
+                .filter(lag -> lag.group().equals(group))
+                .flatMap(lag -> lag.partitions().stream())
+                .filter(lag -> lag.range().id() == range.id())
+                .findFirst()
+                .orElseGet(() -> new PartitionLag(range, null, 0));
+    }
+
+    private static Failure failure(MessageRow copy, boolean isLast) {
+        String failedMs = copy.all().getOrDefault(PropertyNames.FAILURE_MS, "");
+        return new Failure(
+                Instant.ofEpochMilli(failedMs.matches("\\d{1,15}") ? Long.parseLong(failedMs) : copy.storedMs()),
+                isLast ? copy.retries() + 1 : Math.max(1, copy.retries()),
+                null,
+                copy.all().get(PropertyNames.FAILURE),
+                isLast);
+    }
+}

@@ -1,0 +1,68 @@
+package io.ternmq.jdbc.admin;
+
+import io.ternmq.TransactionChecker.Decision;
+import io.ternmq.admin.TransactionAdmin;
+import io.ternmq.jdbc.admin.WaitingRows.Waiting;
+import io.ternmq.jdbc.send.PreparedMessages;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The prepared messages of a queue in a database. Sends that join a database transaction are not among them. */
+final class DatabaseTransactionAdmin implements TransactionAdmin {
+    /** The next check of a message is due within this time or never, so the index spares the delayed messages. */
+    private static final long CHECK_MS_MAX = 60_000;
+
+    private static final String PENDING =
+            "w.half IS NOT NULL AND (w.due <= ? OR w.due = " + PreparedMessages.NEVER_MS + ")";
+
+    private final AdminContext context;
+    private final WaitingRows rows;
+
+    DatabaseTransactionAdmin(AdminContext context) {
+        this.context = context;
+        this.rows = new WaitingRows(context);
+    }
+
+    static long count(AdminContext context) {
+        return context.sql()
+                .numbers("SELECT count(*) FROM tern_waiting w WHERE " + PENDING, context.nowMs() + CHECK_MS_MAX)
+                .get(0);
+    }
+
+    @Override
+    public List<Transaction> list(int countMax) {
+        Rejections.checkCount(countMax);
+        return rows.read(PENDING, List.of(context.nowMs() + CHECK_MS_MAX), countMax).stream()
+                .flatMap(waiting -> Stream.ofNullable(waiting.half())
+                        .map(group -> new Transaction(
+                                waiting.seq(),
+                                group,
+                                waiting.checks(),
+                                Instant.ofEpochMilli(waiting.dueMs()),
+                                waiting.partition().topic(),
+                                waiting.view(),
+                                null)))
+                .toList();
+    }
+
+    @Override
+    public void commit(long id) {
+        end(id, Decision.COMMIT);
+    }
+
+    @Override
+    public void rollBack(long id) {
+        end(id, Decision.ROLLBACK);
+    }
+
+    private void end(long id, Decision decision) {
+        List<Waiting> found = rows.read("w.seq = ? AND w.half IS NOT NULL", List.of(id), 1);
+        if (found.isEmpty()
+                || !context.await(context.parts()
+                        .prepared()
+                        .decide(found.get(0).partition(), id, found.get(0).row().id(), decision))) {
+            throw Rejections.notFound("transaction", "transaction: " + id + " (expected: one that is still pending)");
+        }
+    }
+}

@@ -1,0 +1,157 @@
+package io.ternmq.jdbc.admin;
+
+import io.ternmq.jdbc.consume.GroupPosition;
+import io.ternmq.jdbc.consume.StoredProgress;
+import io.ternmq.jdbc.consume.Subscriptions;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Reads where groups stand, from their last checkpoints, which are about a second old. Thread-safe. */
+final class GroupProgress {
+    private final AdminSql sql;
+    private final AdminParts parts;
+    private final CatalogReader catalog;
+    private final LogRows rows;
+
+    /**
+     * A group's row for a partition.
+     *
+     * @param owner the process that consumes the partition; null if none is alive
+     */
+    record Claim(
+            String group, String topic, int part, @Nullable String owner, long epoch, StoredProgress progress) {}
+
+    /**
+     * A group's lag on a partition.
+     *
+     * @param claim null if the group has never consumed the partition
+     * @param waitingMs the age of the oldest unacknowledged message
+     */
+    record PartitionLag(LogRange range, @Nullable Claim claim, long waitingMs) {
+        GroupPosition position() {
+            return claim == null ? GroupPosition.START : claim.progress.position();
+        }
+
+        /** Returns the offset of the oldest unacknowledged message, or the end. */
+        long oldest() {
+            return Math.min(position().oldest(range.begin()), range.end());
+        }
+
+        long messages() {
+            return position().lag(range.begin(), range.end());
+        }
+
+        long undelivered() {
+            return Math.max(0, range.end() - Math.max(position().next(), range.begin()));
+        }
+
+        List<StoredProgress.Pending> pending() {
+            return claim == null ? List.of() : claim.progress.pending();
+        }
+    }
+
+    /** A group's lag on a topic of which it has consumed at least one partition. */
+    record TopicLag(String group, String topic, List<PartitionLag> partitions) {
+        long messages() {
+            return partitions.stream().mapToLong(PartitionLag::messages).sum();
+        }
+
+        long waitingMs() {
+            return partitions.stream().mapToLong(PartitionLag::waitingMs).max().orElse(0);
+        }
+
+        Stream<Claim> claims() {
+            return partitions.stream().flatMap(lag -> Stream.ofNullable(lag.claim));
+        }
+    }
+
+    GroupProgress(AdminSql sql, AdminParts parts, CatalogReader catalog, LogRows rows) {
+        this.sql = sql;
+        this.parts = parts;
+        this.catalog = catalog;
+        this.rows = rows;
+    }
+
+    /** Each result is sorted by group and topic. */
+    List<TopicLag> all() {
+        return read("1 = 1", List.of());
+    }
+
+    List<TopicLag> ofGroups(List<String> groups) {
+        return read(AdminSql.in("g.name", groups), groups);
+    }
+
+    List<TopicLag> ofTopics(List<String> topics) {
+        return read(AdminSql.in("t.name", topics), topics);
+    }
+
+    /** Returns the members in all processes, by group. */
+    Map<String, List<Subscriptions>> members() {
+        return sql.await(parts.consumers().subscriptions()).stream()
+                .collect(Collectors.groupingBy(Subscriptions::group));
+    }
+
+    private List<TopicLag> read(String condition, List<String> values) {
+        boolean unused = sql.await(parts.consumers().checkpoint());
+        List<Claim> claims = catalog.rows(
+                "SELECT g.name, t.name, c.part, o.id, c.epoch, c.done, c.open FROM $progress c"
+                        + " JOIN tern_grp g ON g.id = c.grp JOIN tern_part p ON p.id = c.part"
+                        + " JOIN tern_topic t ON t.id = p.topic LEFT JOIN $present o ON o.id = c.owner AND o.until > $now"
+                        + " WHERE " + condition + " ORDER BY g.name, t.name",
+                row -> new Claim(
+                        row.getString(1),
+                        row.getString(2),
+                        row.getInt(3),
+                        row.getString(4),
+                        row.getLong(5),
+                        StoredProgress.of(row.getLong(6), row.getString(7))),
+                values);
+        Map<String, TopicState> topics =
+                catalog.topics(claims.stream().map(Claim::topic).collect(Collectors.toSet())).stream()
+                        .collect(Collectors.toMap(TopicState::name, topic -> topic));
+        Map<List<String>, Map<Integer, Claim>> pairs = new LinkedHashMap<>();
+        claims.forEach(claim -> pairs.computeIfAbsent(List.of(claim.group, claim.topic), any -> new HashMap<>())
+                .put(claim.part, claim));
+        List<TopicLag> lags = new ArrayList<>();
+        pairs.forEach((pair, byPart) -> {
+            TopicState topic = topics.get(pair.get(1));
+            if (topic != null) {
+                lags.add(new TopicLag(
+                        pair.get(0),
+                        topic.name(),
+                        topic.parts().stream()
+                                .map(range -> new PartitionLag(range, byPart.get(range.id()), 0))
+                                .toList()));
+            }
+        });
+        return withAges(lags);
+    }
+
+    private List<TopicLag> withAges(List<TopicLag> lags) {
+        Function<PartitionLag, LogRows.Location> oldest = lag -> new LogRows.Location(lag.range, lag.oldest());
+        Map<LogRows.Location, Long> times = rows.storedMs(lags.stream()
+                .flatMap(lag -> lag.partitions.stream())
+                .filter(lag -> lag.messages() > 0)
+                .map(oldest)
+                .toList());
+        long nowMs = parts.clock().nowMs();
+        return lags.stream()
+                .map(topic -> new TopicLag(
+                        topic.group,
+                        topic.topic,
+                        topic.partitions.stream()
+                                .map(lag -> new PartitionLag(
+                                        lag.range,
+                                        lag.claim,
+                                        Math.max(0, nowMs - times.getOrDefault(oldest.apply(lag), nowMs))))
+                                .toList()))
+                .toList();
+    }
+}

@@ -1,0 +1,51 @@
+package io.ternmq.jdbc.admin;
+
+import io.ternmq.jdbc.sql.Dialect;
+import io.ternmq.jdbc.topic.JdbcPartition;
+
+/**
+ * A partition with its retained offsets at one moment.
+ *
+ * @param end the offset that the next message will get
+ */
+record LogRange(JdbcPartition part, long end) {
+    int id() {
+        return part.id();
+    }
+
+    int number() {
+        return part.partition().id();
+    }
+
+    String topic() {
+        return part.partition().topic();
+    }
+
+    long begin() {
+        return part.begin();
+    }
+
+    long count() {
+        return Math.max(0, end - begin());
+    }
+
+    /** Returns an id such as {@code orders/database/0/4}. */
+    String offsetId(long offset) {
+        return part.partition() + "/" + offset;
+    }
+
+    /** Returns the name of the log table that holds an offset. */
+    String table(long offset) {
+        return "tern_log_" + part.spanOf(offset).log() % Dialect.LOG_TABLES;
+    }
+
+    /** Returns the first offset in the log table that holds an offset. */
+    long tableBegin(long offset) {
+        return part.spanOf(offset).begin();
+    }
+
+    /** Returns the offset after the last one in the log table that holds an offset. */
+    long tableEnd(long offset) {
+        return Math.min(end, part.endOf(part.spanOf(offset)));
+    }
+}

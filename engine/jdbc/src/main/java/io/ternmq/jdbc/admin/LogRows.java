@@ -1,0 +1,193 @@
+package io.ternmq.jdbc.admin;
+
+import io.ternmq.admin.MessageView;
+import io.ternmq.jdbc.message.MessageRow;
+import io.ternmq.jdbc.sql.Statements;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the log tables by primary key. Bodies are read last, and only for the messages that are shown. Thread-safe. */
+final class LogRows {
+    static final byte[] NO_BODY = {};
+
+    private static final int LOCATIONS_PER_STATEMENT = 128;
+
+    private final AdminSql sql;
+
+    /** The place of one message. */
+    record Location(LogRange range, long offset) {
+        private List<Long> key() {
+            return List.of((long) range.id(), offset);
+        }
+    }
+
+    /**
+     * Selects rows of one log table.
+     *
+     * @param to exclusive
+     * @param condition further restricts the rows, with a placeholder for each of the values
+     */
+    record Window(LogRange range, long from, long to, String condition, List<?> values) {
+        Window(LogRange range, long from, long to) {
+            this(range, from, to, "1 = 1", List.of());
+        }
+    }
+
+    LogRows(AdminSql sql) {
+        this.sql = sql;
+    }
+
+    /** @param text sought in each body, by the database; null for none */
+    List<LogEntry> entries(Window window, boolean newestFirst, int countMax, @Nullable String text) {
+        List<Object> values = new ArrayList<>();
+        if (text != null) {
+            values.add(text.getBytes(StandardCharsets.UTF_8));
+        }
+        values.addAll(List.of(window.range.id(), window.from, window.to));
+        values.addAll(window.values);
+        values.add(countMax);
+        return sql.list(
+                "SELECT pos, id, sent_at, stored_at, props, octet_length(body), "
+                        + (text == null ? "1" : "position(? IN body)")
+                        + " FROM " + window.range.table(window.from) + " WHERE part = ? AND pos >= ? AND pos < ? AND ("
+                        + window.condition + ") ORDER BY pos" + (newestFirst ? " DESC" : "") + " LIMIT ?",
+                row -> new LogEntry(
+                        window.range,
+                        MessageRow.of(
+                                row.getLong(1),
+                                row.getString(2),
+                                row.getLong(3),
+                                row.getLong(4),
+                                row.getString(5),
+                                NO_BODY),
+                        row.getInt(6),
+                        row.getInt(7) > 0),
+                values);
+    }
+
+    Optional<LogEntry> entry(LogRange range, long offset) {
+        return offset < range.begin() || offset >= range.end()
+                ? Optional.empty()
+                : entries(new Window(range, offset, offset + 1), false, 1, null).stream()
+                        .findFirst();
+    }
+
+    /** Adds the bodies. Leaves out a message that retention has deleted since its entry was read. */
+    List<MessageView> views(List<LogEntry> entries, int bodyBytesMax) {
+        if (bodyBytesMax <= 0) {
+            return entries.stream().map(entry -> entry.view(NO_BODY)).toList();
+        }
+        Map<Location, byte[]> bodies = read(
+                entries.stream().map(LogEntry::location).toList(), truncatedBody(bodyBytesMax), row -> row.getBytes(3));
+        return entries.stream()
+                .flatMap(
+                        entry -> Stream.ofNullable(bodies.get(entry.location())).map(entry::view))
+                .toList();
+    }
+
+    MessageView whole(LogEntry entry) {
+        return views(List.of(entry), Integer.MAX_VALUE).stream()
+                .findFirst()
+                .orElseThrow(() -> Rejections.unknownMessage(entry.range().topic(), entry.offsetId()));
+    }
+
+    /** Returns the SQL expression for the start of a body. */
+    static String truncatedBody(int bytesMax) {
+        return bytesMax == Integer.MAX_VALUE ? "body" : "substring(body FROM 1 FOR " + bytesMax + ")";
+    }
+
+    /** Returns the store time of each message that exists, by the database clock. */
+    Map<Location, Long> storedMs(Collection<Location> locations) {
+        return read(locations, "stored_at", row -> row.getLong(3));
+    }
+
+    /** Estimates the size of each topic by name, from the oldest and newest message of each partition. */
+    Map<String, Long> bytes(List<TopicState> topics) {
+        Map<String, Long> bytes = new HashMap<>();
+        read(
+                        edges(topics.stream()
+                                .flatMap(topic -> topic.parts().stream())
+                                .toList()),
+                        "octet_length(body) + octet_length(props) + octet_length(id)",
+                        row -> row.getLong(3))
+                .forEach((at, size) -> bytes.merge(
+                        at.range.topic(), size * at.range.count() / Math.min(2, at.range.count()), Long::sum));
+        return bytes;
+    }
+
+    /** Returns the oldest and the newest message of each partition that has any. */
+    static List<Location> edges(List<LogRange> ranges) {
+        return ranges.stream()
+                .filter(range -> range.count() > 0)
+                .flatMap(range -> Stream.of(new Location(range, range.begin()), new Location(range, range.end() - 1)))
+                .toList();
+    }
+
+    /**
+     * Returns, by partition id, the offset of the first message stored at or after a time, or the end. The binary
+     * searches of all partitions advance together, and an idle partition needs only the first round.
+     */
+    Map<Integer, Long> offsetsAt(List<LogRange> ranges, long timeMs) {
+        long[] low = ranges.stream().mapToLong(LogRange::begin).toArray();
+        long[] high = ranges.stream().mapToLong(LogRange::end).toArray();
+        for (int round = 0; ; round++) {
+            Map<Integer, Location> probes = new HashMap<>();
+            for (int i = 0; i < low.length; i++) {
+                if (low[i] < high[i]) {
+                    long offset = round == 0 ? high[i] - 1 : round == 1 ? low[i] : (low[i] + high[i]) >>> 1;
+                    probes.put(i, new Location(ranges.get(i), offset));
+                }
+            }
+            if (probes.isEmpty()) {
+                return IntStream.range(0, low.length)
+                        .boxed()
+                        .collect(Collectors.toMap(i -> ranges.get(i).id(), i -> low[i]));
+            }
+            Map<Location, Long> times = storedMs(probes.values());
+            probes.forEach((i, probe) -> {
+                if (times.getOrDefault(probe, Long.MIN_VALUE) < timeMs) {
+                    low[i] = probe.offset + 1;
+                } else {
+                    high[i] = probe.offset;
+                }
+            });
+        }
+    }
+
+    /** Reads one expression of each message, which is the third column. */
+    private <T> Map<Location, T> read(Collection<Location> locations, String column, Statements.RowReader<T> reader) {
+        Map<List<Long>, T> byKey = new HashMap<>();
+        locations.stream()
+                .distinct()
+                .collect(Collectors.groupingBy(at -> at.range.table(at.offset)))
+                .forEach((table, all) -> {
+                    for (int from = 0; from < all.size(); from += LOCATIONS_PER_STATEMENT) {
+                        List<Location> some = all.subList(from, Math.min(all.size(), from + LOCATIONS_PER_STATEMENT));
+                        sql.list(
+                                        "SELECT part, pos, " + column + " FROM " + table + " WHERE "
+                                                + String.join(
+                                                        " OR ",
+                                                        Collections.nCopies(some.size(), "(part = ? AND pos = ?)")),
+                                        row -> Map.entry(List.of(row.getLong(1), row.getLong(2)), reader.read(row)),
+                                        some.stream()
+                                                .flatMap(at -> at.key().stream())
+                                                .toList())
+                                .forEach(row -> byKey.put(row.getKey(), row.getValue()));
+                    }
+                });
+        return locations.stream()
+                .distinct()
+                .filter(at -> byKey.containsKey(at.key()))
+                .collect(Collectors.toMap(at -> at, at -> byKey.get(at.key())));
+    }
+}

@@ -1,0 +1,70 @@
+package io.ternmq.jdbc.admin;
+
+import io.ternmq.BusyException;
+import io.ternmq.InvalidRequestException;
+import io.ternmq.TernMQException;
+import io.ternmq.UnsupportedException;
+import io.ternmq.admin.AdminException;
+import io.ternmq.admin.Page;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Creates the rejections that several admin operations share, with the same codes as on a server. */
+final class Rejections {
+    private Rejections() {}
+
+    /** Runs an operation, and converts the engine's exceptions. */
+    static <T extends @Nullable Object> T translating(Supplier<T> operation) {
+        try {
+            return operation.get();
+        } catch (TernMQException failure) {
+            throw translate(failure, String.valueOf(failure.getMessage()));
+        } catch (IllegalArgumentException invalid) {
+            throw AdminException.invalid(String.valueOf(invalid.getMessage()));
+        }
+    }
+
+    private static AdminException translate(TernMQException failure, String detail) {
+        if (failure instanceof UnsupportedException) {
+            return AdminException.unsupported(detail);
+        }
+        if (failure instanceof InvalidRequestException) {
+            return AdminException.invalid(detail);
+        }
+        return failure instanceof BusyException
+                ? new AdminException(AdminException.Kind.BUSY, "busy", detail)
+                : new AdminException(AdminException.Kind.UNAVAILABLE, "outcome-unknown", detail);
+    }
+
+    static AdminException unsupported(String what) {
+        return AdminException.unsupported(what + ": only for a server, and the queue is in a database");
+    }
+
+    /** Rejects a setting that a database would not enforce, unless it is absent or has its default value. */
+    static <T> void requireDefault(String setting, @Nullable T value, T expected) {
+        if (value != null && !value.equals(expected)) {
+            throw AdminException.unsupported(
+                    setting + ": " + value + " (expected: " + expected + ", since the queue is in a database)");
+        }
+    }
+
+    /** @param kind topic or group */
+    static AdminException unknown(String kind, String name) {
+        return notFound(kind, kind + ": " + name + " (expected: one that exists)");
+    }
+
+    static AdminException unknownMessage(String topic, String id) {
+        return notFound("message", "message: " + id + " (expected: the id of one that topic " + topic + " still has)");
+    }
+
+    /** @param kind topic, group, message or transaction */
+    static AdminException notFound(String kind, String detail) {
+        return new AdminException(AdminException.Kind.NOT_FOUND, "unknown-" + kind, detail);
+    }
+
+    static void checkCount(int countMax) {
+        if (countMax < 1 || countMax > Page.LIMIT_MAX) {
+            throw AdminException.invalid("count: " + countMax + " (expected: 1.." + Page.LIMIT_MAX + ")");
+        }
+    }
+}

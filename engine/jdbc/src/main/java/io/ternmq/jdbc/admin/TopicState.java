@@ -1,0 +1,49 @@
+package io.ternmq.jdbc.admin;
+
+import io.ternmq.admin.AdminException;
+import io.ternmq.admin.AuditAdmin;
+import io.ternmq.admin.TopicAdmin;
+import io.ternmq.jdbc.topic.JdbcNames;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A topic with the offsets of its partitions at one moment.
+ *
+ * @param writable the number of leading partitions that accept sends
+ */
+record TopicState(String name, int writable, Map<String, String> attributes, List<LogRange> parts) {
+    static TopicAdmin.Purpose purpose(String topic) {
+        if (topic.startsWith(JdbcNames.DEAD_LETTER_PREFIX)) {
+            return TopicAdmin.Purpose.DEAD_LETTERS;
+        }
+        if (topic.startsWith(JdbcNames.RETRY_PREFIX)) {
+            return TopicAdmin.Purpose.RETRY;
+        }
+        return topic.startsWith("%") || topic.equals(AuditAdmin.TOPIC)
+                ? TopicAdmin.Purpose.SYSTEM
+                : TopicAdmin.Purpose.NORMAL;
+    }
+
+    boolean is(TopicAdmin.Purpose purpose) {
+        return purpose(name) == purpose;
+    }
+
+    long messages() {
+        return parts.stream().mapToLong(LogRange::count).sum();
+    }
+
+    /** Returns the number of messages ever stored. */
+    long total() {
+        return parts.stream().mapToLong(LogRange::end).sum();
+    }
+
+    /** @param only null for all */
+    List<LogRange> select(@Nullable Integer only) {
+        if (only != null && (only < 0 || only >= parts.size())) {
+            throw AdminException.invalid("partition: " + only + " (expected: 0.." + (parts.size() - 1) + ")");
+        }
+        return only == null ? parts : List.of(parts.get(only));
+    }
+}

@@ -1,0 +1,172 @@
+package io.ternmq.jdbc.admin;
+
+import io.ternmq.Partition;
+import io.ternmq.admin.AdminException;
+import io.ternmq.admin.MessageView;
+import io.ternmq.admin.Page;
+import io.ternmq.jdbc.message.MessageRow;
+import io.ternmq.jdbc.sql.NewMessage;
+import io.ternmq.jdbc.topic.JdbcTopics;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Reads {@code tern_waiting} along its index on the due time. Thread-safe. */
+final class WaitingRows {
+    private static final int BODY_BYTES_MAX = 4 * 1024;
+
+    /** A search for a topic or an id examines this many windows of delayed messages, which are due soonest. */
+    private static final int WINDOWS_MAX = 20;
+
+    private static final int PAGE_BYTES_MAX = 1 << 20;
+    private static final int WINDOW = 50_000;
+
+    private static final String TABLES =
+            " FROM tern_waiting w JOIN tern_part p ON p.id = w.part JOIN tern_topic t ON t.id = p.topic";
+
+    private final AdminContext context;
+
+    /**
+     * A delayed or pending transactional message.
+     *
+     * @param row with the row's key as its offset, and the start of its body
+     * @param half the producer group of a pending transaction; otherwise null
+     * @param checks the number of transaction checks
+     */
+    record Waiting(
+            Partition partition,
+            MessageRow row,
+            int bodyBytes,
+            long dueMs,
+            @Nullable String half,
+            int checks) {
+        long seq() {
+            return row.pos();
+        }
+
+        String idColumn() {
+            return NewMessage.idColumn(row.id());
+        }
+
+        MessageView view() {
+            return LogEntry.view(row, partition, "", bodyBytes, row.body());
+        }
+    }
+
+    /** @param isComplete false if there were too many to examine them all */
+    record Delayed(List<Waiting> rows, boolean isComplete) {}
+
+    WaitingRows(AdminContext context) {
+        this.context = context;
+    }
+
+    /** Returns the first rows that meet a condition, in order of due time. */
+    List<Waiting> read(String condition, List<?> values, int countMax) {
+        // The rows are chosen first, so that the database sorts no bodies.
+        List<Long> keys = context.sql()
+                .list(
+                        "SELECT w.seq" + TABLES + " WHERE " + condition + " ORDER BY w.due, w.seq LIMIT " + countMax,
+                        row -> row.getLong(1),
+                        values);
+        return load(keys, BODY_BYTES_MAX).stream()
+                .sorted(Comparator.comparingLong(Waiting::dueMs).thenComparingLong(Waiting::seq))
+                .toList();
+    }
+
+    /** Pages through all messages that are not pending transactions, in the order of their keys and with whole bodies. */
+    Page<Waiting> all(Page.Request page) {
+        if (!page.after().matches("\\d{0,18}")) {
+            throw AdminException.invalidCursor(page.after());
+        }
+        List<Map.Entry<Long, Long>> sizes = context.sql()
+                .list(
+                        "SELECT seq, octet_length(body) + octet_length(props) FROM tern_waiting WHERE seq > ? ORDER BY seq LIMIT "
+                                + page.limit(),
+                        row -> Map.entry(row.getLong(1), row.getLong(2)),
+                        List.of(page.after().isEmpty() ? 0 : Long.parseLong(page.after())));
+        List<Long> keys = new ArrayList<>();
+        for (long bytes = 0; keys.size() < sizes.size() && bytes < PAGE_BYTES_MAX; ) {
+            Map.Entry<Long, Long> next = sizes.get(keys.size());
+            keys.add(next.getKey());
+            bytes += next.getValue();
+        }
+        boolean isLast = keys.size() == sizes.size() && sizes.size() < page.limit();
+        return new Page<>(
+                load(keys, Integer.MAX_VALUE).stream()
+                        .filter(waiting -> waiting.half == null)
+                        .toList(),
+                isLast ? null : keys.get(keys.size() - 1).toString());
+    }
+
+    private List<Waiting> load(List<Long> keys, int bodyBytesMax) {
+        return keys.isEmpty()
+                ? List.of()
+                : context.sql()
+                        .list(
+                                "SELECT t.name, p.no, w.seq, w.id, w.sent_at, w.props, "
+                                        + LogRows.truncatedBody(bodyBytesMax)
+                                        + ", octet_length(w.body), w.due, w.half, w.asked" + TABLES + " WHERE "
+                                        + AdminSql.in("w.seq", keys) + " ORDER BY w.seq",
+                                WaitingRows::waiting,
+                                keys);
+    }
+
+    private static Waiting waiting(ResultSet row) throws SQLException {
+        return new Waiting(
+                new Partition(row.getString(1), JdbcTopics.BROKER, row.getInt(2)),
+                MessageRow.of(
+                        row.getLong(3),
+                        row.getString(4),
+                        row.getLong(5),
+                        row.getLong(5),
+                        row.getString(6),
+                        row.getBytes(7)),
+                row.getInt(8),
+                row.getLong(9),
+                row.getString(10),
+                row.getInt(11));
+    }
+
+    /**
+     * Finds the delayed messages that are due next.
+     *
+     * @param topic empty for all
+     * @param id empty for all
+     */
+    Delayed delayed(String topic, String id, int countMax) {
+        String condition = "w.half IS NULL AND w.due > ? AND w.due <= ?" + (topic.isEmpty() ? "" : " AND t.name = ?")
+                + (id.isEmpty() ? "" : " AND w.id = ?");
+        List<Waiting> found = new ArrayList<>();
+        long fromMs = context.nowMs();
+        for (int i = 0; i < WINDOWS_MAX && fromMs < Long.MAX_VALUE && found.size() < countMax; i++) {
+            long toMs = context
+                    .sql()
+                    .numbers("SELECT due FROM tern_waiting WHERE due > ? ORDER BY due LIMIT 1 OFFSET " + WINDOW, fromMs)
+                    .stream()
+                    .findFirst()
+                    .orElse(Long.MAX_VALUE);
+            List<Object> values = new ArrayList<>(List.of(fromMs, toMs, topic, NewMessage.idColumn(id)));
+            values.removeIf(""::equals);
+            found.addAll(read(condition, values, countMax - found.size()));
+            fromMs = toMs;
+        }
+        return new Delayed(found, fromMs == Long.MAX_VALUE || found.size() == countMax);
+    }
+
+    /** Counts the delayed messages by topic. This reads all their rows, but no bodies. */
+    Map<String, Long> counts() {
+        Map<String, Long> counts = new TreeMap<>();
+        context.sql()
+                .list(
+                        "SELECT t.name, count(*)" + TABLES + " WHERE w.half IS NULL AND w.due > ? GROUP BY t.name",
+                        row -> Map.entry(row.getString(1), row.getLong(2)),
+                        List.of(context.nowMs()))
+                .forEach(count -> counts.put(count.getKey(), count.getValue()));
+        return counts;
+    }
+}

@@ -1,0 +1,92 @@
+package io.ternmq.jdbc.consume;
+
+import io.ternmq.BusyException;
+import io.ternmq.InvalidRequestException;
+import io.ternmq.jdbc.sql.Dialect;
+import io.ternmq.jdbc.sql.Statements;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+
+/**
+ * A group's checkpoint in a partition, as administration sees it.
+ *
+ * @param next the first offset that was not delivered
+ * @param pending the unacknowledged messages below {@code next}, in ascending order
+ */
+public record StoredProgress(long next, List<Pending> pending) {
+    /**
+     * An unacknowledged message.
+     *
+     * @param attempts the delivery count
+     * @param untilMs the end of its lease or its retry time, by the database clock
+     * @param isReleased whether it waits for a retry, so that no consumer holds it
+     */
+    public record Pending(long offset, int attempts, long untilMs, boolean isReleased) {}
+
+    /** Parses the columns {@code done} and {@code open} of a claim. */
+    public static StoredProgress of(long done, String open) {
+        UnackedText text = UnackedText.read(open, done);
+        return new StoredProgress(
+                text.next(),
+                text.open().stream()
+                        .map(each -> new Pending(each.pos, each.attempts, each.dueMs, each.isReleased))
+                        .toList());
+    }
+
+    public GroupPosition position() {
+        return new GroupPosition(next, pending.stream().map(Pending::offset).toList());
+    }
+
+    /**
+     * Acknowledges a message in a claim's row. The epoch change fences the owner, which resumes from that row.
+     *
+     * @param begin the partition's first offset
+     * @throws InvalidRequestException unless the message is unacknowledged or the next to be delivered
+     * @throws BusyException if the claim changed meanwhile
+     */
+    static void skip(Connection connection, Dialect dialect, int group, int part, long begin, long offset)
+            throws SQLException {
+        new ClaimRows(dialect).put(connection, group, part, begin);
+        dialect.mergeCheckpoint(connection, group, part);
+        String key = " WHERE grp = " + group + " AND part = " + part;
+        record Stored(long epoch, long mark, String open, long done) {}
+        Stored stored = Statements.query(
+                        connection,
+                        dialect.sql("SELECT epoch, mark, open, done FROM tern_claim" + key),
+                        row -> new Stored(row.getLong(1), row.getLong(2), row.getString(3), row.getLong(4)))
+                .stream()
+                .findFirst()
+                .orElseThrow(StoredProgress::changed);
+        UnackedText text = UnackedText.read(stored.open(), stored.done());
+        List<UnackedMessage> left =
+                text.open().stream().filter(each -> each.pos != offset).toList();
+        long next = Math.max(begin, text.next());
+        if (left.size() == text.open().size()) {
+            if (offset != next) {
+                throw new InvalidRequestException("offset: " + offset + " (expected: " + next
+                        + ", the group's next offset, or that of an unacknowledged message)");
+            }
+            next++;
+        }
+        String update = "UPDATE tern_claim SET done = ?, mark = ?, open = ?, epoch = epoch + 1" + key
+                + " AND epoch = ? AND open = ?";
+        long done = left.isEmpty() ? next : left.get(0).pos;
+        String open = UnackedText.write(next, text.hiddenMs(), left);
+        if (Statements.update(
+                        connection,
+                        dialect.sql(update),
+                        done,
+                        Math.max(stored.mark(), next),
+                        open,
+                        stored.epoch(),
+                        stored.open())
+                == 0) {
+            throw changed();
+        }
+    }
+
+    private static BusyException changed() {
+        return new BusyException("the group's progress changed meanwhile (expected: another attempt)");
+    }
+}
