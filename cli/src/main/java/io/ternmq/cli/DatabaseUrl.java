@@ -7,7 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Recognises JDBC URLs. A URL may contain a password, so error messages never include it. */
-final class DatabaseUrl {
+public final class DatabaseUrl {
 
     private static final String SCHEME = "jdbc:";
     private static final String OPTION = "--connect";
@@ -35,24 +35,31 @@ final class DatabaseUrl {
         return address != null && isJdbc(address);
     }
 
-    /** @throws UsageException if no driver is installed; the message says where to put one */
-    static void requireDriver(String url) {
+    /** @throws UsageException if no driver is installed; the message has the command that fetches one */
+    public static void requireDriver(String url) {
         try {
             var unused = DriverManager.getDriver(url);
         } catch (SQLException missing) {
             String kind = url.split(":", 3)[1];
             @Nullable String directory = System.getProperty(DRIVERS_PROPERTY);
-            throw new UsageException("no driver for jdbc:" + kind + " (expected: the jar of " + artifact(kind) + " in "
-                    + (directory == null ? "the class path" : directory) + ")");
+            String artifact = artifact(kind);
+            String place = directory == null ? "the class path" : directory;
+            throw new UsageException("no driver for jdbc:" + kind
+                    + (artifact == null
+                            ? " (expected: jdbc:postgresql, jdbc:mariadb or jdbc:mysql)"
+                            : " (expected: the jar of " + artifact + " in " + place
+                                    + "). To fetch it, run:\n  mvn dependency:copy -Dartifact=" + artifact
+                                    + " -DoutputDirectory='" + (directory == null ? "drivers" : directory) + "'"));
         }
     }
 
-    private static String artifact(String kind) {
+    /** Returns the version that the tests run with. */
+    private static @Nullable String artifact(String kind) {
         return switch (kind) {
-            case "postgresql" -> "org.postgresql:postgresql";
-            case "mariadb" -> "org.mariadb.jdbc:mariadb-java-client";
-            case "mysql" -> "com.mysql:mysql-connector-j";
-            default -> "a driver for PostgreSQL, MariaDB or MySQL";
+            case "postgresql" -> "org.postgresql:postgresql:42.7.15";
+            case "mariadb" -> "org.mariadb.jdbc:mariadb-java-client:4.0.0";
+            case "mysql" -> "com.mysql:mysql-connector-j:26.10.0";
+            default -> null;
         };
     }
 }

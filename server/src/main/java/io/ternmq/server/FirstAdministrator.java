@@ -2,6 +2,7 @@ package io.ternmq.server;
 
 import io.ternmq.admin.AccountAdmin;
 import io.ternmq.admin.AccountChange;
+import io.ternmq.admin.AdminException;
 import io.ternmq.admin.Role;
 import io.ternmq.broker.account.AccessMode;
 import io.ternmq.broker.account.Principal;
@@ -50,6 +51,35 @@ final class FirstAdministrator {
         }
     }
 
+    /** Like the above, for servers that share a database and may start at the same time. */
+    static void createIfAbsent(AccountAdmin accounts, Path file) {
+        if (!accounts.list().isEmpty()) {
+            return;
+        }
+        try {
+            var unused = accounts.put(NAME, writeCredentials(file), AccountAdmin.Mode.CREATE);
+            LOG.info("Created the administrator {}; the secret is in {}", NAME, file);
+        } catch (AdminException rejected) {
+            if (rejected.kind() == AdminException.Kind.UNAVAILABLE
+                    || accounts.list().isEmpty()) {
+                throw rejected;
+            }
+            boolean unused = file.toFile().delete(); // another server was first
+        }
+    }
+
+    private static AccountChange writeCredentials(Path file) {
+        String secret = Secrets.random();
+        try {
+            boolean unused = Files.deleteIfExists(file);
+            OwnerOnlyFile.create(file, "user=" + NAME + "\nsecret=" + secret + "\n");
+        } catch (IOException unwritable) {
+            throw new SettingException(
+                    ServerSetting.ACCESS.key() + ": cannot write the first administrator's credentials: " + unwritable);
+        }
+        return new AccountChange(Role.ADMIN, null, null, secret, null);
+    }
+
     /**
      * Tries once to create the administrator. In a cluster, this is rejected until all nodes have the key that
      * encrypts user secrets.
@@ -62,15 +92,7 @@ final class FirstAdministrator {
             return "";
         }
 
-        String secret = Secrets.random();
-        try {
-            boolean unused = Files.deleteIfExists(file);
-            OwnerOnlyFile.create(file, "user=" + NAME + "\nsecret=" + secret + "\n");
-        } catch (IOException unwritable) {
-            throw new SettingException(
-                    ServerSetting.ACCESS.key() + ": cannot write the first administrator's credentials: " + unwritable);
-        }
-        AccountChange administrator = new AccountChange(Role.ADMIN, null, null, secret, null);
+        AccountChange administrator = writeCredentials(file);
         try {
             var unused = adminService.accounts().put(NAME, administrator, AccountAdmin.Mode.CREATE);
         } catch (RejectedException rejected) {

@@ -33,6 +33,20 @@ public final class ServerSetting {
             "File of topics, groups and schedules, as exported by GET /api/v1/definitions. Imported "
                     + "at startup if the server has no topics and no groups yet.");
 
+    public static final Setting<String> STORE_URL = new Setting<>(
+            "store.url",
+            new Text(text -> text.isEmpty() || text.matches("jdbc:\\w+:.+"), "a JDBC URL, or empty"),
+            "",
+            "Serves the queue in this database over HTTP, instead of a queue in data.dir. RocketMQ and MQTT are off.");
+
+    public static final Setting<String> STORE_SETTINGS = new Setting<>(
+            "store.settings",
+            new Text(
+                    text -> text.matches("|[^=,]+=[^,]*(,[^=,]+=[^,]*)*"),
+                    "name=value pairs, separated by commas, or empty"),
+            "",
+            "Settings of the queue in store.url, such as prefix=shop_,retention.time=72h. Without retention.time the server deletes no messages.");
+
     public static final Setting<String> HOST = new Setting<>(
             "server.host",
             Text.host(),
@@ -492,6 +506,8 @@ public final class ServerSetting {
     private static final List<Setting<?>> ALL = List.of(
             DATA_DIR,
             DEFINITIONS,
+            STORE_URL,
+            STORE_SETTINGS,
             HOST,
             ADVERTISE,
             SHARDS,

@@ -59,9 +59,16 @@ public final class SettingsReader {
         if (setting.equals(ServerSetting.DATA_DIR)) {
             rejectUrl(text.trim(), source);
         }
-        valueByKey.put(key, setting.parse(text.trim(), source));
-        rawValueByKey.put(key, new ServerConfig.RawValue(text.trim(), source));
+        String shown = setting.equals(ServerSetting.STORE_URL) ? withoutCredentials(text.trim()) : text.trim();
+        boolean isValid = setting.type().parse(text.trim()).isPresent();
+        valueByKey.put(key, setting.parse(isValid ? text.trim() : shown, source));
+        rawValueByKey.put(key, new ServerConfig.RawValue(shown, source));
         return this;
+    }
+
+    /** Returns only the scheme of a URL, because each driver has its own ways to put a password into the rest. */
+    private static String withoutCredentials(String url) {
+        return url.replaceFirst("(?s)^((jdbc:)?\\w+:).+", "$1...");
     }
 
     /**
@@ -72,8 +79,7 @@ public final class SettingsReader {
         Matcher url = URL.matcher(dataDir);
         if (url.matches()) {
             throw new SettingException(ServerSetting.DATA_DIR.key() + ": '" + url.group(1) + "...' in " + source
-                    + " (expected: the path of a directory; a server cannot serve a queue in a database or at another"
-                    + " address, applications and commands connect to those directly)");
+                    + " (expected: the path of a directory; --store serves a queue in a database)");
         }
     }
 

@@ -157,7 +157,7 @@ final class ShardServer implements AutoCloseable {
         }
     }
 
-    private static void readDefinitions(String file, ServerAdmin owner) {
+    static void readDefinitions(String file, ServerAdmin owner) {
         try {
             if (!file.isEmpty()
                     && InitialDefinitions.importIfEmpty(

@@ -90,7 +90,10 @@ public final class EmbeddedNode {
             monitoredDirectory = dataDirectory == null ? directory : dataDirectory;
             processMetrics = metricsOfProcess;
             sends.measureIn(broker.traffic());
-            shard.service(AdminExecutor.class).schedulePeriodic(History.EVERY_MS, shard.service(History.class)::sample);
+            shard.service(AdminExecutor.class)
+                    .schedulePeriodic(
+                            History.EVERY_MS,
+                            service -> shard.service(History.class).sample(shard.broker(), service));
         }
     }
 

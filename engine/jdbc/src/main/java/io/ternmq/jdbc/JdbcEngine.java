@@ -21,6 +21,7 @@ import io.ternmq.engine.StoredMessage;
 import io.ternmq.engine.Wakeups;
 import io.ternmq.jdbc.admin.AdminParts;
 import io.ternmq.jdbc.admin.DatabaseAdmin;
+import io.ternmq.jdbc.consume.DetachedLeases;
 import io.ternmq.jdbc.consume.JdbcConsumers;
 import io.ternmq.jdbc.message.MessageRows;
 import io.ternmq.jdbc.message.RowOrigin;
@@ -231,6 +232,10 @@ final class JdbcEngine implements Engine {
 
     SharedState state() {
         return state;
+    }
+
+    DetachedLeases detachedLeases() {
+        return jdbcConsumers.detachedLeases();
     }
 
     private void every(Duration pause, Runnable task) {

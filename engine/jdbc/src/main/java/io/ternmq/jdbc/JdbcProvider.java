@@ -2,6 +2,7 @@ package io.ternmq.jdbc;
 
 import io.ternmq.TernMQ;
 import io.ternmq.engine.Engine;
+import io.ternmq.jdbc.consume.DetachedLeases;
 import io.ternmq.jdbc.sql.SqlFailures;
 import io.ternmq.jdbc.state.ProcessIds;
 import io.ternmq.jdbc.state.SharedState;
@@ -11,6 +12,9 @@ import io.ternmq.spi.EngineProvider;
 import io.ternmq.spi.OpenOptions;
 import java.sql.SQLException;
 import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import javax.sql.DataSource;
 
@@ -32,6 +36,31 @@ public final class JdbcProvider implements EngineProvider {
     @Override
     public TernMQ open(Address address, OpenOptions options) {
         return EngineMQ.of(engine(address, options, JdbcSettings.of(options.settings())), options);
+    }
+
+    /**
+     * Opens the queue for a server. It deletes expired messages only if {@code retention.time} is set, because it does
+     * not know the applications' retention time otherwise.
+     */
+    public static Engine openForServer(String url, String instance, Map<String, String> settings) {
+        JdbcSettings parsed = JdbcSettings.of(settings);
+        return engine(
+                Address.parse(url),
+                new OpenOptions(
+                        instance,
+                        Optional.empty(),
+                        Optional.empty(),
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        Optional.empty(),
+                        settings),
+                settings.containsKey("retention.time") ? parsed : parsed.withoutRetention());
+    }
+
+    /** @param engine one that this provider has opened */
+    public static DetachedLeases detachedLeases(Engine engine) {
+        return ((JdbcEngine) engine).detachedLeases();
     }
 
     static JdbcEngine engine(Address address, OpenOptions options, JdbcSettings settings) {

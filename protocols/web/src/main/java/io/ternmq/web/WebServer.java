@@ -2,6 +2,7 @@ package io.ternmq.web;
 
 import io.ternmq.alert.NodeAlerts;
 import io.ternmq.broker.account.AccessMode;
+import io.ternmq.engine.Engine;
 import io.ternmq.http.HttpBackend;
 import io.ternmq.http.HttpGate;
 import io.ternmq.http.HttpServer;
@@ -10,7 +11,8 @@ import io.ternmq.node.LocalShard;
 import io.ternmq.node.Node;
 import io.ternmq.node.admin.NodeAdmin;
 import io.ternmq.node.messaging.Messaging;
-import java.util.List;
+import io.ternmq.shard.memory.MemoryBudget;
+import io.ternmq.web.database.DatabaseBackend;
 import java.util.Objects;
 
 /** The console, REST, metrics, alerts and users over a queue that this process has opened. Thread-safe. */
@@ -40,14 +42,36 @@ public final class WebServer implements AutoCloseable {
         return new WebServer(http, () -> {});
     }
 
-    /** Returns the first port. */
-    public int port() {
-        return ports().get(0);
+    /**
+     * Serves a queue in a database.
+     *
+     * @param engine as {@code EngineMQ.engineOf} returns it
+     * @throws io.ternmq.broker.core.CannotListenException if the port is in use
+     */
+    public static WebServer start(WebOptions options, Engine engine) {
+        String name = engine.serverAdmin().shards().get(0);
+        var database = new DatabaseBackend(
+                engine,
+                new DatabaseBackend.Options(
+                        name,
+                        AccessMode.AUTO,
+                        options.keys(),
+                        new Bcrypt(),
+                        MemoryBudget.ofHeap(),
+                        options.directory(),
+                        false));
+        try {
+            return new WebServer(
+                    HttpServer.start(options.http(name, engine.clock().millis()), database.http(), HttpGate.OPEN),
+                    database::close);
+        } catch (RuntimeException failure) {
+            database.close();
+            throw failure;
+        }
     }
 
-    /** Returns the bound ports, in the configured order. */
-    public List<Integer> ports() {
-        return http.ports();
+    public int port() {
+        return http.ports().get(0);
     }
 
     /** Closes the ports. The queue stays open. */

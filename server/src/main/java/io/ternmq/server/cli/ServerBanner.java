@@ -41,7 +41,7 @@ final class ServerBanner {
         if (!server.mqttPorts().isEmpty()) {
             lines.append("  MQTT      ").append(mqttAddresses()).append('\n');
         }
-        lines.append("  access    ").append(accessText()).append('\n');
+        lines.append("  access    ").append(accessText(server.requiresLogin())).append('\n');
         lines.append("  data      ").append(dataDirectory()).append(", flush.mode=");
         lines.append(flushMode()).append('\n');
         return lines.append("  recovery  ").append(recoveryText()).toString();
@@ -69,8 +69,8 @@ final class ServerBanner {
         return JsonText.line(fields);
     }
 
-    private String accessText() {
-        return server.requiresLogin() ? "authentication required" : "unrestricted, there are no users";
+    static String accessText(boolean requiresLogin) {
+        return requiresLogin ? "authentication required" : "unrestricted, there are no users";
     }
 
     private String httpAddresses() {
@@ -89,7 +89,7 @@ final class ServerBanner {
      * Returns a notice if a configured port was in use and the server listens on a fallback port instead, which users
      * would not expect. Otherwise returns an empty string.
      */
-    private static String fallbackNotice(PortList wanted, List<Integer> opened) {
+    static String fallbackNotice(PortList wanted, List<Integer> opened) {
         boolean isMoved = wanted.allowsFallback() && !wanted.ports().contains(0) && !opened.containsAll(wanted.ports());
         return isMoved ? ", since " + text(wanted.ports()) + " is in use" : "";
     }

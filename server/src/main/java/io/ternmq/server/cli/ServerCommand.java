@@ -58,6 +58,9 @@ final class ServerCommand {
     }
 
     private int serve(ServerArguments parsed) throws IOException {
+        if (!parsed.settings().get(ServerSetting.STORE_URL).isEmpty()) {
+            return StoreCommand.serve(parsed, console);
+        }
         return ServerSetting.isInCluster(parsed.settings())
                 ? NodeCommand.serve(parsed, console)
                 : serveStandalone(parsed);

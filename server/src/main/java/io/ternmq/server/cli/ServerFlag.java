@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 /** The flags of {@code tern server}; most are shorthand for a setting. */
 enum ServerFlag {
     DATA("--data", "DIR", "data directory (default: ./data)"),
+    STORE("--store", "JDBC_URL", "serve the queue in this database: console and REST, no RocketMQ or MQTT"),
     PORT("--port", "P", "name server and broker port; also sets gRPC (P - 1), HTTP (P - 3), MQTT (P - 4)"),
     HOST("--host", "H", "address to listen on (default: 127.0.0.1)"),
     ADVERTISE("--advertise", "H", "host name or address advertised to clients"),
@@ -47,6 +48,7 @@ enum ServerFlag {
     List<Setting<?>> settings() {
         return switch (this) {
             case DATA -> List.of(ServerSetting.DATA_DIR);
+            case STORE -> List.of(ServerSetting.STORE_URL);
             case PORT ->
                 List.of(
                         ServerSetting.NAME_SERVER_PORT,

@@ -42,6 +42,7 @@ final class ServerHelp {
         lines.add("  tern server");
         lines.add("  tern server --port 9876 --data /var/lib/tern --set flush.mode=async");
         lines.add("  tern server --host 0.0.0.0 --advertise mq.example.org --config tern.properties");
+        lines.add("  tern server --store 'jdbc:postgresql://db/shop?user=shop&password=secret'");
         return String.join("\n", lines);
     }
 

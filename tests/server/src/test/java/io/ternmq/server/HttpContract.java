@@ -5,8 +5,10 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.net.URLEncoder;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -17,7 +19,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 
-/** What the REST API promises on one server and across shards alike. */
+/** What the REST API promises on every kind of queue. */
 final class HttpContract {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -80,6 +82,7 @@ final class HttpContract {
                         dynamicTest("a key combines with other filters, and is exported", this::keyWithFilters),
                         dynamicTest("a flag without a value is honoured", this::bareFlag),
                         dynamicTest("an ordered group gets one key's messages in order", this::orderedGroup),
+                        dynamicTest("a lease ends by extension, expiry or a nack", this::leases),
                         dynamicTest("sends to topics in turn fill all partitions", this::allPartitions),
                         dynamicTest("a consumer is a member of its group", this::consumersAreMembers),
                         dynamicTest("escapes in a path are decoded once, and a plus stays a plus", this::escapedPaths),
@@ -130,7 +133,10 @@ final class HttpContract {
         String dead =
                 api.get("groups/failing/dead-letters").findValue("offsetId").asText();
         String edit = "{\"topic\":\"edited\",\"body\":" + EXACT + "}";
-        api.text("POST", "groups/failing/dead-letters/" + dead + "/redrive", edit);
+        api.text(
+                "POST",
+                "groups/failing/dead-letters/" + URLEncoder.encode(dead, StandardCharsets.UTF_8) + "/redrive",
+                edit);
         api.text("POST", "topics/failing/messages/" + id + "/resend", edit);
         String schedule = "\"topic\":\"edited\",\"every\":\"24h\",\"paused\":true,\"body\":" + EXACT + "}";
         api.text("PUT", "schedules/exact", "{" + schedule);
@@ -192,7 +198,7 @@ final class HttpContract {
 
     private void bareFlag() throws Exception {
         assertThat(api.get("topics?all&sort=messages&limit=1000").findValuesAsText("name"))
-                .contains("SCHEDULE_TOPIC_XXXX");
+                .contains(has("cluster") ? "SCHEDULE_TOPIC_XXXX" : "TERN_AUDIT");
     }
 
     private void orderedGroup() throws Exception {
@@ -212,6 +218,37 @@ final class HttpContract {
             api.text("POST", "leases/" + taken.get("lease").asText() + "/acknowledge", "{}");
         }
         assertThat(bodies).containsExactly("0", "1", "2");
+    }
+
+    private void leases() throws Exception {
+        topic("leased", 1);
+        assertThat(api.send("POST", "groups/leased/take?topic=absent", "").statusCode())
+                .isEqualTo(404);
+        api.text("POST", "topics/leased/messages", "{}");
+        String first = "leases/" + take("leased").at("/0/lease").asText();
+        String extended = "leases/"
+                + api.json("POST", first + "/extend?lease=100ms", "")
+                        .get("lease")
+                        .asText();
+        assertThat(api.send("POST", first + "/give-back", "").statusCode()).isEqualTo(409);
+
+        JsonNode second = take("leased").get(0);
+        assertThat(second.get("attempt").asInt()).isEqualTo(2);
+        assertThat(api.send("POST", extended + "/acknowledge", "").statusCode()).isEqualTo(409);
+        api.text("POST", "leases/" + second.get("lease").asText() + "/give-back", "");
+
+        JsonNode third = take("leased").get(0);
+        assertThat(third.get("attempt").asInt()).isEqualTo(3);
+        assertThat(api.send("POST", "leases/" + second.get("lease").asText() + "/acknowledge", "")
+                        .statusCode())
+                .isEqualTo(409);
+        api.text("POST", "leases/" + third.get("lease").asText() + "/acknowledge", "");
+        assertThat(api.send("POST", "leases/nonsense/acknowledge", "").statusCode())
+                .isEqualTo(400);
+    }
+
+    private boolean has(String capability) throws Exception {
+        return api.get("login").get("capabilities").toString().contains('"' + capability + '"');
     }
 
     private void allPartitions() throws Exception {
@@ -234,10 +271,13 @@ final class HttpContract {
         assertThat(api.get("groups/polled").get("members").intValue()).isZero();
         assertThat(take("polled")).hasSize(1);
         assertThat(api.get("groups/polled").get("members").intValue()).isOne();
-        assertThat(api.get("groups/polled/members").findValuesAsText("language"))
-                .containsExactly("HTTP");
-        assertThat(api.get("connections?group=polled").findValuesAsText("role")).containsExactly("consumer");
-        assertThat(api.text("GET", "/metrics", "")).containsPattern("consumer_connections.*\"polled\".*\"http\"");
+        if (has("members")) {
+            assertThat(api.get("groups/polled/members").findValuesAsText("language"))
+                    .containsExactly("HTTP");
+            assertThat(api.get("connections?group=polled").findValuesAsText("role"))
+                    .containsExactly("consumer");
+            assertThat(api.text("GET", "/metrics", "")).containsPattern("consumer_connections.*\"polled\".*\"http\"");
+        }
         if (shards == 1) { // what the rule no-consumer compares
             await().atMost(PATIENCE)
                     .until(() ->

@@ -2,19 +2,29 @@ package io.ternmq.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.TernMQ;
+import io.ternmq.embedded.EmbeddedNode;
+import io.ternmq.jdbc.server.DatabaseKind;
+import io.ternmq.jdbc.server.DatabaseServer;
+import io.ternmq.web.WebOptions;
+import io.ternmq.web.WebServer;
 import java.net.http.HttpClient;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.DynamicContainer;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs {@link HttpContract} on a single server; {@link ClusterHttpTest} does so on three shards. */
+/** Runs {@link HttpContract} on a server, on databases and on an embedded queue; {@link ClusterHttpTest} does so on three shards. */
 class HttpContractTest {
     private static ServerFixture fixture;
 
@@ -31,6 +41,31 @@ class HttpContractTest {
     @TestFactory
     Stream<DynamicTest> keepsTheContract() throws Exception {
         return new HttpContract(new HttpApi(fixture.server().httpPorts().get(0), ""), 1).tests();
+    }
+
+    @TestFactory
+    Stream<DynamicContainer> keepsTheContractOverADatabase(@TempDir Path folder) throws Exception {
+        List<DynamicContainer> rows = new ArrayList<>();
+        List<DatabaseServers> opened = new ArrayList<>();
+        for (DatabaseKind kind : DatabaseServers.kinds()) {
+            var servers = new DatabaseServers(DatabaseServer.shared(kind), folder);
+            opened.add(servers);
+            rows.add(DynamicContainer.dynamicContainer(
+                    kind.name(), new HttpContract(DatabaseServers.api(servers.start(), ""), 1).tests()));
+        }
+        return rows.stream().onClose(() -> opened.forEach(DatabaseServers::close));
+    }
+
+    @TestFactory
+    Stream<DynamicTest> keepsTheContractOverAnEmbeddedQueue(@TempDir Path folder) throws Exception {
+        TernMQ mq = TernMQ.open("file:" + folder);
+        EmbeddedNode queue = EmbeddedNode.of(mq).orElseThrow();
+        WebServer web = WebServer.start(
+                new WebOptions("127.0.0.1", 0, folder, Set.of(), "test", null), queue.node(), queue.admin());
+        return new HttpContract(new HttpApi(web.port(), ""), 1)
+                .tests()
+                .onClose(web::close)
+                .onClose(mq::close);
     }
 
     @Test

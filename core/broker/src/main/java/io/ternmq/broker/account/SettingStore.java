@@ -31,10 +31,12 @@ public interface SettingStore {
         void forEach(BiConsumer<SettingKey, String> action);
 
         /** Returns whether no more keys can be added. */
-        boolean isFull();
+        default boolean isFull() {
+            return false;
+        }
 
         /** Rejects the change if the disk is full. */
-        void requireSpace();
+        default void requireSpace() {}
 
         void put(SettingKey key, String value);
 

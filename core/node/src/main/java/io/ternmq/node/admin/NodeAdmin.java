@@ -44,12 +44,14 @@ public final class NodeAdmin implements AdminEntry, AutoCloseable {
         node.provide(
                 History.class,
                 shard -> new History(
-                        shard.broker(),
+                        shard.broker()::timeMs,
                         settings.shardDirectory().apply(shard.number()).resolve("history")));
         scheduleLoginReport();
         if (settings.recordsHistory()) {
             node.onLead(shard -> shard.service(AdminExecutor.class)
-                    .schedulePeriodic(History.EVERY_MS, shard.service(History.class)::sample));
+                    .schedulePeriodic(
+                            History.EVERY_MS,
+                            service -> shard.service(History.class).sample(shard.broker(), service)));
         }
     }
 

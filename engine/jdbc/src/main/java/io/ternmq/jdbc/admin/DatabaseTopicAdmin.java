@@ -7,6 +7,7 @@ import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.TopicView;
 import io.ternmq.jdbc.admin.GroupProgress.TopicLag;
 import io.ternmq.jdbc.consume.Subscriptions;
+import io.ternmq.jdbc.topic.JdbcNames;
 import io.ternmq.jdbc.topic.JdbcTopic;
 import io.ternmq.protocol.attribute.MessageType;
 import java.time.Instant;
@@ -153,6 +154,7 @@ final class DatabaseTopicAdmin implements TopicAdmin {
 
     @Override
     public TopicView put(String name, Change change) {
+        JdbcNames.checkTopic(name);
         Rejections.requireDefault("compacted", change.compacted(), false);
         Rejections.requireDefault("readable", change.readable(), true);
         Rejections.requireDefault("writable", change.writable(), true);

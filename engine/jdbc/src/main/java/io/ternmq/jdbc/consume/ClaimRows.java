@@ -3,6 +3,7 @@ package io.ternmq.jdbc.consume;
 import io.ternmq.Partition;
 import io.ternmq.jdbc.sql.ClaimCheckpoint;
 import io.ternmq.jdbc.sql.Dialect;
+import io.ternmq.jdbc.sql.Statements;
 import io.ternmq.jdbc.topic.JdbcTopics;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -170,6 +171,12 @@ final class ClaimRows {
             }
         }
         return positions;
+    }
+
+    /** Forgets stored acknowledgements, which would otherwise apply to the replayed messages. */
+    void clearLateAcks(Connection connection, int group, int part) throws SQLException {
+        int unused = Statements.update(
+                connection, dialect.sql("DELETE FROM tern_answered WHERE grp = ? AND part = ?"), group, part);
     }
 
     /** Clears the deduplication rows from an offset on, so that {@code once} processes those messages again. */

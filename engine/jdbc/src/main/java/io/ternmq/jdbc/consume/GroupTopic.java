@@ -26,6 +26,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -715,6 +716,11 @@ final class GroupTopic implements Leases {
                     return true;
                 })
                 .thenAccept(done -> {});
+    }
+
+    /** Runs an action on each owned partition while holding the lock. */
+    synchronized void forEachCursor(Consumer<PartitionCursor> action) {
+        owned.values().forEach(each -> action.accept(each.partitionCursor));
     }
 
     /** Completes all pending receives with no messages. */

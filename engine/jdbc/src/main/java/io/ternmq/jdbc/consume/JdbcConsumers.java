@@ -40,6 +40,7 @@ public final class JdbcConsumers implements AutoCloseable {
     private final PartitionAssignor partitionAssignor;
     private final FailureRouter failed;
     private final Processes processes;
+    private final DetachedLeases detached;
     private final String process;
     private final AtomicInteger memberNumber = new AtomicInteger();
 
@@ -99,7 +100,12 @@ public final class JdbcConsumers implements AutoCloseable {
                         new OfferRows(dependencies.dialect()),
                         time,
                         checkpointRequest));
+        this.detached = new DetachedLeases(dependencies, partitionAssignor, failed);
         this.partitionAssignor.start();
+    }
+
+    public DetachedLeases detachedLeases() {
+        return detached;
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.ternmq.jdbc.consume;
 
 import io.ternmq.jdbc.sql.Dialect;
+import io.ternmq.jdbc.sql.Statements;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -70,14 +71,42 @@ final class LateAcks {
         return acks;
     }
 
-    /** Deletes the outcomes of messages before the given offset. */
-    void purge(Connection connection, int group, int part, long before) throws SQLException {
-        String delete = dialect.sql("DELETE FROM tern_answered WHERE grp = ? AND part = ? AND pos < ?");
-        try (PreparedStatement statement = connection.prepareStatement(delete)) {
-            statement.setInt(1, group);
-            statement.setInt(2, part);
-            statement.setLong(3, before);
-            statement.executeUpdate();
-        }
+    /**
+     * Stores the outcome of a detached lease, unless the lease was settled or replaced before. An outcome that ended
+     * before the delivery belongs to an earlier lease, and one that equals the lease's expiry has created this lease.
+     */
+    boolean putIfCurrent(Connection connection, DetachedLeases.Id lease, long untilMs) throws SQLException {
+        String insert = dialect.insertIgnore("INSERT INTO tern_answered (grp, part, pos, until, attempt)"
+                + " SELECT c.grp, c.part, ?, ?, ? FROM $progress c WHERE c.grp = ? AND c.part = ? AND c.done <= ?");
+        String update = dialect.sql("UPDATE tern_answered SET until = ?, attempt = ?"
+                + " WHERE grp = ? AND part = ? AND pos = ? AND (until <= ? OR until = ?)");
+        return Statements.update(
+                                connection,
+                                insert,
+                                lease.pos(),
+                                untilMs,
+                                lease.attempt(),
+                                lease.groupId(),
+                                lease.part(),
+                                lease.pos())
+                        == 1
+                || Statements.update(
+                                connection,
+                                update,
+                                untilMs,
+                                lease.attempt(),
+                                lease.groupId(),
+                                lease.part(),
+                                lease.pos(),
+                                lease.takenMs(),
+                                lease.dueMs())
+                        == 1;
+    }
+
+    /** Deletes the outcomes of messages before the committed offset. */
+    void purge(Connection connection, int group, int part) throws SQLException {
+        String delete = dialect.sql("DELETE FROM tern_answered WHERE grp = ? AND part = ?"
+                + " AND pos < (SELECT c.done FROM $progress c WHERE c.grp = ? AND c.part = ?)");
+        int unused = Statements.update(connection, delete, group, part, group, part);
     }
 }

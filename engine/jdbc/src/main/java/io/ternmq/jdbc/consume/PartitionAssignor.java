@@ -28,6 +28,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -204,6 +205,12 @@ public final class PartitionAssignor {
         }
         abandoned.revoked().keySet().forEach(abandoned::lost);
         abandoned.close();
+    }
+
+    /** Returns null unless a local member of the group leases messages of the topic. */
+    @Nullable
+    GroupTopic consumed(String group, String topic) {
+        return consumed.get(key(group, topic));
     }
 
     /** Returns the sorted member names of a group. */
@@ -478,6 +485,7 @@ public final class PartitionAssignor {
                         int part = jdbcTopics.part(each.getKey()).id();
                         rows.set(connection, found.id(), part, each.getValue());
                         if (isReset) {
+                            rows.clearLateAcks(connection, found.id(), part);
                             rows.clearDeduplication(connection, found.id(), part, each.getValue());
                             context.offers().clear(connection, found.id(), part);
                         }

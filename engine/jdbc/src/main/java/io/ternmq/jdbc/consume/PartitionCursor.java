@@ -433,6 +433,48 @@ final class PartitionCursor {
         return unacked.size() >= UNACKED_MAX;
     }
 
+    /** Lets any process settle a lease, through the database only. */
+    void detach(long pos, long lease, long nowMs) {
+        UnackedMessage message = held(pos, lease);
+        if (message != null) {
+            message.lease = 0;
+            message.isForeign = true;
+            message.detachedMs = nowMs;
+            message.row = null;
+        }
+    }
+
+    /** Returns the offsets of the invisible messages that another process may settle, in order. */
+    List<Long> foreignInFlight(long nowMs) {
+        return unacked.values().stream()
+                .filter(each -> each.isForeign && each.dueMs > nowMs)
+                .map(each -> each.pos)
+                .toList();
+    }
+
+    /** Applies an outcome from the database, unless it belongs to an earlier delivery. */
+    void apply(long pos, LateAcks.LateAck ack) {
+        UnackedMessage message = unacked.get(pos);
+        if (message == null || !message.isForeign) {
+            return;
+        }
+        if (ack.untilMs() == LateAcks.ACKED) {
+            done(pos);
+        } else if (ack.attempt() >= message.attempts
+                && ack.untilMs() > message.detachedMs
+                && ack.untilMs() != message.dueMs) {
+            release(message, ack.untilMs(), ack.attempt());
+        }
+    }
+
+    /** Returns the size of the message bodies in memory. */
+    long heldBytes() {
+        return prefetchedBytes
+                + unacked.values().stream()
+                        .mapToLong(each -> each.row == null ? 0 : each.row.body().length)
+                        .sum();
+    }
+
     /** Returns whether any message has an unexpired lease. */
     boolean hasInFlight(long nowMs) {
         return unacked.values().stream().anyMatch(each -> each.lease != 0 && each.dueMs > nowMs);

@@ -23,12 +23,14 @@ final class UnackedMessage {
 
     /**
      * Whether the message was inherited from the partition's previous owner. That process may still have acknowledged
-     * it through the database, which must be checked before delivery.
+     * it through the database, which must be checked before delivery. So may any process after a detached lease.
      */
     boolean isForeign;
 
     /** Whether it waits for a retry. Only administration needs this. */
     boolean isReleased;
+    /** When this process last delivered it under a {@linkplain DetachedLeases detached lease}; 0 if never. */
+    long detachedMs;
 
     /** The message's content. Null until it has been loaded, and after it has been evicted from memory. */
     @Nullable

@@ -546,7 +546,7 @@ public final class DatabaseServer implements AutoCloseable {
         return url().replaceFirst("/(postgres|mysql)\\?", "/" + name + "?");
     }
 
-    private static void executeAt(String url, String... statements) {
+    public static void executeAt(String url, String... statements) {
         try (Connection connection = DriverManager.getConnection(url);
                 Statement statement = connection.createStatement()) {
             for (String each : statements) {

@@ -8,6 +8,9 @@ export const session = shallowRef(null);
 
 export const hasRole = (role) => ROLES.indexOf(session.value?.role) >= ROLES.indexOf(role);
 
+/** Whether the queue has an optional feature. A server has all; a queue in a database lacks some. */
+export const has = (capability) => session.value?.capabilities?.includes(capability) ?? true;
+
 const matches = (pattern, name) => (pattern.endsWith('*') ? name.startsWith(pattern.slice(0, -1)) : name === pattern);
 
 /** Whether the user has a right on the topic or group with this name or, without a name, on any. */

@@ -3,7 +3,7 @@ import { defineComponent, h, reactive, watch } from '../lib/vue.js';
 import { del, get, path, post, put } from '../core/api.js';
 import { useLoaded } from '../core/load.js';
 import { change, go, route, to } from '../core/route.js';
-import { hasRole, may } from '../core/session.js';
+import { has, hasRole, may } from '../core/session.js';
 import { duration, localField, number, t } from '../core/text.js';
 import { bar, button, card, clock, empty, facts, head, link, mono, problemBox, segmented, waiting } from '../parts/basics.js';
 import { Chart } from '../parts/chart.js';
@@ -25,7 +25,7 @@ export const Group = defineComponent(() => {
     const given = await get(path`groups/${name}/in-flight`, { limit: HELD_MAX }, signal);
     return { items: given.items.filter(({ standing }) => standing === 'held' || standing === 'delayed') }; // the others only wait for redelivery
   }, { every: 3000 });
-  const history = useLoaded(() => 0, (signal) => isReader && get('history', { figure: 'lag', group: name }, signal), { every: 10000 });
+  const history = useLoaded(() => 0, (signal) => isReader && has('history') && get('history', { figure: 'lag', group: name }, signal), { every: 10000 });
 
   return () => {
     const data = group.data;
@@ -44,10 +44,12 @@ export const Group = defineComponent(() => {
         h('div', [
           topic && hasRole('operator') && h(OffsetReset, { key: topic.topic, group: name, topic: topic.topic, partitions: topic.partitions || [], onMoved: group.reload }),
           isReader && card(t('Members'), members.data && number(members.data.items.length), ...table(t('Members'), [
-            { title: t('Address'), class: 'wrap', cell: (member) => mono(member.address) },
-            { title: t('Language'), class: 'keep', cell: (member) => clientName(member) },
-            { title: t('Assigned'), cell: (member) => holds(member, topics, held.data ? held.data.items : []) },
-            { title: t('Connected at'), class: 'keep', cell: (member) => clock(member.since) },
+            ...(has('members') ? [
+              { title: t('Address'), class: 'wrap', cell: (member) => mono(member.address) },
+              { title: t('Language'), class: 'keep', cell: (member) => clientName(member) },
+              { title: t('Assigned'), cell: (member) => holds(member, topics, held.data ? held.data.items : []) },
+              { title: t('Connected at'), class: 'keep', cell: (member) => clock(member.since) },
+            ] : [{ title: t('Client ID'), class: 'wrap', cell: (member) => mono(member.clientId) }]),
           ], members, { key: (member) => member.clientId + member.address, none: empty(t('No clients connected'), data.lagMessages > 0 ? t('Start a consumer: the group has a lag of {n} message{n:s}.', { n: data.lagMessages }) : null) })),
           held.data && held.data.items.length > 0 && card(t('In flight'), number(held.data.items.length), ...table(t('In flight'), [
             { title: t('Message'), class: 'keep', cell: (given) => link(given.topic + ' ' + given.partition + ' : ' + number(given.offset), to(['topics', given.topic], { at: given.partition + '-' + given.offset + (given.broker ? '-' + given.broker : ''), partition: given.partition, broker: given.broker, offset: given.offset })) },
@@ -103,7 +105,7 @@ function lagCard(group, topic, topics, history) {
 function settings(group) {
   return card(t('Settings'), null, h('div', { class: 'pad' }, facts([
     [t('Maximum retries'), number(group.retriesMax)],
-    [t('Retry delays'), group.retryDelays.map(delayText).join(', ') + (group.retriesMax > group.retryDelays.length ? ' …' : '')],
+    ...(has('settings') ? [[t('Retry delays'), group.retryDelays.map(delayText).join(', ') + (group.retriesMax > group.retryDelays.length ? ' …' : '')]] : []),
     [t('Ordered consumption'), group.ordered ? t('yes') : t('no')],
     [t('Broadcast'), group.broadcastEnabled ? t('allowed') : t('not allowed')],
     ...Object.entries(group.attributes).map(([key, value]) => [mono(key), mono(value)]),
@@ -219,7 +221,7 @@ function changeGroup(group, reload) {
     fields: [
       { name: 'consumeEnabled', type: 'checkbox', value: group.consumeEnabled, label: t('Consumption enabled'), hint: t('While disabled, the group receives no messages and its lag grows.') },
       ...policyFields(group),
-      { name: 'broadcastEnabled', type: 'checkbox', value: group.broadcastEnabled, label: t('Allow broadcast consumption') },
+      { name: 'broadcastEnabled', needs: 'settings', type: 'checkbox', value: group.broadcastEnabled, label: t('Allow broadcast consumption') },
       { name: 'ordered', type: 'checkbox', value: group.ordered, label: t('Ordered consumption') },
     ],
     action: t('Save'),

@@ -4,6 +4,7 @@ import { get } from '../core/api.js';
 import { needs, stats, useLoaded } from '../core/load.js';
 import { failureOf } from '../core/message.js';
 import { change, route, to } from '../core/route.js';
+import { has } from '../core/session.js';
 import { bytes, duration, number, percent, rate, rich, serverText, span, t } from '../core/text.js';
 import { button, card, copy, head, link, segmented, tag } from '../parts/basics.js';
 import { Chart, legend, spark } from '../parts/chart.js';
@@ -17,6 +18,7 @@ export const Overview = defineComponent(() => {
   const chosen = () => (route.query.span in SPANS ? route.query.span : 'hour');
   const host = useLoaded(() => 0, (signal) => get('host', {}, signal), { every: 30000 });
   const history = useLoaded(chosen, async (signal) => {
+    if (!has('history')) return null;
     const figures = ['sent', 'given', 'lag'];
     const answers = await Promise.all(figures.map((figure) => get('history', { figure, span: chosen() }, signal)));
     const until = Date.now() / 1000;
@@ -26,7 +28,7 @@ export const Overview = defineComponent(() => {
   }, { every: 10000 });
   const topics = useLoaded(() => 0, (signal) => get('topics', { sort: 'rate', limit: ROWS }, signal), { every: 5000 });
   const flows = useLoaded(() => (topics.data ? topics.data.items.map(({ name }) => name) : []), async (signal) => {
-    const names = topics.data ? topics.data.items.map(({ name }) => name) : [];
+    const names = topics.data && has('history') ? topics.data.items.map(({ name }) => name) : [];
     const answers = await Promise.all(names.map((topic) => get('history', { figure: 'sent', topic }, signal)));
     return Object.fromEntries(names.map((name, at) => [name, answers[at].items]));
   }, { every: 30000 });
@@ -36,13 +38,13 @@ export const Overview = defineComponent(() => {
     const now = stats.value;
     const isNew = now && now.topics === 0 && now.sentMessages === 0;
     return [
-      head(t('Overview'), null, isNew ? null : segmented(t('Time range'),
+      head(t('Overview'), null, isNew || !has('history') ? null : segmented(t('Time range'),
         [['hour', t('1 h')], ['day', t('24 h')], ['month', t('30 d')]], chosen(), (value) => change({ span: value }, { isStep: false }))),
       needs.value.length > 0 && h('ul', { class: 'card needs', 'aria-label': t('Issues') },
         needs.value.map(need)),
       isNew ? firstSteps() : [
         figures(now, host.data),
-        charts(history.data),
+        has('history') && charts(history.data),
         h('div', { class: 'grid two' }, [
           card(t('Busiest topics'), link(t('All topics'), to(['topics'])), ...busiest(topics, flows.data || {})),
           card(t('Groups with the most lag'), link(t('All groups'), to(['groups'])), ...furthest(groups)),
@@ -105,7 +107,7 @@ function figures(now, host) {
     figure(t('Messages in'), rate(now.sentPerSecond), t('/s'), t('{n} since startup', { n: now.sentMessages }), to(['topics'], { sort: 'rate' })),
     figure(t('Messages out'), rate(now.givenPerSecond), t('/s'), t('to {n} group{n:s}', { n: now.groups }), to(['groups'])),
     figure(t('Lag'), number(now.lagMessages), '', now.lagMessages > 0 ? t('oldest message: {time}', { time: duration(now.oldestWaitingSeconds) }) : t('No group is lagging'), to(['groups'], { sort: 'lag' })),
-    figure(t('Disk'), host ? percent(full) : '–', '', host ? t('{free} free', { free: bytes(host.diskFreeBytes) }) : '', to(['settings'])),
+    has('settings') && figure(t('Disk'), host ? percent(full) : '–', '', host ? t('{free} free', { free: bytes(host.diskFreeBytes) }) : '', to(['settings'])),
     figure(t('Memory'), host ? percent(host.heapUsedBytes / host.heapBytes) : '–', '', host ? t('of {all}', { all: bytes(host.heapBytes) }) : '', to(['settings'])),
   ]);
 }
@@ -128,7 +130,7 @@ function busiest(topics, flows) {
   return table(t('Busiest topics'), [
     { title: t('Topic'), class: 'name', cell: (topic) => link(topic.name, to(['topics', topic.name])) },
     { title: t('In/s'), num: true, cell: (topic) => rate(topic.sentPerSecond) },
-    { title: t('Last hour'), cell: (topic) => spark(flows[topic.name]) },
+    ...(has('history') ? [{ title: t('Last hour'), cell: (topic) => spark(flows[topic.name]) }] : []),
     { title: t('Size'), num: true, cell: (topic) => bytes(topic.bytes) },
     { title: t('Lag'), num: true, cell: (topic) => number(topic.waiting) },
   ], topics, { key: (topic) => topic.name });
@@ -153,7 +155,7 @@ function firstSteps() {
       h('pre', command), button(t('Copy'), async () => { await copy(command); say(t('Copied')); }, { isSmall: true }),
     ])),
     h('p', { class: 'muted' }, [
-      t('RocketMQ clients work without changes.'), ' ',
+      has('settings') && t('RocketMQ clients work without changes.'), ' ',
       link(t('Create topic'), to(['topics'], { new: 1 })),
     ]),
   ]));

@@ -3,7 +3,7 @@ import { defineComponent, h } from '../lib/vue.js';
 import { del, get, path, put } from '../core/api.js';
 import { useLoaded } from '../core/load.js';
 import { go, route, to } from '../core/route.js';
-import { hasRole, may } from '../core/session.js';
+import { has, hasRole, may } from '../core/session.js';
 import { bytes, duration, number, phrase, rate, t } from '../core/text.js';
 import { button, card, clock, facts, head, link, problemBox, tag, waiting } from '../parts/basics.js';
 import { Chart } from '../parts/chart.js';
@@ -72,7 +72,7 @@ const Consumers = defineComponent({
   props: ['topic'],
   setup(props) {
     const list = useLoaded(() => 0, (signal) => get(path`topics/${props.topic}/groups`, {}, signal), { every: 5000 });
-    const flow = useLoaded(() => 0, (signal) => get('history', { figure: 'sent', topic: props.topic }, signal), { every: 10000 });
+    const flow = useLoaded(() => 0, (signal) => has('history') && get('history', { figure: 'sent', topic: props.topic }, signal), { every: 10000 });
     const columns = () => [
       { title: t('Group'), class: 'name', cell: (row) => link(row.group, to(['groups', row.group])) },
       { title: t('Members'), num: true, cell: (row) => (row.members === 0 && row.lagMessages > 0 ? tag(t('no consumers'), 'bad') : number(row.members)) },
@@ -83,7 +83,7 @@ const Consumers = defineComponent({
       const until = Date.now() / 1000;
       return h('div', { class: 'grid two' }, [
         card(t('Groups'), null, ...table(t('Groups'), columns(), list, { key: (row) => row.group })),
-        card(t('Messages in per second'), t('Last hour'), flow.data && h(Chart, { series: [{ name: t('In'), points: flow.data.items }], from: until - 3600, to: until })),
+        has('history') && card(t('Messages in per second'), t('Last hour'), flow.data && h(Chart, { series: [{ name: t('In'), points: flow.data.items }], from: until - 3600, to: until })),
       ]);
     };
   },
@@ -107,9 +107,9 @@ function changeTopic(topic, reload) {
     fields: [
       { name: 'partitions', label: t('Partitions'), type: 'number', value: topic.partitions, min: 1, hint: t('If you reduce the count, the removed partitions accept no new messages but can still be consumed.') },
       { name: 'type', label: t('Message type'), type: 'select', value: topic.type, options: TYPES.map(([value, name]) => [value, t(name)]) },
-      { name: 'compacted', label: t('Compaction: keep only the latest message per key'), type: 'checkbox', value: topic.compacted, hint: t('Older messages with the same key are deleted.') },
-      { name: 'readable', label: t('Readable'), type: 'checkbox', value: topic.readable },
-      { name: 'writable', label: t('Writable'), type: 'checkbox', value: topic.writable },
+      { name: 'compacted', needs: 'settings', label: t('Compaction: keep only the latest message per key'), type: 'checkbox', value: topic.compacted, hint: t('Older messages with the same key are deleted.') },
+      { name: 'readable', needs: 'settings', label: t('Readable'), type: 'checkbox', value: topic.readable },
+      { name: 'writable', needs: 'settings', label: t('Writable'), type: 'checkbox', value: topic.writable },
     ],
     action: t('Save'),
     async submit(values) {

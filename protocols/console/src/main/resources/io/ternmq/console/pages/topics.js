@@ -68,7 +68,7 @@ function create() {
       { name: 'name', label: t('Name'), isRequired: true, placeholder: 'orders' },
       { name: 'partitions', label: t('Partitions'), type: 'number', value: 8, min: 1, hint: t('Limits how many pull consumers of a group can read in parallel. You can add partitions later.') },
       { name: 'type', label: t('Message type'), type: 'select', value: 'any', options: TYPES.map(([value, name]) => [value, t(name)]) },
-      { name: 'compacted', label: t('Compaction: keep only the latest message per key'), type: 'checkbox', value: false },
+      { name: 'compacted', needs: 'settings', label: t('Compaction: keep only the latest message per key'), type: 'checkbox', value: false },
     ],
     action: t('Create'),
     async submit(values) {

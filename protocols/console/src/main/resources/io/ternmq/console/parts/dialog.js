@@ -1,5 +1,6 @@
 // Modal dialogs for confirmations and forms, one at a time.
 import { defineComponent, h, nextTick, reactive, ref, shallowRef, watch } from '../lib/vue.js';
+import { has } from '../core/session.js';
 import { t } from '../core/text.js';
 import { button, problemBox } from './basics.js';
 
@@ -11,7 +12,7 @@ let asked = 0;
  *
  * @param title the heading
  * @param text the consequences of the action
- * @param fields {name, label, type, value, hint, options, isRequired, placeholder, isShown(values)}
+ * @param fields {name, label, type, value, hint, options, isRequired, placeholder, isShown(values), needs: a capability}
  * @param typed a name that the user must type to confirm
  * @param more(values) renders extra content below the fields
  * @param action the label of the submit button
@@ -85,7 +86,7 @@ export const Dialog = defineComponent(() => {
       h('form', { onSubmit: submit }, [
         h('h2', { id: 'dialog-title' }, dialog.title),
         dialog.text && h('p', dialog.text),
-        (dialog.fields || []).filter((field) => !field.isShown || field.isShown(values)).map((field) => fieldOf(field, values, state.problem)),
+        (dialog.fields || []).filter((field) => (!field.needs || has(field.needs)) && (!field.isShown || field.isShown(values))).map((field) => fieldOf(field, values, state.problem)),
         dialog.more && dialog.more(values),
         dialog.typed && h('label', { class: 'field' }, [
           h('span', t('Type {name} to confirm', { name: dialog.typed })),

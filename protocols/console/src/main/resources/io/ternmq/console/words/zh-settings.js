@@ -2,6 +2,8 @@
 export default {
   'data.dir': '存放全部持久化数据的目录，不存在时自动创建。',
   'data.definitions': '由 GET /api/v1/definitions 导出的主题、消费组和计划任务文件。服务器还没有主题和消费组时，在启动时导入。',
+  'store.url': '通过 HTTP 提供此数据库中的队列，而不是 data.dir 中的队列。RocketMQ 和 MQTT 均关闭。',
+  'store.settings': 'store.url 中队列的设置，例如 prefix=shop_,retention.time=72h。未设置 retention.time 时，服务器不删除消息。',
   'server.host': '监听地址；0.0.0.0 表示本机的所有地址。',
   'server.advertise': '告知客户端的主机名或地址。留空则使用监听地址；监听所有地址时，使用本机第一个非回环地址。',
   'server.shards': '非集群服务器的分片数；分片越多，可利用的 CPU 核越多。每个分片有自己的日志，对客户端表现为一个 Broker，端口比前一个分片大 10。数据目录创建后不能修改。',

@@ -1,21 +1,61 @@
 package io.ternmq.tests.console;
 
+import static org.awaitility.Awaitility.await;
+
+import io.ternmq.TernMQ;
+import io.ternmq.TransactionChecker;
+import io.ternmq.embedded.EmbeddedNode;
+import io.ternmq.jdbc.server.DatabaseKind;
+import io.ternmq.jdbc.server.DatabaseServer;
+import io.ternmq.server.ClusteredServer;
+import io.ternmq.server.ServerConfig;
 import io.ternmq.server.ServerSetting;
 import io.ternmq.server.SettingsReader;
+import io.ternmq.server.StoreServer;
 import io.ternmq.server.TernServer;
+import io.ternmq.web.WebOptions;
+import io.ternmq.web.WebServer;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 
-/** A server in this process with its console, on ports that are free. */
+/** A queue in this process with its console, on ports that are free. */
 final class Console implements AutoCloseable {
-    private final TernServer server;
 
-    private Console(TernServer server) {
-        this.server = server;
+    private static final AtomicInteger DATABASES = new AtomicInteger();
+
+    private final int port;
+    private final Supplier<TernMQ> clients;
+    private final boolean isEmbedded;
+    private final Runnable stop;
+
+    enum Setup {
+        SERVER,
+        CLUSTER,
+        POSTGRESQL,
+        MYSQL,
+        EMBEDDED;
+
+        boolean isDatabase() {
+            return this == POSTGRESQL || this == MYSQL;
+        }
     }
 
-    /** @param settings more of them, as {@code key=value} */
-    static Console start(Path folder, String... settings) throws IOException {
+    private Console(int port, Supplier<TernMQ> clients, boolean isEmbedded, Runnable stop) {
+        this.port = port;
+        this.clients = clients;
+        this.isEmbedded = isEmbedded;
+        this.stop = stop;
+    }
+
+    /** @param settings more of them, as {@code key=value}; an embedded queue takes only host and HTTP port */
+    static Console start(Setup setup, Path folder, String... settings) throws IOException {
         SettingsReader reader = new SettingsReader()
                 .value(ServerSetting.DATA_DIR, folder.toString(), "test")
                 .value(ServerSetting.NAME_SERVER_PORT, "0", "test")
@@ -26,25 +66,100 @@ final class Console implements AutoCloseable {
             int equals = setting.indexOf('=');
             reader.text(setting.substring(0, equals), setting.substring(equals + 1), "test");
         }
-        return new Console(TernServer.start(reader.settings()));
+        return switch (setup) {
+            case SERVER -> {
+                TernServer server = TernServer.start(reader.settings());
+                yield new Console(
+                        server.httpPorts().get(0),
+                        () -> open("tern://127.0.0.1:" + server.nameServerPort()),
+                        false,
+                        server::close);
+            }
+            case CLUSTER -> cluster(reader);
+            case POSTGRESQL -> database(reader, DatabaseKind.POSTGRESQL);
+            case MYSQL ->
+                database(reader, DatabaseKind.MYSQL.isInstalled() ? DatabaseKind.MYSQL : DatabaseKind.MARIADB);
+            case EMBEDDED -> embedded(reader.settings(), folder);
+        };
+    }
+
+    /** One node, which replicates two shards through Raft. A restart needs the same ports, so they follow from the folder. */
+    private static Console cluster(SettingsReader reader) throws IOException {
+        int port = 21_000
+                + 30
+                        * Math.floorMod(
+                                reader.settings().get(ServerSetting.DATA_DIR).hashCode(), 300);
+        ClusteredServer node = ClusteredServer.start(reader.text("broker.port", "" + port, "test")
+                .text("http.port", "" + (port - 3), "test")
+                .text("grpc.enabled", "false", "test")
+                .text("mqtt.enabled", "false", "test")
+                .text("cluster.nodes", "127.0.0.1:" + port, "test")
+                .text("cluster.shards", "2", "test")
+                .settings());
+        String address = "tern://127.0.0.1:" + port;
+        await().atMost(Duration.ofMinutes(1)).ignoreExceptions().until(() -> {
+            try (var in = URI.create("http://127.0.0.1:" + (port - 3) + "/health/ready")
+                            .toURL()
+                            .openStream();
+                    var second = new Socket(InetAddress.getLoopbackAddress(), port + 10)) {
+                return in.read() >= 0 && second.isConnected();
+            }
+        });
+        return new Console(port - 3, () -> open(address), false, node::close);
+    }
+
+    private static Console database(SettingsReader reader, DatabaseKind kind) throws IOException {
+        String url = DatabaseServer.shared(kind).createDatabase("console" + DATABASES.incrementAndGet());
+        StoreServer server = StoreServer.start(
+                reader.value(ServerSetting.STORE_URL, url, "test").settings());
+        return new Console(server.httpPorts().get(0), () -> open(url), false, server::close);
+    }
+
+    private static Console embedded(ServerConfig config, Path folder) {
+        TernMQ mq = open("file:" + folder);
+        EmbeddedNode queue = EmbeddedNode.of(mq).orElseThrow();
+        var options = new WebOptions(
+                config.get(ServerSetting.HOST),
+                config.get(ServerSetting.HTTP_PORTS).ports().get(0),
+                folder,
+                Set.of(),
+                "test",
+                null);
+        WebServer web = WebServer.start(options, queue.node(), queue.admin());
+        return new Console(web.port(), () -> mq, true, () -> {
+            web.close();
+            mq.close();
+        });
+    }
+
+    private static TernMQ open(String address) {
+        return TernMQ.at(address)
+                .transactions("shop", prepared -> TransactionChecker.Decision.UNKNOWN)
+                .open();
     }
 
     int port() {
-        return server.httpPorts().get(0);
+        return port;
     }
 
     /** @param place behind the #, such as {@code topics/orders} */
     String page(String place) {
-        return "http://127.0.0.1:" + port() + "/#/" + place;
+        return "http://127.0.0.1:" + port + "/#/" + place;
     }
 
-    /** For clients. */
-    String address() {
-        return "tern://127.0.0.1:" + server.nameServerPort();
+    /** Returns the queue as an application has it, to be given to {@link #disconnect}. */
+    TernMQ connect() {
+        return clients.get();
+    }
+
+    void disconnect(TernMQ mq) {
+        if (!isEmbedded) {
+            mq.close();
+        }
     }
 
     @Override
     public void close() {
-        server.close();
+        stop.run();
     }
 }

@@ -25,9 +25,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A browser does on each page what people come for, while the programs of a shop use the server. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ConsoleTest {
     private static final String AXE = "/META-INF/resources/webjars/axe-core/4.6.3/axe.min.js";
     private static final int WAIT_S_MAX = 30;
@@ -48,23 +50,26 @@ class ConsoleTest {
     private static final String SIDE_BY_SIDE =
             "[...document.querySelectorAll('.split')].some((split) => getComputedStyle(split).gridTemplateColumns.includes(' '))";
 
-    @TempDir
-    private static Path folder;
-
-    private static Console console;
-    private static Shop shop;
-    private static Browser browser;
+    private Path folder;
+    private Console console;
+    private Shop shop;
+    private Browser browser;
 
     private Page page;
 
+    Console.Setup setup() {
+        return Console.Setup.SERVER;
+    }
+
     @BeforeAll
-    static void open() throws IOException, InterruptedException {
+    void open(@TempDir Path temporary) throws IOException, InterruptedException {
+        folder = temporary;
         assumeThat(Browser.program())
                 .as("the console is not checked: no Chromium on PATH or in " + Browser.SETTING)
                 .isPresent();
         browser = Browser.start(Browser.program().orElseThrow(), folder.resolve("browser"));
-        console = Console.start(folder.resolve("data"));
-        shop = new Shop(console.address());
+        console = Console.start(setup(), folder.resolve("data"));
+        shop = new Shop(console);
         shop.stopBilling();
         shop.sell(60);
         shop.failToMail();
@@ -72,7 +77,7 @@ class ConsoleTest {
     }
 
     @AfterAll
-    static void close() {
+    void close() {
         if (browser != null) {
             browser.close();
         }
@@ -170,8 +175,8 @@ class ConsoleTest {
 
     @Test
     void retriedDeadLettersLeaveTheBadge(@TempDir Path other) throws Exception {
-        try (Console own = Console.start(other)) {
-            try (Shop programs = new Shop(own.address())) {
+        try (Console own = Console.start(setup(), other)) {
+            try (Shop programs = new Shop(own)) {
                 programs.failToMail();
             }
             page.go(own.page("dead-letters"));
@@ -259,7 +264,7 @@ class ConsoleTest {
 
     @Test
     void othersShowTheTokenOnceAndAreNotedByName(@TempDir Path other) throws IOException {
-        try (Console open = Console.start(other, "server.host=0.0.0.0", "server.advertise=127.0.0.1")) {
+        try (Console open = Console.start(setup(), other, "server.host=0.0.0.0", "server.advertise=127.0.0.1")) {
             page.go(open.page("topics"));
             page.sees("Sign in to TernMQ");
             page.fill("Token", "not this one");
@@ -280,7 +285,7 @@ class ConsoleTest {
 
     @Test
     void theFirstUserClosesTheServerAndSignsIn(@TempDir Path other) throws IOException {
-        try (Console open = Console.start(other)) {
+        try (Console open = Console.start(setup(), other)) {
             page.go(open.page("users"));
             page.sees("No users: every client has full access");
             page.click("Create administrator");
@@ -316,8 +321,8 @@ class ConsoleTest {
 
     @Test
     void aUserWithGrantsBrowsesOnlyItsTopicAndDeadLetters(@TempDir Path other) throws Exception {
-        try (Console own = Console.start(other)) {
-            try (Shop programs = new Shop(own.address())) {
+        try (Console own = Console.start(setup(), other)) {
+            try (Shop programs = new Shop(own)) {
                 programs.sell(2);
                 programs.failToMail();
             }
@@ -432,12 +437,14 @@ class ConsoleTest {
 
     @Test
     void clientsAndSettingsAreFound() {
-        page.go(console.page("clients"));
+        page.go(console.page(setup().isDatabase() ? "groups" : "clients"));
         page.sees("warehouse");
         page.click("Settings");
-        page.fill("Search settings", "retention");
-        page.sees("log.retention-time");
-        page.seesNoMore("grpc.port");
+        if (setup() != Console.Setup.EMBEDDED) { // which has no server settings
+            page.fill("Search settings", "retention");
+            page.sees("log.retention-time");
+            page.seesNoMore("grpc.port");
+        }
     }
 
     @Test
@@ -489,13 +496,13 @@ class ConsoleTest {
 
     @Test
     void anOutageIsToldAndHealsByItself(@TempDir Path other) throws IOException {
-        Console first = Console.start(other);
+        Console first = Console.start(setup(), other);
         int port = first.port();
         page.go(first.page("topics"));
         page.sees("No topics yet");
         first.close();
         page.sees("The server is unreachable.");
-        try (Console second = Console.start(other, "http.port=" + port)) {
+        try (Console second = Console.start(setup(), other, "http.port=" + port)) {
             page.seesNoMore("The server is unreachable.");
             assertThat(second.port()).isEqualTo(port);
             page.leave();
@@ -511,7 +518,7 @@ class ConsoleTest {
                         .asText())
                 .isEqualTo("zh-CNdark");
         page.click("设置");
-        page.sees("每个日志段文件的大小。");
+        page.sees(setup() == Console.Setup.EMBEDDED ? "导出定义" : "每个日志段文件的大小。");
         page.click("告警");
         page.sees("消费组 mailer 在 15 分钟内新增");
         page.click("主题");

@@ -26,8 +26,8 @@ class Screenshots {
     void areTakenWhileClientsWork(@TempDir Path folder) throws IOException, InterruptedException {
         Files.createDirectories(FOLDER);
         ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
-        try (Console console = Console.start(folder.resolve("data"));
-                Shop shop = new Shop(console.address());
+        try (Console console = Console.start(Console.Setup.SERVER, folder.resolve("data"));
+                Shop shop = new Shop(console);
                 Browser browser = Browser.start(Browser.program().orElseThrow(), folder.resolve("browser"))) {
             shop.failToMail();
             shop.remindLater(12);

@@ -7,7 +7,6 @@ import io.ternmq.Retry;
 import io.ternmq.SendReceipt;
 import io.ternmq.TernMQ;
 import io.ternmq.Transaction;
-import io.ternmq.TransactionChecker;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,16 +23,15 @@ final class Shop implements AutoCloseable {
             "no address: customer 5512");
     private static final int MAILS_THAT_FAIL = 7;
 
+    private final Console console;
     private final TernMQ mq;
     private final Random random = new Random(7);
     private final Transaction undecided;
     private int sold;
 
-    /** @param address of the server, as clients have it */
-    Shop(String address) {
-        mq = TernMQ.at(address)
-                .transactions("shop", prepared -> TransactionChecker.Decision.UNKNOWN)
-                .open();
+    Shop(Console console) {
+        this.console = console;
+        mq = console.connect();
         mq.admin().putTopic("orders", 8);
         mq.admin().putTopic("payments", 4);
         mq.admin().putTopic("mail", 4);
@@ -118,6 +116,6 @@ final class Shop implements AutoCloseable {
     @Override
     public void close() {
         undecided.close();
-        mq.close();
+        console.disconnect(mq);
     }
 }

@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.client.json.JsonObject;
+import io.ternmq.jdbc.server.DatabaseKind;
+import io.ternmq.jdbc.server.DatabaseServer;
 import io.ternmq.server.ServerFixture;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -70,6 +72,35 @@ class ProgramTest {
         assertThat(said.text("data", "")).isEqualTo(data);
         assertThat(said.text("flushMode", "")).isEqualTo("sync");
         assertThat(said.object("recovery").number("damagedRecords", -1)).isZero();
+    }
+
+    @Test
+    void aServerOverADatabaseSaysWhatIsOffAndHidesTheUrl() throws Exception {
+        String url = DatabaseServer.shared(DatabaseKind.POSTGRESQL).createDatabase("program");
+        Process server = start(
+                "server",
+                "--store",
+                url,
+                "--port",
+                "0",
+                "--data",
+                folder.resolve("data").toString());
+        await().atMost(PATIENCE).until(() -> out().contains("retention"));
+        assertThat(out())
+                .contains(
+                        "is ready",
+                        "http://127.0.0.1:",
+                        "off       RocketMQ (remoting and gRPC) and MQTT",
+                        "jdbc:postgresql:...")
+                .doesNotContain("user=");
+        server.destroy();
+        assertThat(server.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(server.exitValue()).isEqualTo(ExitStatus.OK);
+
+        for (String unusable : List.of("jdbc:oracle:thin:shop/secret", "postgres://shop:secret@127.0.0.1")) {
+            assertThat(tern.run("server", "--store", unusable)).isEqualTo(ExitStatus.USAGE);
+            assertThat(tern.err()).contains("(expected: ").doesNotContain("secret");
+        }
     }
 
     @Test

@@ -1,7 +1,13 @@
 package io.ternmq.node.admin.history;
 
+import io.ternmq.admin.AdminAreas;
+import io.ternmq.admin.GroupAdmin;
+import io.ternmq.admin.GroupView;
 import io.ternmq.admin.HistoryMetric;
+import io.ternmq.admin.MonitorAdmin;
 import io.ternmq.admin.MonitorAdmin.Point;
+import io.ternmq.admin.Page;
+import io.ternmq.admin.TopicAdmin;
 import io.ternmq.broker.admin.AdminService;
 import io.ternmq.broker.admin.Backlog;
 import io.ternmq.broker.core.Broker;
@@ -15,6 +21,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,7 +53,7 @@ public final class History {
     private static final double SECOND_MS = 1_000;
     private static final Logger LOG = LoggerFactory.getLogger(History.class);
 
-    private final Broker broker;
+    private final EpochClock clock;
     private final Path directory;
     private Map<SeriesKey, Long> totals = Map.of();
     private final Map<SeriesKey, Double> fiveMinutes = new HashMap<>();
@@ -71,29 +78,61 @@ public final class History {
      *
      * @param directory created if it does not exist
      */
-    public History(Broker broker, Path directory) {
-        this.broker = broker;
+    public History(EpochClock clock, Path directory) {
+        this.clock = clock;
         this.directory = directory;
-        this.lastMs = broker.timeMs();
+        this.lastMs = clock.time();
         this.coarseFromMs = lastMs;
     }
 
     /** Takes a sample and stores it. */
-    public synchronized void sample(AdminService adminService) {
+    public synchronized void sample(Broker broker, AdminService adminService) {
         if (lags.size() <= LAGS_EACH_TIME_MAX || round % ROUNDS_BETWEEN_LAGS == 0) {
             lags = adminService.backlog().recent().lags();
         }
         round++;
-        long nowMs = broker.timeMs();
-        Map<SeriesKey, Double> messages = messagesSinceLast();
+        long nowMs = clock.time();
+        Map<SeriesKey, Double> messages = messagesSinceLast(broker);
         if (nowMs > lastMs) {
             store(nowMs, messages, gauges());
         }
         lastMs = nowMs;
     }
 
+    /** Takes a sample of a queue that reports only rates, which stand in for the counts since the last sample. */
+    public void sampleRates(AdminAreas queue) {
+        Page.Request all = Page.Request.first(Page.LIMIT_MAX);
+        MonitorAdmin.Stats stats = queue.monitor().stats();
+        Map<SeriesKey, Double> rates = new HashMap<>(Map.of(
+                SeriesKey.all(HistoryMetric.SENT),
+                stats.sentPerSecond(),
+                SeriesKey.all(HistoryMetric.GIVEN),
+                stats.givenPerSecond()));
+        queue.topics()
+                .list(new TopicAdmin.Selection("", false), TopicAdmin.Sort.RATE, all)
+                .items()
+                .forEach(
+                        topic -> rates.put(new SeriesKey(HistoryMetric.SENT, topic.name(), ""), topic.sentPerSecond()));
+        Map<SeriesKey, Double> gauges = new HashMap<>();
+        for (GroupView group : queue.groups().list("", GroupAdmin.Sort.LAG, all).items()) {
+            rates.put(new SeriesKey(HistoryMetric.GIVEN, "", group.name()), group.givenPerSecond());
+            group.topics()
+                    .forEach(lag ->
+                            addLag(gauges, lag.topic(), group.name(), lag.lagMessages(), (double) lag.lagSeconds()));
+        }
+        rates.values().removeIf(rate -> rate == 0);
+        synchronized (this) {
+            long nowMs = clock.time();
+            rates.replaceAll((key, rate) -> rate * (nowMs - lastMs) / SECOND_MS);
+            if (nowMs > lastMs) {
+                store(nowMs, rates, gauges);
+            }
+            lastMs = nowMs;
+        }
+    }
+
     /** Returns the non-zero message counts since the last sample. */
-    private Map<SeriesKey, Double> messagesSinceLast() {
+    private Map<SeriesKey, Double> messagesSinceLast(Broker broker) {
         Map<SeriesKey, Double> messages = new HashMap<>();
         Map<SeriesKey, Long> before = totals;
         totals = new HashMap<>();
@@ -131,16 +170,18 @@ public final class History {
     /** Returns the current non-zero backlog gauges. */
     private Map<SeriesKey, Double> gauges() {
         Map<SeriesKey, Double> gauges = new HashMap<>();
-        for (Backlog.Lag lag : lags) {
-            if (lag.messages() > 0) {
-                double seconds = lag.waitingMs() / SECOND_MS;
-                gauges.put(new SeriesKey(HistoryMetric.LAG, lag.topic(), lag.group()), (double) lag.messages());
-                gauges.put(new SeriesKey(HistoryMetric.WAITING, lag.topic(), lag.group()), seconds);
-                gauges.merge(SeriesKey.all(HistoryMetric.LAG), (double) lag.messages(), Double::sum);
-                gauges.merge(SeriesKey.all(HistoryMetric.WAITING), seconds, Math::max);
-            }
-        }
+        lags.forEach(lag -> addLag(gauges, lag.topic(), lag.group(), lag.messages(), lag.waitingMs() / SECOND_MS));
         return gauges;
+    }
+
+    private static void addLag(
+            Map<SeriesKey, Double> gauges, String topic, String group, long messages, double seconds) {
+        if (messages > 0) {
+            gauges.put(new SeriesKey(HistoryMetric.LAG, topic, group), (double) messages);
+            gauges.put(new SeriesKey(HistoryMetric.WAITING, topic, group), seconds);
+            gauges.merge(SeriesKey.all(HistoryMetric.LAG), (double) messages, Double::sum);
+            gauges.merge(SeriesKey.all(HistoryMetric.WAITING), seconds, Math::max);
+        }
     }
 
     private void store(long nowMs, Map<SeriesKey, Double> messages, Map<SeriesKey, Double> gauges) {
@@ -199,7 +240,7 @@ public final class History {
     /** Returns the points of the time range, oldest first. There are none for periods when the server was down. */
     public synchronized List<Point> points(HistoryMetric metric, Subject subject, Duration time) {
         List<Point> points = new ArrayList<>();
-        long fromMs = broker.timeMs() - Math.min(time.toMillis(), MONTH_MS);
+        long fromMs = clock.time() - Math.min(time.toMillis(), MONTH_MS);
         try {
             HistoryDirectory source = time.toMillis() <= HOUR_MS ? hour() : month();
             source.read(fromMs, name -> matches(SeriesKey.parse(name), metric, subject), (timeMs, values) -> {

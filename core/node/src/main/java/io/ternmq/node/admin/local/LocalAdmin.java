@@ -109,7 +109,8 @@ public final class LocalAdmin implements AdminAreas {
 
     @Override
     public DefinitionAdmin definitions() {
-        return new ShardDefinitions(service.definitions(), schedules(), shard.service(ShardAlerts.class));
+        return new DefinitionsWithAlerts(
+                new ShardDefinitions(service.definitions(), schedules()), shard.service(ShardAlerts.class));
     }
 
     @Override

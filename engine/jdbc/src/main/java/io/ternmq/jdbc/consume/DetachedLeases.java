@@ -1,0 +1,192 @@
+package io.ternmq.jdbc.consume;
+
+import io.ternmq.LeaseLostException;
+import io.ternmq.engine.LeasedMessage;
+import io.ternmq.jdbc.topic.Group;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+
+/**
+ * Leases that any process can settle, for consumers that reach the queue through a load balancer. Each outcome is a
+ * row in {@code tern_answered}, written only while the lease is current. The partition's owner applies such rows in
+ * {@link #sync}, and always before it redelivers a message. Thread-safe; a future fails with
+ * {@link LeaseLostException} if its lease has ended.
+ */
+public final class DetachedLeases {
+
+    /** Outcomes below the committed offset are deleted after this many more were written, on average. */
+    private static final int PURGE_EVERY = 256;
+
+    /** How long a message stays invisible while it is copied to the dead-letter topic. */
+    private static final Duration DEAD_LETTERING = Duration.ofSeconds(30);
+
+    private final JdbcConsumers.Dependencies engine;
+    private final PartitionAssignor assignor;
+    private final FailureRouter failed;
+    private final LateAcks rows;
+
+    /**
+     * Identifies a lease. Times are by the database clock.
+     *
+     * @param attempt the delivery count in the partition
+     * @param takenMs when the message was delivered
+     * @param dueMs when the lease expires
+     */
+    public record Id(
+            String group, String topic, int groupId, int part, long pos, int attempt, long takenMs, long dueMs) {
+
+        Id until(long newDueMs) {
+            return new Id(group, topic, groupId, part, pos, attempt, takenMs, newDueMs);
+        }
+    }
+
+    /**
+     * This process's state for a group and topic.
+     *
+     * @param bytes the size of the message bodies in memory
+     * @param hasOpenLeases whether another process may still settle a message
+     */
+    public record Held(long bytes, boolean hasOpenLeases) {}
+
+    DetachedLeases(JdbcConsumers.Dependencies engine, PartitionAssignor assignor, FailureRouter failed) {
+        this.engine = engine;
+        this.assignor = assignor;
+        this.failed = failed;
+        this.rows = new LateAcks(engine.dialect());
+    }
+
+    /** Returns a group's current settings, and creates it if needed. */
+    public CompletableFuture<Group> group(String name) {
+        return engine.topics()
+                .findGroup(name)
+                .thenCompose(found -> found.map(CompletableFuture::completedFuture)
+                        .orElseGet(() -> engine.topics().getOrCreateGroup(name)));
+    }
+
+    /** Replaces a lease that a member has just received. The member cannot settle it any more. */
+    public Id detach(LeasedMessage lease) {
+        JdbcLeaseHandle handle = (JdbcLeaseHandle) lease.handle();
+        GroupTopic from = handle.from();
+        long nowMs = engine.clock().nowMs();
+        synchronized (from) {
+            handle.progress().detach(handle.pos(), handle.lease(), nowMs);
+        }
+        return new Id(
+                from.group().name(),
+                from.topic(),
+                from.group().id(),
+                handle.progress().part(),
+                handle.pos(),
+                handle.attempt(),
+                nowMs,
+                handle.dueMs());
+    }
+
+    public CompletableFuture<Id> ack(Id lease) {
+        return settle(lease, LateAcks.ACKED);
+    }
+
+    /** Returns the lease that replaces the given one. */
+    public CompletableFuture<Id> extend(Id lease, Duration invisible) {
+        long dueMs = Math.max(lease.takenMs + 1, engine.clock().nowMs() + invisible.toMillis());
+        // An outcome that equals the lease's expiry would leave the old lease valid.
+        return settle(lease, dueMs == lease.dueMs ? dueMs + 1 : dueMs);
+    }
+
+    /** Schedules a redelivery, or dead-letters the message if it has no attempts left. */
+    public CompletableFuture<Id> retry(Id lease, Duration delay) {
+        return engine.topics().findGroup(lease.group).thenCompose(found -> {
+            Group group = found.orElseThrow(DetachedLeases::lost);
+            return lease.attempt < group.attempts()
+                    ? extend(lease, delay)
+                    : extend(lease, DEAD_LETTERING).thenCompose(held -> deadLetter(held, group));
+        });
+    }
+
+    private CompletableFuture<Id> deadLetter(Id lease, Group group) {
+        return engine.topics()
+                .find(lease.topic)
+                .thenApply(topic -> topic.stream()
+                        .flatMap(found -> found.parts().stream())
+                        .filter(part -> part.id() == lease.part)
+                        .findFirst()
+                        .orElseThrow(DetachedLeases::lost))
+                .thenCompose(part -> engine.reading()
+                        .submit(
+                                "reading a failed message",
+                                connection -> Optional.ofNullable(engine.log().one(connection, part, lease.pos))
+                                        .orElseThrow(DetachedLeases::lost)
+                                        .message(part, lease.attempt, group.id())))
+                .thenCompose(message -> failed.deadLetter(message, group, ""))
+                .thenCompose(copied -> ack(lease));
+    }
+
+    private CompletableFuture<Id> settle(Id lease, long untilMs) {
+        return engine.reading().submit("settling a message of '" + lease.topic + "'", connection -> {
+            if (lease.dueMs < engine.clock().nowMs() || !rows.putIfCurrent(connection, lease, untilMs)) {
+                throw lost();
+            }
+            GroupTopic local = assignor.consumed(lease.group, lease.topic);
+            if (local != null && local.group().id() == lease.groupId) {
+                apply(local, lease.part, Map.of(lease.pos, new LateAcks.LateAck(untilMs, lease.attempt)));
+            }
+            if (ThreadLocalRandom.current().nextInt(PURGE_EVERY) == 0) {
+                rows.purge(connection, lease.groupId, lease.part);
+            }
+            return lease.until(untilMs);
+        });
+    }
+
+    /** Applies what other processes have settled in this process's partitions. Costs nothing without open leases. */
+    public CompletableFuture<Held> sync(String group, String topic) {
+        GroupTopic local = assignor.consumed(group, topic);
+        if (local == null) {
+            return CompletableFuture.completedFuture(new Held(0, false));
+        }
+        Map<Integer, List<Long>> open = new HashMap<>();
+        long[] bytes = {0};
+        local.forEachCursor(cursor -> {
+            open.put(cursor.part(), cursor.foreignInFlight(engine.clock().nowMs()));
+            bytes[0] += cursor.heldBytes();
+        });
+        open.values().removeIf(List::isEmpty);
+        if (open.isEmpty()) {
+            return CompletableFuture.completedFuture(new Held(bytes[0], false));
+        }
+        // The same thread as in settle(), so that an older outcome cannot overwrite a newer one.
+        return engine.reading().submit("reading the settled messages of '" + topic + "'", connection -> {
+            for (Map.Entry<Integer, List<Long>> part : open.entrySet()) {
+                List<Long> offsets = part.getValue();
+                apply(
+                        local,
+                        part.getKey(),
+                        rows.find(
+                                connection,
+                                local.group().id(),
+                                part.getKey(),
+                                offsets.get(0),
+                                offsets.get(offsets.size() - 1)));
+            }
+            return new Held(bytes[0], true);
+        });
+    }
+
+    private static void apply(GroupTopic local, int part, Map<Long, LateAcks.LateAck> acks) {
+        local.forEachCursor(cursor -> {
+            if (cursor.part() == part) {
+                acks.forEach(cursor::apply);
+            }
+        });
+        local.lanes().onChange(false);
+        local.serve();
+    }
+
+    private static LeaseLostException lost() {
+        return new LeaseLostException("the lease has expired, or was already settled");
+    }
+}

@@ -1,0 +1,195 @@
+package io.ternmq.web.database;
+
+import io.ternmq.TernMQException;
+import io.ternmq.admin.AdminException;
+import io.ternmq.admin.ServerAdmin;
+import io.ternmq.alert.Alerts;
+import io.ternmq.broker.account.AccessMode;
+import io.ternmq.broker.account.Authentication;
+import io.ternmq.broker.account.PasswordHashing;
+import io.ternmq.broker.account.SecretKeys;
+import io.ternmq.broker.account.Secrets;
+import io.ternmq.engine.Engine;
+import io.ternmq.http.HttpBackend;
+import io.ternmq.http.metrics.ProcessMetrics;
+import io.ternmq.jdbc.JdbcProvider;
+import io.ternmq.jdbc.state.SharedState;
+import io.ternmq.node.admin.AdminCaller;
+import io.ternmq.node.admin.AdminEntry;
+import io.ternmq.node.admin.AdminGuard;
+import io.ternmq.node.admin.AdminThreads;
+import io.ternmq.node.admin.history.History;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.memory.MemoryAccount;
+import io.ternmq.shard.memory.MemoryBudget;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.agrona.concurrent.EpochClock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Serves a queue in a database to an HTTP server. Several may run on the same tables: all evaluate the alert rules,
+ * and the one that holds a lease notifies. Thread-safe.
+ */
+public final class DatabaseBackend implements AdminEntry, AutoCloseable {
+
+    /** How soon a user's change or a settlement on another server takes effect here. */
+    private static final long REFRESH_MS = 250;
+
+    /** After this long without contact, the server is not ready. */
+    private static final long STALE_MS_MAX = 10_000;
+
+    private static final String ALERT_LEASE = "alerts";
+    private static final Duration ALERT_LEASE_TIME = Duration.ofMillis(4 * Alerts.EVERY_MS);
+    private static final Logger LOG = LoggerFactory.getLogger(DatabaseBackend.class);
+
+    private final Engine engine;
+    private final SharedState state;
+    private final EpochClock clock;
+    private final DatabaseCallerAdmin.Services services;
+    private final DatabaseMessaging messaging;
+    private final HttpMembers members;
+    private final MemoryAccount memory;
+    private final AdminThreads threads = new AdminThreads("tern-admin");
+    private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(4, work -> {
+        Thread thread = new Thread(work, "tern-store");
+        thread.setDaemon(true);
+        return thread;
+    });
+    private volatile long refreshedMs;
+    private volatile boolean notifies;
+
+    /**
+     * @param name the server's name in notifications
+     * @param directory the disk that process metrics report
+     * @param recordsHistory whether to sample the key metrics into that directory
+     */
+    public record Options(
+            String name,
+            AccessMode access,
+            SecretKeys keys,
+            PasswordHashing hashing,
+            MemoryBudget budget,
+            Path directory,
+            boolean recordsHistory) {}
+
+    /**
+     * Loads users and alerts. Does not close the engine.
+     *
+     * @throws RuntimeException if the database is unreachable, or its schema is outdated
+     */
+    public DatabaseBackend(Engine engine, Options options) {
+        this.engine = engine;
+        this.state = JdbcProvider.state(engine);
+        this.clock = engine.clock()::millis;
+        var leaseTexts =
+                new SignedLeases(state.update("http", "lease-key", key -> key.or(() -> Optional.of(Secrets.random())))
+                        .orElseThrow());
+        var settings = new DatabaseSettings(state, clock);
+        settings.refresh();
+        this.refreshedMs = clock.time();
+        var authentication = new Authentication(settings.catalog(), clock);
+        authentication.configure(options.access, options.keys, options.hashing);
+        History history = options.recordsHistory ? new History(clock, options.directory.resolve("history")) : null;
+        this.services = new DatabaseCallerAdmin.Services(
+                settings,
+                authentication,
+                new Alerts(options.name, settings, authentication, clock),
+                new DatabaseAudit(engine),
+                new ProcessMetrics(options.directory),
+                history);
+        this.memory = options.budget.openForNode(clock);
+        this.members = new HttpMembers(engine, JdbcProvider.detachedLeases(engine), memory, clock);
+        this.messaging = new DatabaseMessaging(engine, leaseTexts, members, settings, authentication.authorizer());
+        if (history != null) {
+            every(History.EVERY_MS, () -> history.sampleRates(engine.serverAdmin()));
+        }
+        every(REFRESH_MS, members::maintain);
+        every(REFRESH_MS, this::refresh);
+        every(Alerts.EVERY_MS, this::evaluateAlerts);
+        every(
+                AdminGuard.LOGIN_REPORT_MS,
+                () -> AdminGuard.failedLogins(authentication).forEach(services.audit()::append));
+    }
+
+    private void every(long pauseMs, Runnable task) {
+        var unused = timer.scheduleWithFixedDelay(
+                () -> {
+                    try {
+                        task.run();
+                    } catch (RejectedException
+                            | AdminException
+                            | TernMQException unreachable) { // readiness and health report it
+                        LOG.debug("A background task failed, retrying: {}", unreachable.getMessage());
+                    } catch (RuntimeException failure) {
+                        LOG.error("A background task failed, retrying", failure);
+                    }
+                },
+                pauseMs,
+                pauseMs,
+                TimeUnit.MILLISECONDS);
+    }
+
+    private void refresh() {
+        services.settings().refresh();
+        refreshedMs = clock.time();
+    }
+
+    /** Runs one round of alerts now. One runs by itself every {@link Alerts#EVERY_MS}. Blocks. */
+    public synchronized void evaluateAlerts() {
+        try {
+            boolean holdsLease = state.acquire(ALERT_LEASE, ALERT_LEASE_TIME);
+            refresh();
+            services.alerts().reload(holdsLease && !notifies);
+            notifies = holdsLease;
+        } catch (RejectedException | TernMQException unreachable) {
+            // Whoever held the lease last goes on, so that an outage of the database is notified too.
+            LOG.warn("Failed to renew the lease for alerts: {}", unreachable.getMessage());
+        }
+        services.alerts().evaluate(as(AdminCaller.OWNER), shard -> false);
+        if (notifies) {
+            services.alerts().sendNotifications();
+        }
+    }
+
+    public HttpBackend http() {
+        return new HttpBackend(messaging, this, services.authentication(), memory, clock, clock, timer);
+    }
+
+    @Override
+    public ServerAdmin as(AdminCaller caller) {
+        return new DatabaseCallerAdmin(services, engine.serverAdmin(), caller);
+    }
+
+    @Override
+    public <T> CompletableFuture<T> submit(AdminCaller caller, Function<ServerAdmin, T> request) {
+        return threads.submit(() -> request.apply(as(caller)));
+    }
+
+    @Override
+    public boolean isReady() {
+        return clock.time() - refreshedMs < STALE_MS_MAX;
+    }
+
+    @Override
+    public void close() {
+        timer.shutdown();
+        threads.close();
+        messaging.close();
+        services.alerts().close();
+        memory.close();
+        try {
+            if (notifies && isReady()) {
+                state.release(ALERT_LEASE);
+            }
+        } catch (TernMQException unreachable) {
+            LOG.warn("Failed to release the lease for alerts; it expires by itself: {}", unreachable.getMessage());
+        }
+    }
+}

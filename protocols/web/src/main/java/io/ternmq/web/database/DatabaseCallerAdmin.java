@@ -1,0 +1,119 @@
+package io.ternmq.web.database;
+
+import io.ternmq.admin.AdminAreas;
+import io.ternmq.admin.AdminCall;
+import io.ternmq.admin.Capability;
+import io.ternmq.admin.ForwardingAdmin;
+import io.ternmq.admin.HistoryMetric;
+import io.ternmq.admin.MetricsSnapshot;
+import io.ternmq.admin.ServerAdmin;
+import io.ternmq.alert.AlertOperations;
+import io.ternmq.alert.Alerts;
+import io.ternmq.broker.account.Authentication;
+import io.ternmq.broker.admin.Accounts;
+import io.ternmq.node.admin.AdminCaller;
+import io.ternmq.node.admin.AdminGuard;
+import io.ternmq.node.admin.history.History;
+import io.ternmq.node.admin.local.AuditReader;
+import io.ternmq.node.admin.local.DefinitionsWithAlerts;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** A queue in a database as one caller sees it: the engine's admin with users, alerts and the audit log added. */
+final class DatabaseCallerAdmin extends ForwardingAdmin implements ServerAdmin {
+
+    private final Services services;
+    private final ServerAdmin database;
+    private final AdminCaller caller;
+
+    /** @param history null if none is recorded */
+    record Services(
+            DatabaseSettings settings,
+            Authentication authentication,
+            Alerts alerts,
+            DatabaseAudit audit,
+            Supplier<List<MetricsSnapshot.Family>> processMetrics,
+            @Nullable History history) {}
+
+    DatabaseCallerAdmin(Services services, ServerAdmin database, AdminCaller caller) {
+        this.services = services;
+        this.database = database;
+        this.caller = caller;
+    }
+
+    @Override
+    protected @Nullable Object invoke(AdminCall call) {
+        AdminAreas authorized = new ForwardingAdmin() {
+            @Override
+            protected @Nullable Object invoke(AdminCall allowed) {
+                return execute(allowed);
+            }
+        };
+        return AdminGuard.invoke(caller, call, authorized, null, services.audit::append);
+    }
+
+    private @Nullable Object execute(AdminCall call) {
+        if (call.operation().name().equals("monitor.metrics")) {
+            return database.monitor().metrics().stream()
+                    .map(each -> new MetricsSnapshot(
+                            each.broker(), each.process(), each.families(), services.processMetrics.get()))
+                    .toList();
+        }
+        if (call.operation().name().equals("monitor.history") && services.history != null) {
+            List<?> arguments = List.copyOf(call.arguments());
+            return services.history.points(
+                    (HistoryMetric) arguments.get(0),
+                    new History.Subject((String) arguments.get(1), (String) arguments.get(2)),
+                    (Duration) arguments.get(3));
+        }
+        return switch (call.operation().area().getName()) {
+            case "accounts" ->
+                call.applyToArea(new Accounts(currentSettings(), services.authentication, caller.principal()));
+            case "alerts" -> call.applyToArea(currentAlerts());
+            case "audit" -> call.applyToArea(new AuditReader(database.messages()));
+            case "definitions" -> call.applyToArea(new DefinitionsWithAlerts(database.definitions(), currentAlerts()));
+            default -> GrantChecks.invoke(caller.principal(), call, database);
+        };
+    }
+
+    private DatabaseSettings currentSettings() {
+        services.settings.refresh();
+        return services.settings;
+    }
+
+    private AlertOperations currentAlerts() {
+        services.settings.refresh();
+        services.alerts.reload(false);
+        return new AlertOperations(services.alerts);
+    }
+
+    @Override
+    public Set<Capability> capabilities() {
+        Set<Capability> all = EnumSet.of(Capability.ACCOUNTS, Capability.ALERTS, Capability.AUDIT);
+        all.addAll(database.capabilities());
+        if (services.history != null) {
+            all.add(Capability.HISTORY);
+        }
+        return all;
+    }
+
+    @Override
+    public List<String> shards() {
+        return database.shards();
+    }
+
+    @Override
+    public AdminAreas shard(String broker) {
+        AdminAreas unused = database.shard(broker);
+        return this;
+    }
+
+    @Override
+    public List<String> missingShards() {
+        return List.of();
+    }
+}

@@ -1,0 +1,239 @@
+package io.ternmq.web.database;
+
+import io.ternmq.Filter;
+import io.ternmq.LeaseLostException;
+import io.ternmq.Partition;
+import io.ternmq.admin.AuditAdmin;
+import io.ternmq.admin.MessageView;
+import io.ternmq.broker.account.Authorizer;
+import io.ternmq.broker.account.Principal;
+import io.ternmq.broker.member.TopicSubscription;
+import io.ternmq.broker.receive.Settlement;
+import io.ternmq.broker.request.Callback;
+import io.ternmq.engine.Engine;
+import io.ternmq.engine.GroupMember;
+import io.ternmq.engine.LeasedMessage;
+import io.ternmq.engine.StoredMessage;
+import io.ternmq.http.messaging.HttpMessaging;
+import io.ternmq.jdbc.JdbcProvider;
+import io.ternmq.jdbc.consume.DetachedLeases;
+import io.ternmq.jdbc.message.RowOrigin;
+import io.ternmq.jdbc.topic.Group;
+import io.ternmq.jdbc.topic.JdbcNames;
+import io.ternmq.node.Caller;
+import io.ternmq.node.admin.AdminThreads;
+import io.ternmq.node.messaging.PollingMember;
+import io.ternmq.node.messaging.Send;
+import io.ternmq.node.messaging.Sent;
+import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.lease.LeaseStatus;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/** Sends, receives and settles over HTTP for a queue in a database. Any server can settle the leases of another. */
+final class DatabaseMessaging implements HttpMessaging, AutoCloseable {
+
+    /** A receive reads the database in the background, so even one that does not wait needs some time. */
+    private static final long WAIT_MS_MIN = 1_000;
+
+    private static final int RESPONSE_BYTES_MAX = 4 << 20;
+
+    private final Engine engine;
+    private final DatabaseSends sends;
+    private final DetachedLeases leases;
+    private final SignedLeases texts;
+    private final HttpMembers members;
+    private final DatabaseSettings settings;
+    private final Authorizer authorizer;
+    private final AdminThreads threads = new AdminThreads("tern-receive");
+
+    DatabaseMessaging(
+            Engine engine, SignedLeases texts, HttpMembers members, DatabaseSettings settings, Authorizer authorizer) {
+        this.engine = engine;
+        this.sends = new DatabaseSends(engine);
+        this.leases = JdbcProvider.detachedLeases(engine);
+        this.texts = texts;
+        this.members = members;
+        this.settings = settings;
+        this.authorizer = authorizer;
+    }
+
+    @Override
+    public int shardCount() {
+        return 1;
+    }
+
+    @Override
+    public int shardNumber(String brokerName) {
+        var unused = engine.serverAdmin().shard(brokerName);
+        return 0;
+    }
+
+    @Override
+    public void send(Caller caller, Send send, Callback<Sent> callback) {
+        caller.principal().requireSend(send.topic());
+        if (send.topic().equals(AuditAdmin.TOPIC) || send.topic().equals(JdbcNames.REPLIES)) {
+            throw new RejectedException(
+                    ErrorCode.NOT_PERMITTED, "topic: " + send.topic() + " (expected: one that is not internal)");
+        }
+        EngineFailures.respond(CompletableFuture.completedFuture(send).thenCompose(sends::send), caller, callback);
+    }
+
+    @Override
+    public Runnable receive(Caller caller, Take take, Callback<Taken> callback) {
+        Principal login = caller.principal();
+        login.requireReceive(take.subscription().topic(), take.group());
+        CompletableFuture<Boolean> cancelled = new CompletableFuture<>();
+        CompletableFuture<Taken> taken = group(take)
+                .thenCompose(group -> members.with(
+                        terms(take, group),
+                        member -> lease(member, take, cancelled)
+                                .thenCompose(leased -> deliver(member, leased, login, group, take, cancelled))));
+        EngineFailures.respond(taken, caller, callback);
+        return () -> cancelled.complete(true);
+    }
+
+    private CompletableFuture<Group> group(Take take) {
+        String topic = take.subscription().topic();
+        return engine.readable(topic)
+                .thenCompose(partitions -> {
+                    if (partitions.isEmpty()) {
+                        throw new RejectedException(
+                                ErrorCode.UNKNOWN_TOPIC, "topic: " + topic + " (expected: one that exists)");
+                    }
+                    return leases.group(take.group());
+                })
+                .thenApply(group -> {
+                    if (group.isPaused()) {
+                        throw new RejectedException(
+                                ErrorCode.NOT_PERMITTED,
+                                "group: " + take.group() + " (expected: one that may consume)");
+                    }
+                    return group;
+                });
+    }
+
+    private static HttpMembers.Terms terms(Take take, Group group) {
+        TopicSubscription wanted = take.subscription();
+        Filter filter = new Filter(wanted.isByTag() ? Filter.Kind.TAG : Filter.Kind.SQL, wanted.expression());
+        return new HttpMembers.Terms(take.group(), wanted.topic(), filter, group.isOrdered(), group.id());
+    }
+
+    private static CompletableFuture<List<LeasedMessage>> lease(
+            GroupMember member, Take take, CompletableFuture<Boolean> cancelled) {
+        CompletableFuture<List<LeasedMessage>> leasing = member.receive(new GroupMember.LeaseRequest(
+                take.subscription().topic(),
+                take.count(),
+                Duration.ofMillis(Math.max(1, take.leaseMs())),
+                Duration.ofMillis(Math.max(WAIT_MS_MIN, take.waitMs()))));
+        var unused = cancelled.thenRun(() -> leasing.complete(List.of()));
+        return leasing;
+    }
+
+    /** Checks the rights against the users in the database, since another server may have just changed them. */
+    private CompletableFuture<Taken> deliver(
+            GroupMember member,
+            List<LeasedMessage> leased,
+            Principal login,
+            Group group,
+            Take take,
+            CompletableFuture<Boolean> cancelled) {
+        if (leased.isEmpty()) {
+            return CompletableFuture.completedFuture(new Taken(List.of(), List.of()));
+        }
+        Deque<LeasedMessage> left = new ArrayDeque<>(leased);
+        return threads.submit(() -> {
+                    settings.refresh();
+                    authorizer.requireDeliver(login, take.subscription().topic(), take.group());
+                    List<Leased> messages = new ArrayList<>();
+                    for (long bytes = 0; !left.isEmpty() && !cancelled.isDone(); ) {
+                        bytes += left.element().message().body().length;
+                        if (bytes > RESPONSE_BYTES_MAX && !messages.isEmpty()) {
+                            break;
+                        }
+                        LeasedMessage lease = left.remove();
+                        if (lease.message().attempt() > group.attempts()) { // its last lease has expired
+                            var unused = member.deadLetter(lease);
+                        } else {
+                            String text = texts.format(leases.detach(lease));
+                            messages.add(new Leased(
+                                    text,
+                                    lease.deadline().toEpochMilli(),
+                                    lease.message().attempt(),
+                                    view(lease.message())));
+                        }
+                    }
+                    return new Taken(messages, List.of());
+                })
+                .whenComplete((taken, failure) -> left.forEach(lease -> {
+                    var unused = member.release(lease);
+                }));
+    }
+
+    private static MessageView view(StoredMessage message) {
+        Map<String, String> properties = ((RowOrigin) message.origin()).all();
+        Partition partition = message.partition();
+        return new MessageView(
+                message.id(),
+                partition + "/" + message.offset(),
+                partition.topic(),
+                partition.id(),
+                message.offset(),
+                properties.get(PropertyNames.KEYS),
+                properties.get(PropertyNames.TAGS),
+                message.sentAt(),
+                message.storedAt(),
+                "",
+                message.attempt() - 1,
+                properties,
+                message.body().length,
+                message.body(),
+                false,
+                null);
+    }
+
+    @Override
+    public void settle(
+            Caller caller,
+            String text,
+            int shard,
+            Settlement settlement,
+            PollingMember member,
+            Callback<Settled> callback) {
+        DetachedLeases.Id lease = texts.parse(text);
+        caller.principal().requireReceive(lease.topic(), lease.group());
+        long nowMs = engine.clock().millis();
+        CompletableFuture<Settled> settled;
+        if (settlement instanceof Settlement.Extended extension) {
+            settled = leases.extend(lease, Duration.ofMillis(extension.invisibleMs()))
+                    .thenApply(
+                            next -> new Settled(LeaseStatus.DONE, texts.format(next), nowMs + extension.invisibleMs()));
+        } else {
+            settled = (settlement instanceof Settlement.Retried retry
+                            ? leases.retry(lease, Duration.ofMillis(retry.delayMs()))
+                            : leases.ack(lease))
+                    .thenApply(ended -> new Settled(LeaseStatus.DONE, "", 0));
+        }
+        EngineFailures.respond(settled.exceptionally(DatabaseMessaging::tooLate), caller, callback);
+    }
+
+    private static Settled tooLate(Throwable failure) {
+        if (EngineFailures.cause(failure) instanceof LeaseLostException) {
+            return new Settled(LeaseStatus.TOO_LATE, "", 0);
+        }
+        throw EngineFailures.of(failure);
+    }
+
+    @Override
+    public void close() {
+        threads.close();
+        members.close();
+    }
+}

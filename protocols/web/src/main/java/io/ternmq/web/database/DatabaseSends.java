@@ -1,0 +1,112 @@
+package io.ternmq.web.database;
+
+import io.ternmq.Message;
+import io.ternmq.Partition;
+import io.ternmq.QueueSelector;
+import io.ternmq.QueueSelectors;
+import io.ternmq.SendReceipt;
+import io.ternmq.admin.MessageKeys;
+import io.ternmq.engine.Engine;
+import io.ternmq.engine.OutgoingMessage;
+import io.ternmq.node.messaging.Outgoing;
+import io.ternmq.node.messaging.Send;
+import io.ternmq.node.messaging.Sent;
+import io.ternmq.protocol.message.MessageRecordLayout;
+import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.runtime.message.MessageIds;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Stores the messages of an HTTP send in the database. Thread-safe. */
+final class DatabaseSends {
+
+    /** The maximum number of topics whose round-robin position is kept. */
+    private static final int TURNS_MAX = 4_096;
+
+    private final Engine engine;
+    private final MessageIds ids;
+    private final Map<String, QueueSelector> selectors = new ConcurrentHashMap<>();
+
+    DatabaseSends(Engine engine) {
+        this.engine = engine;
+        this.ids = new MessageIds(engine.clock());
+    }
+
+    CompletableFuture<Sent> send(Send send) {
+        List<OutgoingMessage> messages = send.messages().stream()
+                .map(message -> convert(send.topic(), message))
+                .toList();
+        if (messages.size() > 1
+                && messages.stream().anyMatch(each -> each.message().isDelayed())) {
+            throw new RejectedException(
+                    ErrorCode.ILLEGAL, "delay: in a batch (expected: one request for each delayed message)");
+        }
+        return engine.writable(send.topic()).thenCompose(partitions -> {
+            Partition partition = choose(send, messages.get(0).message(), partitions);
+            CompletableFuture<List<SendReceipt>> stored = messages.size() == 1
+                    ? engine.send(partition, messages.get(0)).thenApply(List::of)
+                    : engine.send(partition, messages);
+            return stored.thenApply(receipts -> new Sent(
+                    partition.broker(),
+                    receipts.stream()
+                            .map(receipt -> new Sent.Receipt(
+                                    receipt.id(),
+                                    receipt.partition().id(),
+                                    receipt.offset(),
+                                    receipt.recallHandle().orElse(null)))
+                            .toList()));
+        });
+    }
+
+    /** Chooses as the Java API does, so that a key keeps its partition whoever sends it. */
+    private Partition choose(Send send, Message first, List<Partition> partitions) {
+        if (send.partition() == Send.ANY_PARTITION) {
+            if (selectors.size() >= TURNS_MAX) {
+                selectors.clear();
+            }
+            return selectors
+                    .computeIfAbsent(send.topic(), topic -> QueueSelectors.byKeyOrInTurn())
+                    .select(first, partitions);
+        }
+        if (send.partition() >= partitions.size()) {
+            throw new RejectedException(
+                    ErrorCode.ILLEGAL,
+                    "partition: " + send.partition() + " (expected: 0.." + (partitions.size() - 1) + ")");
+        }
+        return partitions.get(send.partition());
+    }
+
+    private OutgoingMessage convert(String topic, Outgoing outgoing) {
+        if (outgoing.body().length > MessageRecordLayout.BODY_BYTES_MAX) {
+            throw new RejectedException(
+                    ErrorCode.TOO_LARGE,
+                    "body: " + outgoing.body().length + " bytes (expected: at most "
+                            + MessageRecordLayout.BODY_BYTES_MAX + ")");
+        }
+        Message message = Message.to(topic).body(outgoing.body());
+        for (Map.Entry<String, String> property : outgoing.properties().entrySet()) {
+            message = with(message, property.getKey(), property.getValue());
+        }
+        return new OutgoingMessage(message.id().orElseGet(ids::next), message, outgoing.body());
+    }
+
+    private static Message with(Message message, String name, String value) {
+        return switch (name) {
+            case PropertyNames.UNIQUE_KEY -> value.isEmpty() ? message : message.id(value);
+            case PropertyNames.KEYS -> message.keys(MessageKeys.split(value));
+            case PropertyNames.TAGS -> value.isEmpty() ? message : message.tag(value);
+            case PropertyNames.SHARDING_KEY -> value.isEmpty() ? message : message.orderingGroup(value);
+            case PropertyNames.LANE -> value.isEmpty() ? message : message.lane(value);
+            case PropertyNames.PRIORITY -> message.priority(Integer.parseInt(value));
+            case PropertyNames.TIMER_DELAY_MS -> message.delay(Duration.ofMillis(Long.parseLong(value)));
+            case PropertyNames.TIMER_DELIVER_MS -> message.deliverAt(Instant.ofEpochMilli(Long.parseLong(value)));
+            default -> message.property(name, value);
+        };
+    }
+}

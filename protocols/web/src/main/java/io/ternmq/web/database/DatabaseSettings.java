@@ -1,0 +1,176 @@
+package io.ternmq.web.database;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ternmq.broker.account.SettingStore;
+import io.ternmq.jdbc.state.Entry;
+import io.ternmq.jdbc.state.SharedState;
+import io.ternmq.shard.catalog.Catalog;
+import io.ternmq.shard.catalog.SettingKey;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.agrona.concurrent.EpochClock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Users and alerts in the database, with a copy in memory. What {@link #change} edits is one entry, so that a
+ * compare-and-set makes it atomic across servers; each other setting is an entry of its own. Thread-safe; all methods
+ * but {@link #catalog} and {@link #committed} block.
+ */
+final class DatabaseSettings implements SettingStore {
+
+    /** The users and tokens together must fit into an entry, which holds 1 MiB. */
+    private static final int ACCOUNT_BYTES_MAX = 1_000_000;
+
+    private static final String SPACE = "server";
+    private static final String ACCOUNTS = "accounts";
+    private static final int PAGE = 100;
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    private final SharedState state;
+    private final EpochClock clock;
+    private final Catalog catalog = new Catalog();
+    private long stamp;
+
+    DatabaseSettings(SharedState state, EpochClock clock) {
+        this.state = state;
+        this.clock = clock;
+    }
+
+    Catalog catalog() {
+        return catalog;
+    }
+
+    @Override
+    public Map<SettingKey, String> committed() {
+        return catalog.settings();
+    }
+
+    /** Brings the copy up to date, which takes one statement if nothing has changed. */
+    synchronized void refresh() {
+        long current = EngineFailures.call(() -> state.stamp(SPACE));
+        if (current == stamp) {
+            return;
+        }
+        Map<SettingKey, String> stored = EngineFailures.call(this::readAll);
+        stored.forEach((key, value) -> {
+            if (!value.equals(catalog.setting(key))) {
+                catalog.publishSetting(key, value);
+            }
+        });
+        committed().keySet().stream()
+                .filter(key -> !stored.containsKey(key))
+                .forEach(key -> catalog.publishSetting(key, null));
+        stamp = current;
+    }
+
+    private Map<SettingKey, String> readAll() {
+        Map<SettingKey, String> stored = new HashMap<>();
+        List<Entry> page = state.list(SPACE, "", PAGE);
+        while (!page.isEmpty()) {
+            page.forEach(entry -> stored.putAll(
+                    entry.name().equals(ACCOUNTS) ? parse(entry.value()) : Map.of(key(entry.name()), entry.value())));
+            page = page.size() < PAGE
+                    ? List.of()
+                    : state.list(SPACE, page.get(PAGE - 1).name(), PAGE);
+        }
+        return stored;
+    }
+
+    @Override
+    public void put(SettingKey key, String value) {
+        update(name(key), before -> Optional.of(value));
+    }
+
+    @Override
+    public void delete(SettingKey key) {
+        update(name(key), before -> Optional.empty());
+    }
+
+    @Override
+    public <T> T change(Function<Edit, T> rule) {
+        List<T> results = new ArrayList<>();
+        update(ACCOUNTS, before -> {
+            var edit = new Document(parse(before.orElse("{}")), clock.time());
+            results.add(rule.apply(edit));
+            String after = format(edit.values);
+            int bytes = after.getBytes(StandardCharsets.UTF_8).length;
+            if (bytes > ACCOUNT_BYTES_MAX) {
+                throw new RejectedException(
+                        ErrorCode.TOO_LARGE,
+                        "users and tokens: " + bytes + " bytes (expected: at most " + ACCOUNT_BYTES_MAX
+                                + " in a database)");
+            }
+            return Optional.of(after);
+        });
+        return results.get(results.size() - 1);
+    }
+
+    private void update(String name, UnaryOperator<Optional<String>> change) {
+        var unused = EngineFailures.call(() -> state.update(SPACE, name, change));
+        refresh();
+    }
+
+    private static String name(SettingKey key) {
+        return key.namespace() + '/' + key.key();
+    }
+
+    private static SettingKey key(String name) {
+        int slash = name.indexOf('/');
+        return new SettingKey(name.substring(0, slash), name.substring(slash + 1));
+    }
+
+    private static Map<SettingKey, String> parse(String json) {
+        Map<SettingKey, String> values = new HashMap<>();
+        try {
+            JSON.readValue(json, new TypeReference<Map<String, String>>() {})
+                    .forEach((name, value) -> values.put(key(name), value));
+            return values;
+        } catch (JsonProcessingException corrupt) { // never taken for "no users", which would admit everybody
+            throw new RejectedException(
+                    ErrorCode.FAILED,
+                    "entry " + SPACE + "/" + ACCOUNTS
+                            + ": corrupt (expected: the users as JSON; restore it from a backup)");
+        }
+    }
+
+    private static String format(Map<SettingKey, String> values) {
+        ObjectNode json = JSON.createObjectNode();
+        values.forEach((key, value) -> json.put(name(key), value));
+        return json.toString();
+    }
+
+    private record Document(Map<SettingKey, String> values, long nowMs) implements Edit {
+
+        @Override
+        public @Nullable String get(SettingKey key) {
+            return values.get(key);
+        }
+
+        @Override
+        public void forEach(BiConsumer<SettingKey, String> action) {
+            values.forEach(action);
+        }
+
+        @Override
+        public void put(SettingKey key, String value) {
+            values.put(key, value);
+        }
+
+        @Override
+        public void delete(SettingKey key) {
+            values.remove(key);
+        }
+    }
+}

@@ -1,0 +1,140 @@
+package io.ternmq.web.database;
+
+import io.ternmq.admin.AdminAreas;
+import io.ternmq.admin.AdminCall;
+import io.ternmq.admin.GroupAdmin;
+import io.ternmq.admin.GroupView;
+import io.ternmq.admin.MessageQuery;
+import io.ternmq.admin.OffsetAdmin;
+import io.ternmq.admin.Page;
+import io.ternmq.admin.Role;
+import io.ternmq.admin.TopicAdmin;
+import io.ternmq.admin.TopicView;
+import io.ternmq.broker.account.Principal;
+import io.ternmq.shard.catalog.Names;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks grants for the operations that are open to applications. A broker does so in each operation, but the
+ * database's admin knows no users. An operation that is not listed here needs a role.
+ */
+final class GrantChecks {
+
+    private GrantChecks() {}
+
+    /** Executes the call if the principal may, and omits from the result what it may not view. */
+    static @Nullable Object invoke(Principal who, AdminCall call, AdminAreas target) {
+        if (call.operation().requiredRole() != Role.APPLICATION) {
+            return call.applyTo(target);
+        }
+        check(who, call);
+        if (who.mayRead()) {
+            return call.applyTo(target);
+        }
+        return switch (call.operation().name()) {
+            case "topics.list" -> visible(call, target, (TopicView topic) -> who.mayViewTopic(topic.name()));
+            case "groups.list" ->
+                visible(call, target, (GroupView group) -> who.mayViewGroup(group.name()))
+                        .map(group -> visiblePart(who, group));
+            case "groups.lanes" ->
+                target.groups().lanes(name(call)).stream()
+                        .filter(lane -> who.mayViewTopic(lane.topic()))
+                        .toList();
+            case "deadLetters.summaries" ->
+                target.deadLetters().summaries().stream()
+                        .filter(summary -> who.mayViewTopic(Names.deadLetterTopic(summary.group())))
+                        .toList();
+            default -> {
+                Object result = call.applyTo(target);
+                yield result instanceof GroupView group ? visiblePart(who, group) : result;
+            }
+        };
+    }
+
+    private static void check(Principal who, AdminCall call) {
+        Object first = call.arguments().isEmpty() ? null : call.arguments().get(0);
+        switch (call.operation().name()) {
+            case "topics.list", "groups.list", "deadLetters.summaries" -> who.requireList();
+            case "topics.get", "topics.partitions", "topics.settings" -> who.requireViewTopic(name(call));
+            case "groups.get", "groups.lanes", "groups.settings", "members.ofGroup" -> who.requireViewGroup(name(call));
+            case "topics.create", "topics.put", "topics.update", "topics.delete", "topics.remove", "topics.replace" ->
+                who.requireManageTopic(name(call));
+            case "groups.put", "groups.delete", "groups.remove", "groups.replace" -> who.requireManageGroup(name(call));
+            case "messages.browse", "messages.get", "messages.byKey" -> who.requireBrowse(name(call));
+            case "deadLetters.list", "deadLetters.search", "deadLetters.get" -> {
+                if (first == null) {
+                    who.requireRead();
+                } else {
+                    who.requireBrowse(Names.deadLetterTopic(name(call)));
+                }
+            }
+            case "offsets.preview", "offsets.reset", "offsets.forceReset" -> {
+                who.requireViewGroup(name(call));
+                who.requireViewTopic(((OffsetAdmin.Target)
+                                Objects.requireNonNull(call.arguments().get(1)))
+                        .topic());
+                if (!call.operation().isRead()) {
+                    who.requireManageGroup(name(call));
+                }
+            }
+            default -> {
+                if (call.operation().isRead()) {
+                    who.requireRead();
+                } else {
+                    who.requireOperator();
+                }
+            }
+        }
+    }
+
+    /** Returns the topic or group that the first argument names. */
+    private static String name(AdminCall call) {
+        Object first = call.arguments().get(0);
+        if (first instanceof TopicAdmin.Settings topic) {
+            return topic.name();
+        } else if (first instanceof GroupAdmin.Settings group) {
+            return group.name();
+        }
+        return first instanceof MessageQuery query ? query.topic() : (String) Objects.requireNonNull(first);
+    }
+
+    /** Pages through the visible items by name, because the database's cursors could reveal other names. */
+    @SuppressWarnings("unchecked") // the caller knows the operation's result
+    private static <T> Page<T> visible(AdminCall call, AdminAreas target, Predicate<T> mayView) {
+        List<T> all = Page.all(page -> (Page<T>) Objects.requireNonNull(new AdminCall(
+                        call.operation(),
+                        Arrays.asList(call.arguments().get(0), call.arguments().get(1), page))
+                .applyTo(target)));
+        return Page.byName(
+                all.stream().filter(mayView).toList(),
+                item -> item instanceof TopicView topic ? topic.name() : ((GroupView) item).name(),
+                (Page.Request) Objects.requireNonNull(call.arguments().get(2)));
+    }
+
+    private static GroupView visiblePart(Principal who, GroupView group) {
+        List<GroupView.TopicProgress> topics = group.topics().stream()
+                .filter(topic -> who.mayViewTopic(topic.topic()))
+                .toList();
+        return new GroupView(
+                group.name(),
+                group.members(),
+                topics.stream().mapToLong(GroupView.TopicProgress::lagMessages).sum(),
+                topics.stream()
+                        .mapToLong(GroupView.TopicProgress::lagSeconds)
+                        .max()
+                        .orElse(0),
+                group.givenPerSecond(),
+                group.deadLetters(),
+                group.consumeEnabled(),
+                group.broadcastEnabled(),
+                group.ordered(),
+                group.retriesMax(),
+                group.retryDelays(),
+                group.attributes(),
+                topics);
+    }
+}

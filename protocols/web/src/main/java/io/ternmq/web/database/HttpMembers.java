@@ -1,0 +1,165 @@
+package io.ternmq.web.database;
+
+import io.ternmq.Filter;
+import io.ternmq.StartAt;
+import io.ternmq.engine.Engine;
+import io.ternmq.engine.GroupMember;
+import io.ternmq.engine.MemberOptions;
+import io.ternmq.jdbc.consume.DetachedLeases;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.memory.Charge;
+import io.ternmq.shard.memory.MemoryAccount;
+import io.ternmq.shard.memory.MemoryUse;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.agrona.concurrent.EpochClock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * This server's memberships in groups, on behalf of HTTP consumers. It joins with a group's first receive and leaves
+ * soon after the last, so that its partitions go to the servers and applications that still consume. Thread-safe.
+ */
+final class HttpMembers implements AutoCloseable {
+
+    /** The maximum number of pairs of group and topic that are consumed at once. */
+    private static final int COUNT_MAX = 1_024;
+
+    private static final long IDLE_MS_MAX = 10_000;
+
+    /** The memory of a membership without its messages. */
+    private static final long MEMBER_BYTES = 16 * 1024;
+
+    private final Engine engine;
+    private final DetachedLeases leases;
+    private final MemoryAccount memory;
+    private final EpochClock clock;
+    private final Map<Terms, Membership> joined = new HashMap<>();
+
+    /** @param groupId tells the group from a deleted one of the same name */
+    record Terms(String group, String topic, Filter filter, boolean ordered, int groupId) {}
+
+    /** Its mutable fields are guarded by the enclosing object. */
+    private static final class Membership {
+        final CompletableFuture<GroupMember> member = new CompletableFuture<>();
+        final Charge charge;
+        int receives;
+        long usedMs;
+        boolean isSyncing;
+
+        Membership(Charge charge) {
+            this.charge = charge;
+        }
+    }
+
+    HttpMembers(Engine engine, DetachedLeases leases, MemoryAccount memory, EpochClock clock) {
+        this.engine = engine;
+        this.leases = leases;
+        this.memory = memory;
+        this.clock = clock;
+    }
+
+    /** Runs a receive as a member of the group. */
+    <T> CompletableFuture<T> with(Terms terms, Function<GroupMember, CompletableFuture<T>> receive) {
+        Membership membership = enter(terms);
+        return membership.member.thenCompose(receive).whenComplete((result, failure) -> exit(terms, membership));
+    }
+
+    private synchronized Membership enter(Terms terms) {
+        Membership membership = joined.get(terms);
+        if (membership == null) {
+            membership = join(terms);
+        }
+        membership.receives++;
+        return membership;
+    }
+
+    private Membership join(Terms terms) {
+        // The members of a group must agree on the filter, so one that nobody uses makes way.
+        Map.copyOf(joined).forEach((other, membership) -> {
+            if (other.group.equals(terms.group) && other.topic.equals(terms.topic) && membership.receives == 0) {
+                leave(other, membership);
+            }
+        });
+        if (joined.size() >= COUNT_MAX) {
+            throw new RejectedException(
+                    ErrorCode.BUSY,
+                    "groups and topics being consumed: " + joined.size() + " (expected: fewer than " + COUNT_MAX + ")");
+        }
+        Membership membership = new Membership(memory.newCharge(MemoryUse.DELIVERIES));
+        if (!membership.charge.tryAdd(MEMBER_BYTES)) {
+            throw RejectedException.overBudget(memory, MemoryUse.DELIVERIES);
+        }
+        joined.put(terms, membership);
+        var options = new MemberOptions(
+                terms.group,
+                MemberOptions.Mode.LEASED,
+                Map.of(terms.topic, terms.filter),
+                terms.ordered,
+                Optional.empty(),
+                StartAt.EARLIEST);
+        var unused = engine.join(options, () -> {}).whenComplete((member, failure) -> {
+            boolean unusedDone = failure == null
+                    ? membership.member.complete(member)
+                    : membership.member.completeExceptionally(failure);
+        });
+        return membership;
+    }
+
+    private synchronized void exit(Terms terms, Membership membership) {
+        membership.receives--;
+        membership.usedMs = clock.time();
+        if (membership.member.isCompletedExceptionally()) {
+            leave(terms, membership);
+        }
+    }
+
+    /** Applies what other servers have settled, charges the prefetched messages, and leaves groups. Does not block. */
+    synchronized void maintain() {
+        Map.copyOf(joined).forEach((terms, membership) -> {
+            if (!membership.isSyncing && membership.member.isDone()) {
+                membership.isSyncing = true;
+                var unused = leases.sync(terms.group, terms.topic)
+                        .whenComplete((held, failure) -> synced(terms, membership, held));
+            }
+        });
+        if (joined.size() > 1 && !memory.hasCapacity(MemoryUse.DELIVERIES, MEMBER_BYTES)) {
+            var largest = Collections.max(
+                    joined.entrySet(),
+                    Comparator.comparingLong(each -> each.getValue().charge.bytes()));
+            leave(largest.getKey(), largest.getValue());
+        }
+    }
+
+    /** @param held null if the database is unreachable */
+    private synchronized void synced(Terms terms, Membership membership, DetachedLeases.@Nullable Held held) {
+        membership.isSyncing = false;
+        if (held == null || joined.get(terms) != membership || membership.member.isCompletedExceptionally()) {
+            return;
+        }
+        membership.charge.resize(MEMBER_BYTES + held.bytes());
+        // The last member stays for open leases, because only a member advances the group's offsets.
+        boolean isNeeded =
+                held.hasOpenLeases() && membership.member.join().members().size() == 1;
+        if (membership.receives == 0 && clock.time() - membership.usedMs >= IDLE_MS_MAX && !isNeeded) {
+            leave(terms, membership);
+        }
+    }
+
+    private void leave(Terms terms, Membership membership) {
+        if (joined.remove(terms, membership)) {
+            membership.charge.resize(0);
+            var unused = membership.member.thenAccept(GroupMember::close);
+        }
+    }
+
+    @Override
+    public synchronized void close() {
+        Map.copyOf(joined).forEach(this::leave);
+    }
+}

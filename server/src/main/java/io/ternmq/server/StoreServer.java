@@ -1,0 +1,138 @@
+package io.ternmq.server;
+
+import io.ternmq.admin.ServerAdmin;
+import io.ternmq.broker.account.AccessMode;
+import io.ternmq.engine.Engine;
+import io.ternmq.http.HttpGate;
+import io.ternmq.http.HttpServer;
+import io.ternmq.http.HttpSettings;
+import io.ternmq.jdbc.JdbcProvider;
+import io.ternmq.log.storage.OwnerOnly;
+import io.ternmq.node.admin.AdminCaller;
+import io.ternmq.tls.ServerTls;
+import io.ternmq.web.Bcrypt;
+import io.ternmq.web.database.DatabaseBackend;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A server over a queue in a database: console, REST, metrics, alerts and users, without RocketMQ's protocols and
+ * MQTT. It is ready when {@link #start} returns. Several can serve the same tables.
+ */
+public final class StoreServer implements AutoCloseable {
+
+    private final Engine engine;
+    private final DatabaseBackend backend;
+    private final HttpServer http;
+
+    private StoreServer(Engine engine, DatabaseBackend backend, HttpServer http) {
+        this.engine = engine;
+        this.backend = backend;
+        this.http = http;
+    }
+
+    /**
+     * Connects to the database that {@code store.url} names, then opens the HTTP ports.
+     *
+     * @throws SettingException if a setting is unusable, or does not apply to a database
+     * @throws io.ternmq.TernMQException if the database is unreachable, or its schema cannot be upgraded
+     * @throws io.ternmq.broker.core.CannotListenException if a port is in use
+     */
+    public static StoreServer start(ServerConfig config) throws IOException {
+        rejectInapplicable(config);
+        Path directory = OwnerOnly.createDirectories(Path.of(config.get(ServerSetting.DATA_DIR)));
+        var options = new DatabaseBackend.Options(
+                config.get(ServerSetting.BROKER_NAME),
+                config.get(ServerSetting.ACCESS),
+                EngineSettings.secretKeys(config),
+                new Bcrypt(),
+                EngineSettings.memory(config),
+                directory,
+                true);
+        ServerTls tls = EngineSettings.remoting(config).tls();
+        Engine engine = open(config);
+        DatabaseBackend backend = null;
+        try {
+            backend = new DatabaseBackend(engine, options);
+            ServerAdmin owner = backend.as(AdminCaller.OWNER);
+            if (options.access() == AccessMode.REQUIRED) {
+                FirstAdministrator.createIfAbsent(owner.accounts(), DataDirectory.firstAdministrator(directory));
+            }
+            ShardServer.readDefinitions(config.get(ServerSetting.DEFINITIONS), owner);
+            HttpSettings settings = EngineSettings.http(
+                    config,
+                    tls,
+                    config.get(ServerSetting.HTTP_PORTS).ports().get(0),
+                    engine.clock().millis(),
+                    true);
+            return new StoreServer(engine, backend, HttpServer.start(settings, backend.http(), HttpGate.OPEN));
+        } catch (RuntimeException failure) {
+            if (backend != null) {
+                backend.close();
+            }
+            engine.close();
+            throw failure;
+        }
+    }
+
+    /** Rejects what would otherwise be ignored. The ports of the other protocols are exempt: {@code --port} sets them. */
+    private static void rejectInapplicable(ServerConfig config) {
+        for (Setting<?> setting : ServerSetting.all()) {
+            String text = config.rawValue(setting).text();
+            boolean applies = setting.key()
+                    .matches(
+                            "(store|data|access|tls|memory)\\b.*|.*\\.(port|name)|server\\.(host|advertise)|http\\.(?!enabled).*");
+            boolean isOffAnyway = setting.key().matches("(grpc|mqtt)\\.enabled");
+            if (!applies
+                    && !isOffAnyway
+                    && !config.get(setting).equals(setting.parse(setting.defaultText(), "the defaults"))) {
+                throw new SettingException(
+                        setting.key() + ": '" + text
+                                + "' (expected: the default, since it does not apply to a queue in a database; see store.settings)");
+            }
+        }
+    }
+
+    private static Engine open(ServerConfig config) {
+        try {
+            return JdbcProvider.openForServer(config.get(ServerSetting.STORE_URL), "http", storeSettings(config));
+        } catch (IllegalArgumentException invalid) {
+            throw new SettingException(ServerSetting.STORE_URL.key() + ", " + ServerSetting.STORE_SETTINGS.key() + ": "
+                    + invalid.getMessage());
+        }
+    }
+
+    /** Returns the settings of the queue, such as {@code prefix}. */
+    public static Map<String, String> storeSettings(ServerConfig config) {
+        return Stream.of(config.get(ServerSetting.STORE_SETTINGS).split(","))
+                .filter(pair -> !pair.isEmpty())
+                .map(pair -> pair.split("=", 2))
+                .collect(Collectors.toMap(pair -> pair[0].strip(), pair -> pair[1].strip(), (first, last) -> last));
+    }
+
+    /** Returns the HTTP ports in the configured order. */
+    public List<Integer> httpPorts() {
+        return http.ports();
+    }
+
+    public boolean requiresLogin() {
+        return backend.http().authentication().isRequired();
+    }
+
+    DatabaseBackend backend() {
+        return backend;
+    }
+
+    /** Lets requests in progress finish, gives up this server's partitions, and disconnects. */
+    @Override
+    public void close() {
+        http.drain();
+        http.close();
+        backend.close();
+        engine.close();
+    }
+}

@@ -1,0 +1,85 @@
+package io.ternmq.tests.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** A tour of the console without a broker. The soak tests run all of {@link ConsoleTest} on every kind of queue. */
+class ConsoleOnEveryQueueTest {
+
+    @ParameterizedTest
+    @EnumSource(names = {"POSTGRESQL", "EMBEDDED"})
+    void everyPageOfTheMenuWorks(Console.Setup setup, @TempDir Path folder) throws Exception {
+        assumeThat(Browser.program())
+                .as("no Chromium on PATH or in " + Browser.SETTING)
+                .isPresent();
+        try (Browser browser = Browser.start(Browser.program().orElseThrow(), folder.resolve("browser"));
+                Console console = Console.start(setup, folder.resolve("data"));
+                Shop shop = new Shop(console)) {
+            shop.failToMail();
+            Page page = browser.open(1280, 900);
+            page.go(console.page(""));
+            page.sees("mailer has 7 dead letters.");
+            page.click("View dead letters");
+            page.sees("order-88106");
+            List<String> menu = new ArrayList<>();
+            page.eval("[...document.querySelectorAll('.menu a')].map((link) => link.hash)")
+                    .forEach(hash -> menu.add(hash.asText()));
+            assertThat(menu.contains("#/clients")).isNotEqualTo(setup.isDatabase());
+            menu.addAll(List.of("#/topics/mail", "#/topics/mail?tab=groups", "#/groups/mailer"));
+            for (String place : menu) {
+                page.eval("location.hash = " + Page.quoted(place));
+                page.settles();
+                assertThat(page.eval("[...document.querySelectorAll('main [role=alert]')].map((box) => box.innerText)"))
+                        .as(place)
+                        .isEmpty();
+            }
+            assertThat(page.complaints()).isEmpty();
+            page.close();
+        }
+    }
+
+    @Nested
+    @Tag("soak")
+    class OnCluster extends ConsoleTest {
+        @Override
+        Console.Setup setup() {
+            return Console.Setup.CLUSTER;
+        }
+    }
+
+    @Nested
+    @Tag("soak")
+    class OnPostgreSql extends ConsoleTest {
+        @Override
+        Console.Setup setup() {
+            return Console.Setup.POSTGRESQL;
+        }
+    }
+
+    @Nested
+    @Tag("soak")
+    class OnMySql extends ConsoleTest {
+        @Override
+        Console.Setup setup() {
+            return Console.Setup.MYSQL;
+        }
+    }
+
+    @Nested
+    @Tag("soak")
+    class OnEmbedded extends ConsoleTest {
+        @Override
+        Console.Setup setup() {
+            return Console.Setup.EMBEDDED;
+        }
+    }
+}

@@ -1,0 +1,307 @@
+package io.ternmq.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.sun.net.httpserver.HttpServer;
+import io.ternmq.Message;
+import io.ternmq.TernMQ;
+import io.ternmq.jdbc.server.DatabaseKind;
+import io.ternmq.jdbc.server.DatabaseServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Several servers over one database, as behind a load balancer, beside an application that uses the tables. */
+class StoreServerTest {
+
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    @TempDir
+    private Path folder;
+
+    private DatabaseServers servers;
+    private StoreServer first;
+    private StoreServer second;
+    private HttpApi a;
+    private HttpApi b;
+
+    private void start(DatabaseServer database) throws IOException {
+        servers = new DatabaseServers(database, folder);
+        first = servers.start();
+        second = servers.start();
+        a = DatabaseServers.api(first, "");
+        b = DatabaseServers.api(second, "");
+    }
+
+    @AfterEach
+    void stop() {
+        if (servers != null) {
+            servers.close();
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("io.ternmq.server.DatabaseServers#kinds")
+    void anyServerSettlesTheLeasesOfAnother(DatabaseKind kind) throws Exception {
+        start(DatabaseServer.shared(kind));
+        a.text("PUT", "topics/orders", "{\"partitions\":1}");
+        a.text("PUT", "groups/billing", "{\"retriesMax\":1}");
+        a.text("POST", "topics/orders/messages/batch", "{\"messages\":[{\"body\":\"good\"},{\"body\":\"bad\"}]}");
+        JsonNode taken = take(a, "count=2&lease=1h");
+        String good = "leases/"
+                + b.json("POST", lease(taken, 0) + "/extend?lease=2h", "")
+                        .get("lease")
+                        .asText();
+        assertThat(a.send("POST", lease(taken, 0) + "/give-back", "").statusCode())
+                .isEqualTo(409);
+        b.text("POST", good + "/acknowledge", "");
+        assertThat(a.send("POST", good + "/give-back", "").statusCode()).isEqualTo(409);
+        b.text("POST", lease(taken, 1) + "/give-back", "");
+
+        JsonNode again = take(a, "count=2");
+        assertThat(again.findValuesAsText("body")).containsExactly("bad");
+        servers.stop(first);
+        b.text("POST", lease(again, 0) + "/give-back", "");
+        assertThat(b.get("groups/billing/dead-letters").findValuesAsText("body"))
+                .containsExactly("bad");
+        b.text("POST", "topics/orders/messages", "{\"body\":\"last\"}");
+        JsonNode last = take(b, "count=9");
+        assertThat(last.findValuesAsText("body")).containsExactly("last");
+        b.text("POST", lease(last, 0) + "/acknowledge", "");
+        await().atMost(PATIENCE)
+                .until(() -> b.get("groups/billing").get("lagMessages").asInt() == 0);
+
+        b.text("POST", "groups/billing/reset", "{\"topic\":\"orders\",\"to\":\"earliest\"}");
+        JsonNode replayed = take(b, "count=1");
+        assertThat(replayed.findValuesAsText("body")).containsExactly("good");
+        b.text("POST", lease(replayed, 0) + "/acknowledge", "");
+        String forged = lease(replayed, 0).replaceFirst("\\.", "A.");
+        assertThat(b.send("POST", forged + "/acknowledge", "").statusCode()).isEqualTo(400);
+    }
+
+    @ParameterizedTest
+    @MethodSource("io.ternmq.server.DatabaseServers#kinds")
+    void aPythonScriptConsumesWhatAnApplicationSends(DatabaseKind kind) throws Exception {
+        start(DatabaseServer.shared(kind));
+        try (TernMQ application = TernMQ.open(servers.url())) {
+            for (int i = 0; i < 20; i++) {
+                application.send(Message.to("orders").key("k" + i).body("order " + i));
+            }
+        }
+        String page = Files.readString(Path.of("..", "..", "docs", "databases.md"));
+        String script =
+                page.split("```python\n", 2)[1].split("```", 2)[0].replace("localhost:8080", "127.0.0.1:" + a.port());
+        Path output = folder.resolve("output");
+        Process python = new ProcessBuilder("python3", "-u", "-c", script)
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
+        try {
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(Files.readAllLines(output))
+                            .hasSize(20)
+                            .doesNotHaveDuplicates()
+                            .allMatch(line -> line.matches("order \\d+")));
+            await().atMost(PATIENCE)
+                    .until(() -> b.get("groups/billing").get("lagMessages").asInt() == 0);
+        } finally {
+            python.destroy();
+        }
+        assertThat(b.text("GET", "/metrics", "")).contains("rocketmq_consumer_lag_messages", "jvm_memory_used_bytes");
+        assertThat(b.text("GET", "settings", "")).contains("store.url").doesNotContain("user=");
+    }
+
+    @Test
+    void usersApplyOnEveryServerAndRightsAreCheckedAtDelivery() throws Exception {
+        start(DatabaseServer.shared(DatabaseKind.POSTGRESQL));
+        for (String topic : List.of("orders", "secret")) {
+            a.text("PUT", "topics/" + topic, "{\"partitions\":1}");
+        }
+        a.text("PUT", "users/ada", "{\"role\":\"admin\",\"password\":\"a good one\"}");
+        await().atMost(PATIENCE).until(() -> b.send("GET", "topics", "").statusCode() == 401);
+        HttpApi admin = DatabaseServers.api(second, logIn(b));
+        admin.text("PUT", "users/shop", """
+                {"grants": [{"kind": "topic", "pattern": "orders", "rights": ["receive"]},
+                            {"kind": "group", "pattern": "billing", "rights": ["receive"]}]}""");
+        HttpApi shop = DatabaseServers.api(
+                first,
+                admin.json("POST", "tokens", "{\"user\":\"shop\",\"label\":\"t\"}")
+                        .get("token")
+                        .asText());
+        first.backend().evaluateAlerts(); // which reads the users now
+
+        assertThat(shop.get("topics?all").findValuesAsText("name")).containsExactly("orders");
+        shop.get("topics/orders/messages");
+        for (String denied : List.of(
+                "GET topics/secret",
+                "GET topics/secret/messages",
+                "GET topics/TERN_AUDIT/messages",
+                "GET groups/other",
+                "GET groups/other/dead-letters",
+                "GET audit",
+                "GET users",
+                "GET alerts",
+                "GET stats",
+                "PUT topics/orders",
+                "DELETE groups/billing",
+                "POST topics/orders/messages",
+                "POST groups/billing/take?topic=secret",
+                "POST groups/other/take?topic=orders")) {
+            String[] request = denied.split(" ", 2);
+            assertThat(shop.send(request[0], request[1], "").statusCode())
+                    .as(denied)
+                    .isEqualTo(403);
+        }
+        assertThat(admin.send("POST", "topics/TERN_AUDIT/messages", "{}").statusCode())
+                .isEqualTo(403);
+        assertThat(admin.send("DELETE", "users/ada", "").body()).contains("at least one administrator");
+
+        var waiting = shop.client()
+                .sendAsync(
+                        shop.request("POST", "groups/billing/take?topic=orders&wait=60s", "")
+                                .build(),
+                        HttpResponse.BodyHandlers.ofString());
+        await().atMost(PATIENCE)
+                .ignoreExceptions()
+                .until(() -> admin.send("GET", "groups/billing", "").body().contains("\"members\":1"));
+        admin.text("PUT", "users/shop", "{\"grants\":[]}");
+        admin.text("POST", "topics/orders/messages", "{\"body\":\"confidential\"}");
+        assertThat(waiting.get().statusCode()).isEqualTo(403);
+        HttpApi adminOfFirst = DatabaseServers.api(first, admin.token());
+        assertThat(take(adminOfFirst, "count=1").findValuesAsText("attempt")).containsExactly("1");
+        assertThat(adminOfFirst.get("audit?text=shop").findValuesAsText("action"))
+                .contains("user put", "token create", "group delete");
+    }
+
+    /** Returns a token of the administrator. */
+    private static String logIn(HttpApi api) throws Exception {
+        String cookie = api.send("POST", "login", "{\"user\":\"ada\",\"password\":\"a good one\"}")
+                .headers()
+                .firstValue("Set-Cookie")
+                .orElseThrow()
+                .split(";", 2)[0];
+        HttpRequest create = api.request("POST", "tokens", "{\"user\":\"ada\",\"label\":\"t\"}")
+                .header("Cookie", cookie)
+                .build();
+        return api.client()
+                .send(create, HttpResponse.BodyHandlers.ofString())
+                .body()
+                .replaceAll("(?s).*\"(tern_[^\"]+)\".*", "$1");
+    }
+
+    @Test
+    void anAlertIsNotifiedOnceHoweverManyServersRun() throws Exception {
+        start(DatabaseServer.shared(DatabaseKind.POSTGRESQL));
+        List<String> notified = new CopyOnWriteArrayList<>();
+        HttpServer webhook = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        webhook.createContext("/", exchange -> {
+            notified.add(new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
+            exchange.sendResponseHeaders(200, -1);
+            exchange.close();
+        });
+        webhook.start();
+        try {
+            first.backend().evaluateAlerts(); // takes the lease
+            b.text(
+                    "PUT",
+                    "alerts/channels/hook",
+                    "{\"kind\":\"webhook\",\"url\":\"http://127.0.0.1:"
+                            + webhook.getAddress().getPort() + "/\"}");
+            b.text("PUT", "alerts/rules/behind", "{\"watch\":\"lag-messages\",\"above\":0,\"lasting\":\"0s\"}");
+            fallBehind("billing");
+            await().atMost(PATIENCE).until(() -> {
+                second.backend().evaluateAlerts();
+                first.backend().evaluateAlerts();
+                return !notified.isEmpty() && b.text("GET", "alerts", "").contains("billing");
+            });
+
+            servers.stop(first);
+            fallBehind("mailer");
+            await().atMost(PATIENCE).until(() -> {
+                second.backend().evaluateAlerts();
+                return notified.toString().contains("mailer");
+            });
+            assertThat(notified)
+                    .hasSize(2)
+                    .filteredOn(text -> text.contains("billing"))
+                    .hasSize(1);
+        } finally {
+            webhook.stop(0);
+        }
+    }
+
+    private void fallBehind(String group) throws Exception {
+        b.text("POST", "topics/orders/messages", "{}");
+        b.text("PUT", "groups/" + group, "{}");
+        b.text("POST", "groups/" + group + "/reset", "{\"topic\":\"orders\",\"to\":\"earliest\"}");
+    }
+
+    @Test
+    void whatCannotWorkStopsTheStart() throws IOException {
+        servers = new DatabaseServers(DatabaseServer.shared(DatabaseKind.POSTGRESQL), folder);
+        assertThatThrownBy(() -> servers.start("flush.mode=async"))
+                .isInstanceOf(SettingException.class)
+                .hasMessageContaining("flush.mode: 'async'");
+        assertThatThrownBy(() -> servers.start("store.settings=prefx=a"))
+                .isInstanceOf(SettingException.class)
+                .hasMessageContaining("'prefx'");
+        servers.start();
+        DatabaseServer.executeAt(
+                servers.url(),
+                "INSERT INTO tern_entry (space, name, value, version) VALUES ('server', 'accounts', '{\"cut', 1)");
+        assertThatThrownBy(servers::start).hasMessageContaining("server/accounts: corrupt");
+    }
+
+    @Test
+    @Tag("soak")
+    void anOutageOfTheDatabaseIsReportedAndHealsByItself() throws Exception {
+        try (DatabaseServer database = DatabaseServer.durable(DatabaseKind.POSTGRESQL)) {
+            start(database);
+            a.text("POST", "topics/orders/messages", "{}");
+            String lease = lease(take(a, "lease=1h"), 0);
+            database.kill();
+            for (String path :
+                    List.of("topics/orders/messages", "groups/billing/take?topic=orders", lease + "/acknowledge")) {
+                assertThat(a.send("POST", path, "").statusCode()).as(path).isEqualTo(503);
+            }
+            await().atMost(PATIENCE)
+                    .until(() -> a.send("GET", "/health/ready", "").statusCode() == 503);
+            database.start();
+            await().atMost(PATIENCE)
+                    .until(() -> a.send("GET", "/health/ready", "").statusCode() == 200);
+            b.text("POST", lease + "/acknowledge", "");
+            b.text("POST", "topics/orders/messages", "{\"body\":\"after\"}");
+            assertThat(take(a, "count=9").findValuesAsText("body")).containsExactly("after");
+            await().atMost(PATIENCE)
+                    .until(() -> !a.get("history?figure=lag").get("items").isEmpty());
+            servers.stop(first);
+            servers.stop(second);
+        }
+    }
+
+    private static JsonNode take(HttpApi api, String query) throws Exception {
+        return api.json("POST", "groups/billing/take?topic=orders&wait=30s&" + query, "")
+                .get("items");
+    }
+
+    private static String lease(JsonNode taken, int index) {
+        return "leases/" + taken.get(index).get("lease").asText();
+    }
+}
