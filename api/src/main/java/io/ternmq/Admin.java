@@ -4,8 +4,18 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
-/** Inspects and manages topics and consumer groups. */
+/**
+ * Inspects and manages topics, consumer groups and their messages. Thread-safe. Every operation blocks until its result
+ * is known and its change is durable.
+ *
+ * <p>An operation throws {@link InvalidRequestException} if it is rejected or the caller lacks the right,
+ * {@link UnavailableException} if the queue or one of its shards cannot be reached, {@link OutcomeUnknownException} if a
+ * change may have taken effect, and {@link UnsupportedException} for a setting that the engine lacks. Apache RocketMQ
+ * supports only {@link #topics}, {@link #topic}, {@link #putTopic}, {@link #deleteTopic}, {@link #groups},
+ * {@link #deleteGroup}, {@link #lag}, {@link #health} and {@link #reset(String, String, Instant)}.
+ */
 public interface Admin {
 
     /**
@@ -43,7 +53,31 @@ public interface Admin {
      * @throws UnsupportedException on a database whose schema or other processes are too old for attributes
      */
     default void putTopic(String name, int partitions, Map<String, String> attributes) {
-        throw new UnsupportedException("topic attributes (expected: an engine that supports them)");
+        throw unsupported("topic attributes");
+    }
+
+    /**
+     * Returns a topic's settings.
+     *
+     * @param name the topic name
+     * @return the settings, or empty if the topic does not exist
+     */
+    default Optional<TopicSettings> topicSettings(String name) {
+        throw unsupported("topicSettings");
+    }
+
+    /**
+     * Changes a topic's settings. Only those that the function changes are written.
+     *
+     * <pre>{@code admin.configureTopic("orders", topic -> topic.partitions(16).writable(false));}</pre>
+     *
+     * @param name the topic name
+     * @param change called on this thread with the current settings
+     * @return the new settings
+     * @throws InvalidRequestException if the topic does not exist
+     */
+    default TopicSettings configureTopic(String name, UnaryOperator<TopicSettings> change) {
+        throw unsupported("configureTopic");
     }
 
     /**
@@ -62,6 +96,27 @@ public interface Admin {
     List<String> groups();
 
     /**
+     * Describes a consumer group.
+     *
+     * @param name the group name
+     * @return the description, or empty if the group does not exist
+     */
+    default Optional<GroupDescription> group(String name) {
+        throw unsupported("group");
+    }
+
+    /**
+     * Changes a group's settings, as {@link #configureTopic} does for a topic. A missing group is created first.
+     *
+     * @param name the group name
+     * @param change called on this thread with the current settings
+     * @return the new settings
+     */
+    default GroupSettings configureGroup(String name, UnaryOperator<GroupSettings> change) {
+        throw unsupported("configureGroup");
+    }
+
+    /**
      * Deletes a consumer group and its offsets.
      *
      * @param name the group name
@@ -78,6 +133,17 @@ public interface Admin {
      * @return the lag; zero if the group or the topic does not exist
      */
     Lag lag(String group, String topic);
+
+    /**
+     * Returns the groups that have consumed a topic, with their lag. The result may be a few seconds old.
+     *
+     * @param topic the topic
+     * @return the lag by group, sorted; ages are whole seconds
+     * @throws InvalidRequestException if the topic does not exist
+     */
+    default Map<String, Lag> lags(String topic) {
+        throw unsupported("lags");
+    }
 
     /**
      * Checks whether the server, database or data directory is reachable and accepts messages, and reports any
@@ -104,13 +170,89 @@ public interface Admin {
     void reset(String group, String topic, Instant time);
 
     /**
+     * Resets a group's offset in one partition. Running consumers continue from there.
+     *
+     * @param group the consumer group
+     * @param partition the partition
+     * @param offset the next offset to consume, from the oldest retained one to the end of the partition
+     * @return what the reset has changed
+     * @throws InvalidRequestException if the group or the partition does not exist
+     */
+    default ResetEffect reset(String group, Partition partition, long offset) {
+        throw unsupported("reset");
+    }
+
+    /**
+     * Tells what {@link #reset(String, String, Instant)} would do, without doing it.
+     *
+     * @param group the consumer group
+     * @param topic the topic
+     * @param time {@link Instant#MIN} for the oldest message, {@link Instant#MAX} for the end, or any time between
+     * @return what the reset would change now
+     * @throws InvalidRequestException if the group or the topic does not exist
+     */
+    default ResetEffect previewReset(String group, String topic, Instant time) {
+        throw unsupported("previewReset");
+    }
+
+    /**
+     * Tells what {@link #reset(String, Partition, long)} would do, without doing it.
+     *
+     * @param group the consumer group
+     * @param partition the partition
+     * @param offset the next offset to consume, from the oldest retained one to the end of the partition
+     * @return what the reset would change now
+     */
+    default ResetEffect previewReset(String group, Partition partition, long offset) {
+        throw unsupported("previewReset");
+    }
+
+    /**
+     * Returns the API that finds and traces a topic's messages.
+     *
+     * @param topic the topic
+     * @return the operations on its stored messages
+     */
+    default TopicMessages messages(String topic) {
+        throw unsupported("messages");
+    }
+
+    /**
+     * Returns the API that lists, moves and cancels a topic's delayed messages.
+     *
+     * @param topic the topic
+     * @return the operations on its delayed messages
+     */
+    default DelayedQueue delayed(String topic) {
+        throw unsupported("delayed");
+    }
+
+    /**
+     * Returns the API that lists, retries and purges a group's dead letters.
+     *
+     * @param group the consumer group
+     * @return the operations on its dead letters
+     */
+    default DeadLetterQueue deadLetters(String group) {
+        throw unsupported("deadLetters");
+    }
+
+    /**
+     * Counts the dead letters that have been neither retried nor redriven.
+     *
+     * @return the counts by group, sorted; only groups that have any
+     */
+    default Map<String, Long> unresolvedDeadLetters() {
+        throw unsupported("unresolvedDeadLetters");
+    }
+
+    /**
      * Returns the API for recurring messages.
      *
      * @return the schedule operations
-     * @throws UnsupportedException if the engine has no scheduler
      */
     default Schedules schedules() {
-        throw new UnsupportedException("schedules (expected: an embedded queue, or one on a TernMQ server)");
+        throw unsupported("schedules");
     }
 
     /**
@@ -121,5 +263,10 @@ public interface Admin {
      */
     default String deadLetterTopic(String group) {
         return "%DLQ%" + group;
+    }
+
+    private UnsupportedException unsupported(String operation) {
+        return new UnsupportedException(
+                operation + " on a " + getClass().getName() + " (expected: the Admin of an engine)");
     }
 }

@@ -14,6 +14,7 @@ import io.ternmq.cli.terminal.Listing.Column;
 import io.ternmq.cli.terminal.RawArguments;
 import io.ternmq.cli.terminal.UsageException;
 import io.ternmq.client.json.JsonText;
+import io.ternmq.runtime.admin.TranslatedSchedules;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -244,6 +245,9 @@ final class ScheduleCommands {
     }
 
     private <T> T call(ServerOptions server, Function<Schedules, T> request) {
+        if (server.isDatabase() || server.isHttp()) {
+            return server.query(context, admin -> request.apply(new TranslatedSchedules(admin)));
+        }
         try (TernMQ mq = server.api(context, Map.of())) {
             return request.apply(mq.admin().schedules());
         }

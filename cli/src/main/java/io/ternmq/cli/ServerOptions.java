@@ -14,18 +14,23 @@ import io.ternmq.cli.client.ServerQueue;
 import io.ternmq.cli.database.DatabaseQueueAccess;
 import io.ternmq.cli.rest.RestConnection;
 import io.ternmq.cli.rest.RestQueue;
+import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.UsageException;
 import io.ternmq.client.ServerAddress;
 import io.ternmq.client.route.ServerList;
 import io.ternmq.jdbc.DatabaseTools;
 import io.ternmq.protocol.remoting.HostPort;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -317,6 +322,20 @@ public final class ServerOptions {
     /** Connects to a server or a database, depending on the address, and runs the work. */
     int administer(CommandContext context, AdminWork work) throws IOException {
         return administer(context, false, timeout(), work);
+    }
+
+    /** Like {@link #administer}, for a request that has a result instead of output. */
+    <T> T query(CommandContext context, Function<ServerAdmin, T> request) {
+        List<T> result = new ArrayList<>();
+        try {
+            int unused = administer(context, admin -> {
+                result.add(request.apply(admin));
+                return ExitStatus.OK;
+            });
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+        return result.get(0);
     }
 
     /** Like {@link #administer}, but first creates the tables in a database that lacks them. */

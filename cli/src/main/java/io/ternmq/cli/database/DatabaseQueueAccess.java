@@ -8,6 +8,7 @@ import io.ternmq.QueueSelector;
 import io.ternmq.QueueSelectors;
 import io.ternmq.SendReceipt;
 import io.ternmq.admin.ServerAdmin;
+import io.ternmq.broker.member.Member;
 import io.ternmq.cli.client.CliConsumer;
 import io.ternmq.cli.client.CliMessage;
 import io.ternmq.cli.client.MessageDetails;
@@ -77,7 +78,7 @@ public final class DatabaseQueueAccess implements QueueAccess {
 
     @Override
     public List<String> topics() {
-        return await(engine().admin().topics());
+        return tools.queue().admin().topics();
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.ternmq.client;
 
 import io.ternmq.BusyException;
+import io.ternmq.Health;
 import io.ternmq.Lag;
 import io.ternmq.Partition;
 import io.ternmq.RecallResult;
@@ -30,12 +31,12 @@ import io.ternmq.client.transaction.TransactionCheckResponder;
 import io.ternmq.client.wire.ConnectionSettings;
 import io.ternmq.client.wire.Connections;
 import io.ternmq.engine.Engine;
-import io.ternmq.engine.EngineAdmin;
 import io.ternmq.engine.GroupMember;
 import io.ternmq.engine.HalfMessageHandle;
 import io.ternmq.engine.MemberOptions;
 import io.ternmq.engine.OffsetRange;
 import io.ternmq.engine.OutgoingMessage;
+import io.ternmq.engine.ProtocolAdmin;
 import io.ternmq.engine.ReadRequest;
 import io.ternmq.engine.ReadResponse;
 import io.ternmq.engine.RequestState;
@@ -286,8 +287,13 @@ final class ServerEngine implements Engine {
     }
 
     @Override
-    public EngineAdmin admin() {
-        return admin;
+    public Optional<ProtocolAdmin> protocolAdmin() {
+        return Optional.of(admin);
+    }
+
+    @Override
+    public CompletableFuture<Health> health() {
+        return admin.health();
     }
 
     @Override

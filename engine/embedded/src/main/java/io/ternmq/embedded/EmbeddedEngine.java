@@ -1,6 +1,7 @@
 package io.ternmq.embedded;
 
 import io.ternmq.ClosedException;
+import io.ternmq.Health;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Lag;
 import io.ternmq.Partition;
@@ -19,7 +20,6 @@ import io.ternmq.broker.request.CommittedReplies;
 import io.ternmq.broker.send.RecallService;
 import io.ternmq.embedded.message.EmbeddedMessageDecoder;
 import io.ternmq.engine.Engine;
-import io.ternmq.engine.EngineAdmin;
 import io.ternmq.engine.GroupMember;
 import io.ternmq.engine.HalfMessageHandle;
 import io.ternmq.engine.MemberOptions;
@@ -76,7 +76,7 @@ final class EmbeddedEngine implements Engine {
     private final EmbeddedTopics embeddedTopics;
     private final EmbeddedClient embeddedClient;
     private final ConsumeService consumeService;
-    private final EmbeddedAdmin admin;
+    private final BooleanSupplier isDiskFull;
     private final Sends sends;
     private final RecallService recallService;
     private final EmbeddedNode node;
@@ -104,7 +104,7 @@ final class EmbeddedEngine implements Engine {
         this.consumeService = new ConsumeService(broker, new ConsumerRules(broker, new CreationRules(true, true)));
         this.members = new EmbeddedGroupMembers(broker.membership().pollers());
         this.node = new EmbeddedNode(broker, time, sends, dataDirectory, settings.reserveBytes());
-        this.admin = new EmbeddedAdmin(access, embeddedClient, embeddedTopics, isDiskFull, node);
+        this.isDiskFull = isDiskFull;
         this.recallService = new RecallService(broker, EmbeddedTopics.BROKER);
         this.reads = new Reads(access, consumeService, embeddedClient, decoder);
         this.requests = new Requests(time);
@@ -331,12 +331,16 @@ final class EmbeddedEngine implements Engine {
 
     @Override
     public CompletableFuture<Lag> lag(String group, String topic) {
-        return admin.lag(group, topic);
+        return AsyncCalls.of(() -> status().lag(group, topic));
     }
 
     @Override
     public ServerAdmin serverAdmin() {
-        return new EmbeddedServerAdmin(node);
+        return EmbeddedServerAdmin.of(node);
+    }
+
+    private EmbeddedStatus status() {
+        return new EmbeddedStatus(access, embeddedClient, node, isDiskFull);
     }
 
     EmbeddedNode node() {
@@ -344,8 +348,8 @@ final class EmbeddedEngine implements Engine {
     }
 
     @Override
-    public EngineAdmin admin() {
-        return admin;
+    public CompletableFuture<Health> health() {
+        return CompletableFuture.completedFuture(status().health());
     }
 
     /**

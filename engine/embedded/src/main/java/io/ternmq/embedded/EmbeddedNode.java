@@ -37,7 +37,7 @@ public final class EmbeddedNode {
     private final long reserveBytes;
 
     private volatile Path monitoredDirectory;
-    private volatile Supplier<List<MetricsSnapshot.Family>> processMetrics = List::of;
+    private volatile @Nullable Supplier<List<MetricsSnapshot.Family>> processMetrics;
     private volatile @Nullable ScheduleService schedules;
     private @Nullable Running running;
     private boolean isMonitored;
@@ -111,12 +111,17 @@ public final class EmbeddedNode {
                     new ShardIdentity(
                             "", EmbeddedTopics.BROKER, "", EmbeddedClient.HOST, new CreationRules(true, true)));
             var settings = new AdminSettings(
-                    number -> monitoredDirectory, reserveBytes, false, false, 0, () -> processMetrics.get());
+                    number -> monitoredDirectory, reserveBytes, false, false, 0, this::processMetrics);
             running = new Running(
                     node, Objects.requireNonNull(node.router().metadata().local()), new NodeAdmin(node, settings));
             node.provide(ScheduleService.class, this::openSchedules);
         }
         return running;
+    }
+
+    private List<MetricsSnapshot.Family> processMetrics() {
+        Supplier<List<MetricsSnapshot.Family>> measured = processMetrics;
+        return measured == null ? List.of() : measured.get();
     }
 
     /** Unlike a server's schedules, these follow the queue's clock, which a test may advance. */

@@ -30,8 +30,12 @@ final class EmbeddedServerAdmin extends ForwardingAdmin implements ServerAdmin {
 
     private final EmbeddedNode node;
 
-    EmbeddedServerAdmin(EmbeddedNode node) {
+    private EmbeddedServerAdmin(EmbeddedNode node) {
         this.node = node;
+    }
+
+    static ServerAdmin of(EmbeddedNode node) {
+        return new EmbeddedServerAdmin(node);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.ternmq.jdbc;
 
 import io.ternmq.ClosedException;
+import io.ternmq.Health;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Lag;
 import io.ternmq.Partition;
@@ -8,7 +9,6 @@ import io.ternmq.RecallResult;
 import io.ternmq.SendReceipt;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.engine.Engine;
-import io.ternmq.engine.EngineAdmin;
 import io.ternmq.engine.GroupMember;
 import io.ternmq.engine.HalfMessageHandle;
 import io.ternmq.engine.MemberOptions;
@@ -101,11 +101,11 @@ final class JdbcEngine implements Engine {
     private final JdbcRequestReply jdbcRequestReply;
     private final JdbcConsumers jdbcConsumers;
     private final GroupLag lag;
-    private final EngineAdmin admin;
     private final OnceRows once;
     private final SharedState state;
     private final DatabaseSchedules schedules;
     private final JdbcRecalls jdbcRecalls;
+    private final DatabaseHealth health;
     private final AdminParts adminParts;
     private @Nullable ServerAdmin serverAdmin;
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -168,9 +168,7 @@ final class JdbcEngine implements Engine {
                 process,
                 settings.heartbeat());
         this.lag = new GroupLag(checkpointing, jdbcTopics, log, jdbcConsumers, databaseClock);
-        DatabaseHealth health =
-                new DatabaseHealth(appending, checkpointing, dialect, failures, jdbcConsumers::surplusProcesses);
-        this.admin = new JdbcAdmin(checkpointing, dialect, jdbcTopics, log, jdbcConsumers, health);
+        this.health = new DatabaseHealth(appending, checkpointing, dialect, failures, jdbcConsumers::surplusProcesses);
         this.once = new OnceRows(dialect);
         this.state = new SharedState(checkpointing, dialect, process);
         Session administering = session.apply("ternmq-admin");
@@ -427,8 +425,8 @@ final class JdbcEngine implements Engine {
     }
 
     @Override
-    public EngineAdmin admin() {
-        return admin;
+    public CompletableFuture<Health> health() {
+        return health.check();
     }
 
     /** Converts a synchronous exception into a failed future. */

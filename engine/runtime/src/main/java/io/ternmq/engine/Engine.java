@@ -1,5 +1,6 @@
 package io.ternmq.engine;
 
+import io.ternmq.Health;
 import io.ternmq.Lag;
 import io.ternmq.Partition;
 import io.ternmq.RecallResult;
@@ -200,16 +201,20 @@ public interface Engine extends AutoCloseable {
     /** Returns a group's lag on a topic; zero if the group or the topic does not exist. */
     CompletableFuture<Lag> lag(String group, String topic);
 
-    EngineAdmin admin();
+    /** Returns the health status and its reasons. A failed future means that the instance is down. */
+    CompletableFuture<Health> health();
+
+    /** Returns the operations that must not depend on {@link #serverAdmin}; empty unless the engine is a client. */
+    default Optional<ProtocolAdmin> protocolAdmin() {
+        return Optional.empty();
+    }
 
     /**
      * Returns the admin interface, with the rights of whoever opened the engine. The result is cheap and not
      * thread-safe. Its operations block, and throw {@link io.ternmq.admin.AdminException} if they are rejected or
      * {@link io.ternmq.TernMQException} if they get no response.
      */
-    default ServerAdmin serverAdmin() {
-        throw new UnsupportedException("administration is not supported by this engine");
-    }
+    ServerAdmin serverAdmin();
 
     /** Releases all resources and fails pending operations. */
     @Override

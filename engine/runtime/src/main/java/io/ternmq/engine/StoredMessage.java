@@ -1,11 +1,14 @@
 package io.ternmq.engine;
 
 import io.ternmq.Partition;
+import io.ternmq.admin.MessageKeys;
+import io.ternmq.protocol.message.PropertyNames;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A message as read from an engine.
@@ -40,7 +43,26 @@ public record StoredMessage(
             Optional<String> tag,
             Optional<String> orderingGroup,
             Optional<String> lane,
-            int priority) {}
+            int priority) {
+
+        /** Reads the headers from properties under their wire names. */
+        public static SenderHeaders of(Map<String, String> properties) {
+            return new SenderHeaders(
+                    MessageKeys.split(properties.get(PropertyNames.KEYS)),
+                    Optional.ofNullable(properties.get(PropertyNames.TAGS)),
+                    Optional.ofNullable(properties.get(PropertyNames.SHARDING_KEY)),
+                    Optional.ofNullable(properties.get(PropertyNames.LANE)),
+                    parsePriority(properties.get(PropertyNames.PRIORITY)));
+        }
+
+        private static int parsePriority(@Nullable String text) {
+            try {
+                return text == null ? 0 : Math.max(0, Integer.parseInt(text));
+            } catch (NumberFormatException notANumber) {
+                return 0;
+            }
+        }
+    }
 
     /** Returns the id, topic and keys for logging, always on one line. */
     @Override

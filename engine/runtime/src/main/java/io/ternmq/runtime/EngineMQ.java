@@ -17,6 +17,7 @@ import io.ternmq.TransactionChecker;
 import io.ternmq.TransactionChecker.Decision;
 import io.ternmq.engine.Engine;
 import io.ternmq.engine.StoredMessage;
+import io.ternmq.runtime.admin.TranslatedAdmin;
 import io.ternmq.runtime.consume.ConsumerRegistry;
 import io.ternmq.runtime.consume.EngineConsumerBuilder;
 import io.ternmq.runtime.consume.EngineReceiverBuilder;
@@ -236,7 +237,7 @@ public final class EngineMQ implements TernMQ {
 
     @Override
     public Admin admin() {
-        return new BlockingAdmin(engine, converters);
+        return TranslatedAdmin.of(engine, converters);
     }
 
     @Override

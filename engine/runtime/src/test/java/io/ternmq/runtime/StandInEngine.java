@@ -1,11 +1,12 @@
 package io.ternmq.runtime;
 
+import io.ternmq.Health;
 import io.ternmq.Lag;
 import io.ternmq.Partition;
 import io.ternmq.RecallResult;
 import io.ternmq.SendReceipt;
+import io.ternmq.admin.ServerAdmin;
 import io.ternmq.engine.Engine;
-import io.ternmq.engine.EngineAdmin;
 import io.ternmq.engine.GroupMember;
 import io.ternmq.engine.HalfMessageHandle;
 import io.ternmq.engine.MemberOptions;
@@ -143,7 +144,12 @@ public class StandInEngine implements Engine {
     }
 
     @Override
-    public EngineAdmin admin() {
+    public CompletableFuture<Health> health() {
+        throw unexpected();
+    }
+
+    @Override
+    public ServerAdmin serverAdmin() {
         throw unexpected();
     }
 

@@ -7,6 +7,7 @@ import io.ternmq.Partition;
 import io.ternmq.TopicDescription;
 import io.ternmq.UnavailableException;
 import io.ternmq.UnsupportedException;
+import io.ternmq.admin.ScheduleAdmin;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.client.json.JsonObject;
 import io.ternmq.client.offset.OffsetClient;
@@ -15,30 +16,26 @@ import io.ternmq.client.route.RouteCache;
 import io.ternmq.client.wire.Call;
 import io.ternmq.client.wire.Connections;
 import io.ternmq.client.wire.WireErrors;
-import io.ternmq.engine.EngineAdmin;
 import io.ternmq.engine.OffsetRange;
-import io.ternmq.protocol.message.MessageProperties;
+import io.ternmq.engine.ProtocolAdmin;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.runtime.message.Awaiting;
 import io.ternmq.runtime.message.EpochMillis;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Admin operations on a remote server. Thread-safe. */
-public final class RemotingAdmin implements EngineAdmin {
+public final class RemotingAdmin implements ProtocolAdmin {
 
     private static final int READ_AND_WRITE = 6;
     private static final int PARTITIONS_MAX = 1_024;
@@ -278,34 +275,18 @@ public final class RemotingAdmin implements EngineAdmin {
                 : CompletableFuture.completedFuture(false));
     }
 
-    @Override
     public CompletableFuture<Health> health() {
         return health.check();
     }
 
-    /**
-     * Sends the request only to the first broker by name. If every broker held the schedule, each would send the
-     * scheduled message.
-     */
     @Override
-    public CompletableFuture<List<Map<String, String>>> schedules(
-            String action, String name, Map<String, String> fields) {
-        String what = action + " schedule" + (name.isEmpty() ? "s" : " " + name);
-        return brokers.find()
-                .thenCompose(found -> new Call(RequestCode.TERN_SCHEDULES, what, timeoutMs)
-                        .field("action", action)
-                        .field("name", name)
-                        .body(MessageProperties.format(fields))
-                        .expect(connections.to(new TreeMap<>(found).firstEntry().getValue()), response -> {
-                            List<Map<String, String>> schedules = new ArrayList<>();
-                            for (JsonObject one :
-                                    JsonObject.read(response.body()).objects("schedules")) {
-                                Map<String, String> values = new LinkedHashMap<>();
-                                one.names().forEach(field -> values.put(field, one.text(field, "")));
-                                schedules.add(values);
-                            }
-                            return schedules;
-                        }));
+    public ScheduleAdmin schedules() {
+        return new RemoteSchedules(brokers, connections, timeoutMs);
+    }
+
+    @Override
+    public void forgetRoute(String topic) {
+        routeCache.invalidate(topic);
     }
 
     @Override

@@ -3,7 +3,6 @@ package io.ternmq.client.message;
 import io.netty.buffer.ByteBuf;
 import io.ternmq.Partition;
 import io.ternmq.UnavailableException;
-import io.ternmq.admin.MessageKeys;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.MessageRecordLayout;
@@ -21,7 +20,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Function;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -121,7 +119,7 @@ public final class RecordReader {
                 record.queueOffset(),
                 id(record, reserved),
                 body,
-                headers(reserved),
+                StoredMessage.SenderHeaders.of(reserved),
                 properties,
                 record.reconsumeTimes() + 1,
                 Instant.ofEpochMilli(record.bornTimestamp()),
@@ -159,24 +157,5 @@ public final class RecordReader {
     private static String id(MessageRecord record, Map<String, String> reserved) {
         String unique = reserved.get(PropertyNames.UNIQUE_KEY);
         return unique != null ? unique : new OffsetMessageId(record.storeHost(), record.position()).encode();
-    }
-
-    /** Extracts the sender's standard headers from the system properties. */
-    public static StoredMessage.SenderHeaders headers(Map<String, String> reserved) {
-
-        return new StoredMessage.SenderHeaders(
-                MessageKeys.split(reserved.get(PropertyNames.KEYS)),
-                Optional.ofNullable(reserved.get(PropertyNames.TAGS)),
-                Optional.ofNullable(reserved.get(PropertyNames.SHARDING_KEY)),
-                Optional.ofNullable(reserved.get(PropertyNames.LANE)),
-                priority(reserved.get(PropertyNames.PRIORITY)));
-    }
-
-    private static int priority(@Nullable String text) {
-        try {
-            return text == null ? 0 : Math.max(0, Integer.parseInt(text));
-        } catch (NumberFormatException notANumber) {
-            return 0;
-        }
     }
 }

@@ -11,7 +11,6 @@ import io.ternmq.client.member.ClientRegistration;
 import io.ternmq.client.message.Bodies;
 import io.ternmq.client.message.Origin;
 import io.ternmq.client.message.PropertiesText;
-import io.ternmq.client.message.RecordReader;
 import io.ternmq.client.route.RouteCache;
 import io.ternmq.client.send.SendClient;
 import io.ternmq.client.wire.Call;
@@ -223,7 +222,7 @@ public final class Replies {
                 0,
                 reserved.getOrDefault(PropertyNames.UNIQUE_KEY, ""),
                 body,
-                RecordReader.headers(reserved),
+                StoredMessage.SenderHeaders.of(reserved),
                 visible,
                 1,
                 Instant.ofEpochMilli(reply.getLong("bornTimestamp", 0)),

@@ -1,7 +1,6 @@
 package io.ternmq.embedded.message;
 
 import io.ternmq.Partition;
-import io.ternmq.admin.MessageKeys;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.protocol.message.BodyDecompression;
 import io.ternmq.protocol.message.MessageRecord;
@@ -11,8 +10,6 @@ import io.ternmq.protocol.message.ReservedProperties;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /** Converts log records to API messages. Thread-safe. */
 public final class EmbeddedMessageDecoder {
@@ -42,29 +39,11 @@ public final class EmbeddedMessageDecoder {
                 record.queueOffset(),
                 id == null ? new OffsetMessageId(record.storeHost(), record.position()).encode() : id,
                 BodyDecompression.decompress(record.sysFlag(), record.body()),
-                marks(all),
+                StoredMessage.SenderHeaders.of(all),
                 userProperties,
                 attempt,
                 Instant.ofEpochMilli(record.bornTimestamp()),
                 Instant.ofEpochMilli(record.storeTimestamp()),
                 all.getOrDefault(PropertyNames.CORRELATION_ID, ""));
-    }
-
-    private static StoredMessage.SenderHeaders marks(Map<String, String> properties) {
-
-        return new StoredMessage.SenderHeaders(
-                MessageKeys.split(properties.get(PropertyNames.KEYS)),
-                Optional.ofNullable(properties.get(PropertyNames.TAGS)),
-                Optional.ofNullable(properties.get(PropertyNames.SHARDING_KEY)),
-                Optional.ofNullable(properties.get(PropertyNames.LANE)),
-                priority(properties.get(PropertyNames.PRIORITY)));
-    }
-
-    private static int priority(@Nullable String text) {
-        try {
-            return text == null ? 0 : Math.max(0, Integer.parseInt(text));
-        } catch (NumberFormatException malformed) {
-            return 0;
-        }
     }
 }

@@ -68,6 +68,9 @@ class HttpCommandsTest {
         tern.succeed("pub orders --body second");
         tern.succeed("pub orders --body later --delay 1h --json");
         assertThat(tern.json().text("recallHandle", "")).isNotEmpty();
+        tern.succeed("schedule put hourly --every 1h --topic beats");
+        tern.succeed("schedule list");
+        assertThat(tern.out()).contains("hourly", "every PT1H", "beats");
         tern.succeed("timer list --json");
         assertThat(tern.out()).contains("orders");
 

@@ -14,6 +14,9 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.core.env.Environment;
@@ -82,6 +85,49 @@ class ActuatorTest {
         awaitMetric("ternmq.listener.running" + group, 0);
         awaitMetric("ternmq.listener.lag" + group, 1);
         assertThat(registry.remove("unhappy")).isTrue();
+    }
+
+    @Test
+    void deadLettersAreListedAndRetried() throws IOException, InterruptedException {
+        AtomicBoolean isBroken = new AtomicBoolean(true);
+        List<String> handled = new CopyOnWriteArrayList<>();
+        registry.register(
+                "fragile",
+                "fragile",
+                consumer -> consumer.retry(Retry.classic().attempts(1)).on("fragile", message -> {
+                    if (isBroken.get()) {
+                        throw new IllegalStateException("no stock");
+                    }
+                    handled.add(message.text());
+                }));
+        String first = template.queue()
+                .send(Message.to("fragile").key("k1").body("secret one"))
+                .id();
+        template.send("fragile", "secret two");
+        await().untilAsserted(() ->
+                assertThat(call(HttpRequest.newBuilder(), "ternmq/fragile")).contains("\"deadLetters\":2"));
+        assertThat(call(HttpRequest.newBuilder(), "ternmq/fragile/dead-letters"))
+                .contains(first, "\"keys\":[\"k1\"]", "no stock", "\"resolved\":false")
+                .doesNotContain("secret");
+
+        isBroken.set(false);
+        assertThat(answer(post("{}"), "ternmq/fragile/dead-letters/" + first).statusCode())
+                .isEqualTo(200);
+        await().untilAsserted(() -> assertThat(handled).containsExactly("secret one"));
+        assertThat(call(post("{\"action\":\"retry\"}"), "ternmq/fragile")).contains("\"deadLetters\":0");
+        await().untilAsserted(() -> assertThat(handled).containsExactly("secret one", "secret two"));
+
+        assertThat(answer(post("{}"), "ternmq/fragile/dead-letters/unknown").statusCode())
+                .isEqualTo(404);
+        assertThat(answer(HttpRequest.newBuilder(), "ternmq/fragile/other").statusCode())
+                .isEqualTo(404);
+        assertThat(registry.remove("fragile")).isTrue();
+    }
+
+    private static HttpRequest.Builder post(String json) {
+        return HttpRequest.newBuilder()
+                .header("Content-Type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofString(json));
     }
 
     private void awaitMetric(String metric, double value) {

@@ -1,4 +1,4 @@
-package io.ternmq.embedded.message;
+package io.ternmq.runtime.message;
 
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Message;

@@ -1,0 +1,55 @@
+package io.ternmq;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** The delayed messages of a topic that are not due yet. Thread-safe; fails as {@link Admin} describes. */
+public interface DelayedQueue {
+
+    /**
+     * A message that waits for its delivery time.
+     *
+     * @param message the message; its partition and offset are not final
+     * @param truncated whether the body is cut off, which happens beyond 4 KiB
+     * @param deliverAt when it is due
+     * @param handle identifies it until it is moved; empty if a RocketMQ client sent it with a delay level, in which
+     *     case it can be neither moved nor cancelled
+     */
+    record Entry(ReceivedMessage message, boolean truncated, Instant deliverAt, String handle) {}
+
+    /**
+     * Lists the messages that are due next. A server or embedded queue examines at most 50,000 delayed messages of all
+     * topics for this.
+     *
+     * @param countMax 1 to 1,000
+     * @return the entries in the order of delivery
+     * @throws UnsupportedException if that limit was reached before any message was found
+     */
+    List<Entry> next(int countMax);
+
+    /**
+     * Looks up a message, within the same limit as {@link #next}.
+     *
+     * @param id the id from the send receipt
+     * @return the entry; empty if the message is not waiting
+     */
+    Optional<Entry> find(String id);
+
+    /**
+     * Changes the delivery time. A crash during the call may duplicate the message, but never loses it.
+     *
+     * @param entry a listed message
+     * @param deliverAt the new time; a time in the past means immediately
+     * @return false if the entry is no longer waiting
+     */
+    boolean move(Entry entry, Instant deliverAt);
+
+    /**
+     * Cancels a message.
+     *
+     * @param entry a listed message
+     * @return false if the entry is no longer waiting
+     */
+    boolean cancel(Entry entry);
+}

@@ -1,0 +1,53 @@
+package io.ternmq;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Looks at the stored messages of a topic without consuming them. Thread-safe; fails as {@link Admin} describes. */
+public interface TopicMessages {
+
+    /**
+     * Scans the topic in the order of store time.
+     *
+     * @param selection which messages, and in which direction
+     * @return a lazy stream that fetches a page at a time, so its terminal operation blocks and may throw; it needs no
+     *     closing
+     */
+    Stream<ReceivedMessage> browse(MessageSelection selection);
+
+    /**
+     * Looks up a message by id.
+     *
+     * @param id the id from the send receipt
+     * @return the message; empty if it or the topic does not exist
+     */
+    Optional<ReceivedMessage> find(String id);
+
+    /**
+     * Looks up messages by key.
+     *
+     * @param key one of the keys
+     * @param countMax 1 to 1,000; fewer are returned if their bodies add up to several megabytes
+     * @return the messages, newest first
+     */
+    List<ReceivedMessage> withKey(String key, int countMax);
+
+    /**
+     * Tells what each group has done with a message.
+     *
+     * @param id the id from the send receipt
+     * @return a trace for each group that consumes the topic, sorted by group
+     * @throws InvalidRequestException if the topic has no such message
+     */
+    List<GroupTrace> trace(String id);
+
+    /**
+     * Sends a copy of a message, which every group of the topic receives.
+     *
+     * @param id the id from the send receipt
+     * @return the id of the copy
+     * @throws InvalidRequestException if the topic has no such message
+     */
+    String resend(String id);
+}

@@ -1,0 +1,267 @@
+package io.ternmq.runtime.admin;
+
+import io.ternmq.Admin;
+import io.ternmq.DeadLetterQueue;
+import io.ternmq.DelayedQueue;
+import io.ternmq.GroupDescription;
+import io.ternmq.GroupSettings;
+import io.ternmq.Health;
+import io.ternmq.Lag;
+import io.ternmq.Partition;
+import io.ternmq.ResetEffect;
+import io.ternmq.Schedules;
+import io.ternmq.TernMQException;
+import io.ternmq.TopicDescription;
+import io.ternmq.TopicMessages;
+import io.ternmq.TopicSettings;
+import io.ternmq.admin.GroupAdmin;
+import io.ternmq.admin.GroupView;
+import io.ternmq.admin.MemberView;
+import io.ternmq.admin.OffsetAdmin;
+import io.ternmq.admin.Page;
+import io.ternmq.admin.PartitionView;
+import io.ternmq.admin.TopicAdmin;
+import io.ternmq.admin.TopicView;
+import io.ternmq.engine.Engine;
+import io.ternmq.engine.ProtocolAdmin;
+import io.ternmq.runtime.message.Awaiting;
+import io.ternmq.runtime.message.Converters;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The public admin API of every engine. Thread-safe. */
+public final class TranslatedAdmin implements Admin {
+
+    /** Short, because health probes time out quickly. */
+    private static final Duration HEALTH_MAX = Duration.ofSeconds(5);
+
+    private static final int PARTITIONS_MAX = 1_024;
+
+    private final Engine engine;
+    private final Converters converters;
+    private final AdminCalls calls;
+    private final @Nullable ProtocolAdmin protocol;
+
+    public static Admin of(Engine engine, Converters converters) {
+        return new TranslatedAdmin(engine, converters);
+    }
+
+    private TranslatedAdmin(Engine engine, Converters converters) {
+        this.engine = engine;
+        this.converters = converters;
+        this.calls = new AdminCalls(engine::serverAdmin);
+        this.protocol = engine.protocolAdmin().orElse(null);
+    }
+
+    @Override
+    public List<String> topics() {
+        if (protocol != null) {
+            return Awaiting.get(protocol.topics());
+        }
+        var ofApplications = new TopicAdmin.Selection("", false);
+        return calls
+                .read(admin -> Page.all(page -> admin.topics().list(ofApplications, TopicAdmin.Sort.NAME, page)))
+                .stream()
+                .map(TopicView::name)
+                .sorted()
+                .toList();
+    }
+
+    @Override
+    public Optional<TopicDescription> topic(String name) {
+        if (protocol != null) {
+            return Awaiting.get(protocol.topic(name));
+        }
+        return calls.find(admin -> {
+            List<PartitionView> partitions = Page.all(page -> admin.topics().partitions(name, page));
+            return new TopicDescription(
+                    name,
+                    partitions.stream()
+                            .map(each -> AdminValues.partition(admin, name, each.broker(), each.partition()))
+                            .toList(),
+                    partitions.stream().mapToLong(PartitionView::messages).sum(),
+                    admin.timers().counts().getOrDefault(name, 0L));
+        });
+    }
+
+    @Override
+    public void putTopic(String name, int partitions) {
+        putTopic(name, partitions, Map.of());
+    }
+
+    @Override
+    public void putTopic(String name, int partitions, Map<String, String> attributes) {
+        if (partitions < 1 || partitions > PARTITIONS_MAX) {
+            throw new IllegalArgumentException(
+                    "partitions: " + partitions + " (expected: 1 to " + PARTITIONS_MAX + ")");
+        }
+        if (protocol != null) {
+            Awaiting.get(protocol.putTopic(name, partitions, Map.copyOf(attributes)));
+        } else {
+            var change = new TopicAdmin.Change(partitions, null, null, null, null, Map.copyOf(attributes));
+            TopicView unused = calls.change(admin -> admin.topics().put(name, change));
+        }
+    }
+
+    @Override
+    public Optional<TopicSettings> topicSettings(String name) {
+        return calls.find(admin -> TranslatedSettings.of(admin.topics().get(name)));
+    }
+
+    @Override
+    public TopicSettings configureTopic(String name, UnaryOperator<TopicSettings> change) {
+        TopicSettings changed = calls.change(admin -> TranslatedSettings.change(admin.topics(), name, change));
+        if (protocol != null) {
+            protocol.forgetRoute(name);
+        }
+        return changed;
+    }
+
+    @Override
+    public boolean deleteTopic(String name) {
+        return protocol != null
+                ? Awaiting.get(protocol.deleteTopic(name))
+                : calls.change(admin -> admin.topics().remove(name));
+    }
+
+    @Override
+    public List<String> groups() {
+        if (protocol != null) {
+            return Awaiting.get(protocol.groups());
+        }
+        return calls.read(admin -> admin.groups().allSettings()).stream()
+                .map(GroupAdmin.Settings::name)
+                .sorted()
+                .toList();
+    }
+
+    @Override
+    public Optional<GroupDescription> group(String name) {
+        return calls.find(admin -> new GroupDescription(
+                name,
+                TranslatedSettings.of(admin.groups().settings(name)),
+                admin.members().ofGroup(name).stream()
+                        .map(MemberView::clientId)
+                        .sorted()
+                        .toList(),
+                admin.groups().get(name).topics().stream()
+                        .collect(Collectors.toMap(
+                                GroupView.TopicProgress::topic,
+                                topic -> AdminValues.lag(topic.lagMessages(), topic.lagSeconds())))));
+    }
+
+    @Override
+    public GroupSettings configureGroup(String name, UnaryOperator<GroupSettings> change) {
+        return calls.change(admin -> TranslatedSettings.change(admin.groups(), name, change));
+    }
+
+    @Override
+    public boolean deleteGroup(String name) {
+        return protocol != null
+                ? Awaiting.get(protocol.deleteGroup(name))
+                : calls.change(admin -> admin.groups().remove(name, true));
+    }
+
+    @Override
+    public Lag lag(String group, String topic) {
+        return Awaiting.get(engine.lag(group, topic));
+    }
+
+    @Override
+    public Map<String, Lag> lags(String topic) {
+        Map<String, Lag> lags = new TreeMap<>();
+        calls.read(admin -> admin.topics().groups(topic))
+                .forEach(group -> lags.put(group.group(), AdminValues.lag(group.lagMessages(), group.lagSeconds())));
+        return Collections.unmodifiableMap(lags);
+    }
+
+    @Override
+    public Health health() {
+        try {
+            return Awaiting.get(engine.health(), HEALTH_MAX);
+        } catch (TernMQException e) {
+            return Health.down(String.valueOf(e.getMessage()));
+        }
+    }
+
+    @Override
+    public void reset(String group, String topic, Instant time) {
+        if (protocol != null) {
+            Awaiting.get(protocol.reset(group, topic, time));
+        } else {
+            var unused = calls.change(admin -> admin.offsets()
+                    .forceReset(
+                            TranslatedSettings.getOrCreate(admin.groups(), group)
+                                    .name(),
+                            target(topic, time),
+                            true));
+        }
+    }
+
+    @Override
+    public ResetEffect reset(String group, Partition partition, long offset) {
+        return effect(calls.change(
+                admin -> admin.shard(partition.broker()).offsets().reset(group, target(partition, offset))));
+    }
+
+    @Override
+    public ResetEffect previewReset(String group, String topic, Instant time) {
+        return effect(calls.read(admin -> admin.offsets().preview(group, target(topic, time))));
+    }
+
+    @Override
+    public ResetEffect previewReset(String group, Partition partition, long offset) {
+        return effect(calls.read(
+                admin -> admin.shard(partition.broker()).offsets().preview(group, target(partition, offset))));
+    }
+
+    private static OffsetAdmin.Target target(String topic, Instant time) {
+        return new OffsetAdmin.Target(topic, null, null, AdminValues.clamp(time), null);
+    }
+
+    private static OffsetAdmin.Target target(Partition partition, long offset) {
+        return new OffsetAdmin.Target(partition.topic(), partition.id(), null, null, offset);
+    }
+
+    private static ResetEffect effect(OffsetAdmin.Reset reset) {
+        return new ResetEffect(reset.again(), reset.skipped());
+    }
+
+    @Override
+    public TopicMessages messages(String topic) {
+        return new TranslatedMessages(calls, converters, topic);
+    }
+
+    @Override
+    public DelayedQueue delayed(String topic) {
+        return new TranslatedDelays(calls, converters, topic);
+    }
+
+    @Override
+    public DeadLetterQueue deadLetters(String group) {
+        return new TranslatedDeadLetters(calls, converters, group);
+    }
+
+    @Override
+    public Map<String, Long> unresolvedDeadLetters() {
+        Map<String, Long> counts = new TreeMap<>();
+        calls.read(admin -> admin.deadLetters().summaries()).stream()
+                .filter(summary -> summary.left() > 0)
+                .forEach(summary -> counts.put(summary.group(), summary.left()));
+        return Collections.unmodifiableMap(counts);
+    }
+
+    @Override
+    public Schedules schedules() {
+        return new TranslatedSchedules(
+                calls, admin -> protocol != null ? protocol.schedules() : admin.schedules(), converters);
+    }
+}

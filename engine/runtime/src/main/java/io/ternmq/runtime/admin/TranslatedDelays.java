@@ -1,0 +1,71 @@
+package io.ternmq.runtime.admin;
+
+import io.ternmq.DelayedQueue;
+import io.ternmq.UnsupportedException;
+import io.ternmq.admin.TimerAdmin;
+import io.ternmq.runtime.message.Converters;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** A topic's delayed messages through the admin interface. */
+record TranslatedDelays(AdminCalls calls, Converters converters, String topic) implements DelayedQueue {
+
+    /** The admin interface would take an empty name to mean all topics. */
+    TranslatedDelays {
+        requirePresent("topic", topic);
+    }
+
+    @Override
+    public List<Entry> next(int countMax) {
+        return list("", countMax);
+    }
+
+    @Override
+    public Optional<Entry> find(String id) {
+        requirePresent("id", id);
+        return list(id, 1).stream().findFirst();
+    }
+
+    private List<Entry> list(String id, int countMax) {
+        return calls.read(admin -> {
+            TimerAdmin.Listing listing = admin.timers().next(topic, id, countMax);
+            if (listing.messages().isEmpty() && !listing.complete()) {
+                throw new UnsupportedException("delayed messages: too many to search for those of '" + topic
+                        + "' (expected: fewer; TernMQ.recall cancels one by its receipt)");
+            }
+            return listing.messages().stream()
+                    .map(timed -> new Entry(
+                            AdminValues.message(admin, topic, timed.message(), converters),
+                            timed.message().body().length < timed.message().bodyBytes(),
+                            timed.deliverAt(),
+                            timed.handle()))
+                    .toList();
+        });
+    }
+
+    @Override
+    public boolean move(Entry entry, Instant deliverAt) {
+        return change(timers -> timers.move(entry.handle(), AdminValues.clamp(deliverAt)));
+    }
+
+    @Override
+    public boolean cancel(Entry entry) {
+        return change(timers -> timers.cancel(entry.handle()));
+    }
+
+    private boolean change(Consumer<TimerAdmin> change) {
+        return calls.changeIfFound(admin -> {
+                    change.accept(admin.timers());
+                    return true;
+                })
+                .isPresent();
+    }
+
+    private static void requirePresent(String what, String value) {
+        if (value.isEmpty()) {
+            throw new IllegalArgumentException(what + ": '' (expected: not empty)");
+        }
+    }
+}

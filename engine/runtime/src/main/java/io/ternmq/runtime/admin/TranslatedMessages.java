@@ -1,0 +1,79 @@
+package io.ternmq.runtime.admin;
+
+import io.ternmq.GroupTrace;
+import io.ternmq.MessageSelection;
+import io.ternmq.ReceivedMessage;
+import io.ternmq.TopicMessages;
+import io.ternmq.admin.MessageAdmin;
+import io.ternmq.admin.MessageQuery;
+import io.ternmq.admin.MessageTrace;
+import io.ternmq.admin.MessageView;
+import io.ternmq.admin.ServerAdmin;
+import io.ternmq.runtime.message.Converters;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** A topic's messages through the admin interface. */
+record TranslatedMessages(AdminCalls calls, Converters converters, String topic) implements TopicMessages {
+
+    @Override
+    public Stream<ReceivedMessage> browse(MessageSelection selection) {
+        var query = new MessageQuery(
+                topic,
+                null,
+                selection.isNewestFirst(),
+                selection.from().map(AdminValues::clamp).orElse(null),
+                selection.to().map(AdminValues::clamp).orElse(null),
+                null,
+                AdminValues.filter(selection),
+                Integer.MAX_VALUE);
+        return AdminCalls.paged(page ->
+                calls.read(admin -> admin.messages().browse(query, page).map(view -> message(admin, view))));
+    }
+
+    @Override
+    public Optional<ReceivedMessage> find(String id) {
+        return calls.find(admin -> message(admin, admin.messages().get(topic, id)));
+    }
+
+    @Override
+    public List<ReceivedMessage> withKey(String key, int countMax) {
+        return calls.read(admin -> admin.messages().byKey(topic, key, countMax, Integer.MAX_VALUE).stream()
+                .map(view -> message(admin, view))
+                .toList());
+    }
+
+    @Override
+    public List<GroupTrace> trace(String id) {
+        return calls.read(admin -> admin.messages().trace(topic, id)).groups().stream()
+                .map(TranslatedMessages::trace)
+                .sorted(Comparator.comparing(GroupTrace::group))
+                .toList();
+    }
+
+    @Override
+    public String resend(String id) {
+        return calls.change(admin -> admin.messages().resend(topic, id, MessageAdmin.Edit.NONE))
+                .id();
+    }
+
+    private ReceivedMessage message(ServerAdmin admin, MessageView view) {
+        return AdminValues.message(admin, topic, view, converters);
+    }
+
+    private static GroupTrace trace(MessageTrace.GroupTrace group) {
+        GroupTrace.State state = switch (group.standing()) {
+            case WAITING -> GroupTrace.State.WAITING;
+            case HELD -> GroupTrace.State.IN_FLIGHT;
+            case RETRYING -> GroupTrace.State.RETRYING;
+            case DONE -> GroupTrace.State.DONE;
+            case DEAD -> GroupTrace.State.DEAD;
+        };
+        List<GroupTrace.Failure> failures = group.failures().stream()
+                .map(each -> new GroupTrace.Failure(each.time(), each.attempt(), Optional.ofNullable(each.reason())))
+                .toList();
+        return new GroupTrace(group.group(), state, group.attempts(), failures);
+    }
+}

@@ -1,0 +1,297 @@
+package io.ternmq.contract;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
+import static org.awaitility.Awaitility.await;
+
+import io.ternmq.Admin;
+import io.ternmq.DeadLetter;
+import io.ternmq.DeadLetterQueue;
+import io.ternmq.DelayedQueue;
+import io.ternmq.GroupDescription;
+import io.ternmq.GroupTrace;
+import io.ternmq.InvalidRequestException;
+import io.ternmq.Lag;
+import io.ternmq.Message;
+import io.ternmq.MessageSelection;
+import io.ternmq.Partition;
+import io.ternmq.ReceivedMessage;
+import io.ternmq.Receiver;
+import io.ternmq.ResetEffect;
+import io.ternmq.Retry;
+import io.ternmq.Schedule;
+import io.ternmq.ScheduleStatus;
+import io.ternmq.Schedules;
+import io.ternmq.SendReceipt;
+import io.ternmq.Subscription;
+import io.ternmq.TernMQException;
+import io.ternmq.TopicMessages;
+import io.ternmq.TopicSettings;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** What {@link Admin} does on every engine. */
+abstract class AdminContract extends TopicContract {
+
+    private static final Duration LEASE = Duration.ofMinutes(1);
+
+    AdminContract() {
+        super(1);
+    }
+
+    @Test
+    void topicsAndGroupsAreDescribedAndConfigured() {
+        Admin admin = mq.admin();
+        assertThat(admin.topicSettings(topic)).contains(new TopicSettings(1, true, true, Map.of()));
+        admin.configureTopic(topic, settings -> settings.partitions(2).attribute("deduplication.window", "10m"));
+        assertThat(admin.topicSettings(topic))
+                .contains(new TopicSettings(2, true, true, Map.of("deduplication.window", "10m")));
+        assertThat(admin.topic(topic).orElseThrow().partitions()).hasSize(2);
+        assertThat(admin.configureTopic(topic, settings -> settings.attribute("deduplication.window", "")))
+                .isEqualTo(new TopicSettings(2, true, true, Map.of()));
+
+        assertThat(admin.group(group)).isEmpty();
+        assertThat(admin.configureGroup(group, settings -> settings.attempts(2)).attempts())
+                .isEqualTo(2);
+        mq.send(Message.to(topic).body("poison"));
+        AtomicInteger attempts = new AtomicInteger();
+        Subscription member = mq.consumer(group)
+                .on(topic, message -> {
+                    throw new IllegalStateException("attempt " + attempts.incrementAndGet());
+                })
+                .retry(Retry.every(Duration.ofMillis(10)))
+                .start();
+        await().until(() -> admin.deadLetters(group).unresolved() == 1);
+        assertThat(attempts).hasValue(2);
+        await().untilAsserted(() -> {
+            GroupDescription described = admin.group(group).orElseThrow();
+            assertThat(described.members()).hasSize(1);
+            assertThat(described.lags()).containsEntry(topic, Lag.NONE);
+            assertThat(admin.lags(topic)).containsOnlyKeys(group);
+        });
+        member.close();
+        await().untilAsserted(() ->
+                assertThat(admin.group(group).orElseThrow().members()).isEmpty());
+    }
+
+    @Test
+    void whatIsMissingIsEmptyAndWhatIsWrongIsRejected() {
+        Admin admin = mq.admin();
+        assertThat(admin.topicSettings("missing")).isEmpty();
+        assertThat(admin.messages(topic).find("missing")).isEmpty();
+        assertThat(admin.delayed(topic).find("missing")).isEmpty();
+        DeadLetterQueue none = admin.deadLetters(group);
+        assertThat(none.browse(MessageSelection.ALL)).isEmpty();
+        assertThat(none.find("missing")).isEmpty();
+        assertThat(List.of(none.unresolved(), none.retryAll(), none.purge())).containsOnly(0L);
+
+        assertRejected(() -> admin.configureTopic("missing", settings -> settings.partitions(2)), "missing");
+        assertRejected(() -> admin.configureTopic(topic, settings -> settings.partitions(0)), "partitions: 0");
+        assertRejected(() -> admin.messages(topic).trace("missing"), "missing");
+        assertRejected(() -> admin.messages(topic).withKey("k", 0), "0");
+        assertRejected(() -> texts(admin.messages(topic), MessageSelection.ALL.sql("a >")), "sql");
+        assertRejected(() -> admin.previewReset(group, topic, Instant.MIN), group);
+        assertRejected(() -> none.retry("missing"), group);
+
+        mq.close();
+        assertThatThrownBy(() -> admin.topicSettings(topic)).isInstanceOf(TernMQException.class);
+    }
+
+    private static void assertRejected(Runnable operation, String value) {
+        assertThatThrownBy(operation::run)
+                .isInstanceOf(InvalidRequestException.class)
+                .hasMessageContaining(value);
+    }
+
+    @Test
+    void messagesAreBrowsedFoundAndTraced() {
+        List<SendReceipt> receipts = mq.send(IntStream.range(0, 250)
+                .mapToObj(i -> Message.to(topic)
+                        .key("k" + i % 100)
+                        .tag(i % 2 == 0 ? "even" : "odd")
+                        .property("n", "" + i)
+                        .body("m" + i))
+                .toList());
+        TopicMessages messages = mq.admin().messages(topic);
+
+        assertThat(texts(messages, MessageSelection.ALL.from(Instant.MIN).to(Instant.MAX)))
+                .isEqualTo(IntStream.range(0, 250).mapToObj(i -> "m" + i).toList());
+        assertThat(texts(
+                        messages, MessageSelection.ALL.tag("odd").sql("n > 245").newestFirst()))
+                .containsExactly("m249", "m247");
+        assertThat(texts(messages, MessageSelection.ALL.key("k7").text("m1"))).containsExactly("m107");
+        assertThat(texts(messages, MessageSelection.ALL.from(Instant.MAX))).isEmpty();
+        assertThat(messages.withKey("k7", 10))
+                .extracting(ReceivedMessage::text)
+                .containsExactlyInAnyOrder("m7", "m107", "m207");
+
+        ReceivedMessage found = messages.find(receipts.get(7).id()).orElseThrow();
+        assertThat(found.partition()).isEqualTo(receipts.get(7).partition());
+        assertThat(found.offset()).isEqualTo(receipts.get(7).offset());
+        assertThat(found.keys()).containsExactly("k7");
+        assertThat(found.tag()).contains("odd");
+        assertThat(found.properties()).isEqualTo(Map.of("n", "7"));
+
+        try (Receiver receiver = mq.receiver(group, topic).open()) {
+            receiver.receive(1, LEASE).get(0).ack();
+            receiver.receive(1, LEASE).get(0).deadLetter();
+            await().untilAsserted(() -> assertThat(Stream.of(0, 1, 249)
+                            .flatMap(i -> messages.trace(receipts.get(i).id()).stream()))
+                    .extracting(GroupTrace::group, GroupTrace::state)
+                    .containsExactly(
+                            tuple(group, GroupTrace.State.DONE),
+                            tuple(group, GroupTrace.State.DEAD),
+                            tuple(group, GroupTrace.State.WAITING)));
+        }
+
+        String copy = messages.resend(found.id());
+        assertThat(copy).isNotEqualTo(found.id());
+        assertThat(messages.find(copy).map(ReceivedMessage::text)).contains("m7");
+    }
+
+    private static List<String> texts(TopicMessages messages, MessageSelection selection) {
+        return messages.browse(selection).map(ReceivedMessage::text).toList();
+    }
+
+    @Test
+    void deadLettersAreEditedRetriedRedrivenAndPurged() {
+        List<ReceivedMessage> own = new CopyOnWriteArrayList<>();
+        List<String> others = new CopyOnWriteArrayList<>();
+        AtomicBoolean isBroken = new AtomicBoolean(true);
+        mq.consumer(group + "-other")
+                .on(topic, message -> others.add(message.text()))
+                .start();
+        mq.consumer(group)
+                .on(topic, message -> {
+                    if (isBroken.get() || message.text().equals("poison")) {
+                        throw new IllegalStateException("no stock");
+                    }
+                    own.add(message);
+                })
+                .retry(Retry.classic().attempts(1))
+                .start();
+        List<String> ids = Stream.of("a", "b", "c", "poison")
+                .map(body -> mq.send(Message.to(topic)
+                                .key(body)
+                                .tag("old")
+                                .property("p", "1")
+                                .body(body))
+                        .id())
+                .toList();
+        DeadLetterQueue dead = mq.admin().deadLetters(group);
+        await().until(() -> dead.unresolved() == 4 && others.size() == 4);
+        assertThat(mq.admin().unresolvedDeadLetters()).containsEntry(group, 4L);
+        DeadLetter first = dead.find(ids.get(0)).orElseThrow();
+        assertThat(first.message().topic()).isEqualTo(topic);
+        assertThat(first.failure().orElseThrow()).contains("no stock");
+        assertThat(dead.browse(MessageSelection.ALL.key("a")))
+                .extracting(DeadLetter::handle)
+                .containsExactly(first.handle());
+        assertThat(dead.browse(MessageSelection.ALL.to(Instant.EPOCH))).isEmpty();
+        assertRejected(() -> dead.retry(first.handle(), message -> message.toTopic("elsewhere")), "elsewhere");
+        assertRejected(() -> dead.retry(first.handle(), message -> message.delay(LEASE)), "delay");
+
+        isBroken.set(false);
+        dead.retry(first.handle(), message -> message.body("a2").tag("new").property("q", "2"));
+        await().until(() -> own.size() == 1);
+        assertThat(own.get(0).id()).isEqualTo(ids.get(0));
+        assertThat(own.get(0).keys()).containsExactly("a");
+        assertThat(own.get(0).tag()).contains("new");
+        assertThat(own.get(0).properties()).containsEntry("p", "1").containsEntry("q", "2");
+        assertThat(dead.find(first.handle()).orElseThrow().resolved()).isTrue();
+
+        dead.redrive(ids.get(1), UnaryOperator.identity());
+        assertThat(dead.retryAll()).as("c and the poison, which fails again").isEqualTo(2);
+        mq.send(Message.to(topic).body("last"));
+        await().untilAsserted(() -> {
+            assertThat(own).extracting(ReceivedMessage::text).containsExactlyInAnyOrder("a2", "b", "c", "last");
+            assertThat(others).containsExactlyInAnyOrder("a", "b", "c", "poison", "b", "last");
+            assertThat(dead.unresolved()).isEqualTo(1);
+        });
+
+        assertThat(dead.purge()).isEqualTo(5);
+        assertThat(mq.admin().unresolvedDeadLetters()).doesNotContainKey(group);
+    }
+
+    @Test
+    void delayedMessagesAreListedMovedAndCancelled() {
+        Instant soon = Instant.ofEpochSecond(Instant.now().getEpochSecond() + 3_600);
+        String cancelled = mq.send(Message.to(topic).body(new byte[5_000]).deliverAt(soon.plusSeconds(60)))
+                .id();
+        String moved = mq.send(Message.to(topic).key("k").body("moved").deliverAt(soon))
+                .id();
+        DelayedQueue delayed = mq.admin().delayed(topic);
+
+        await().untilAsserted(() -> assertThat(delayed.next(10))
+                .extracting(entry -> entry.message().id(), AdminContract::dueSecond, DelayedQueue.Entry::truncated)
+                .containsExactly(tuple(moved, soon, false), tuple(cancelled, soon.plusSeconds(60), true)));
+        DelayedQueue.Entry entry = delayed.find(cancelled).orElseThrow();
+        assertThat(entry.message().topic()).isEqualTo(topic);
+        assertThat(delayed.cancel(entry)).isTrue();
+        assertThat(delayed.move(entry, soon)).isFalse();
+
+        assertThat(delayed.move(delayed.find(moved).orElseThrow(), soon.plusSeconds(120)))
+                .isTrue();
+        assertThat(delayed.next(10)).extracting(AdminContract::dueSecond).containsExactly(soon.plusSeconds(120));
+        assertThat(delayed.move(delayed.find(moved).orElseThrow(), Instant.MIN)).isTrue();
+        await().untilAsserted(() -> assertThat(texts(mq.admin().messages(topic), MessageSelection.ALL))
+                .containsExactly("moved"));
+        assertThat(delayed.next(10)).isEmpty();
+    }
+
+    /** A database converts times to its own clock, which shifts them by a few milliseconds. */
+    private static Instant dueSecond(DelayedQueue.Entry entry) {
+        return Instant.ofEpochSecond(Math.round(entry.deliverAt().toEpochMilli() / 1_000.0));
+    }
+
+    @Test
+    void aResetDoesWhatItsPreviewSays() {
+        Partition partition = mq.send(Collections.nCopies(5, Message.to(topic).body("x")))
+                .get(0)
+                .partition();
+        Admin admin = mq.admin();
+        admin.configureGroup(group, UnaryOperator.identity());
+        admin.reset(group, topic, Instant.MAX);
+        assertThat(admin.previewReset(group, topic, Instant.MIN)).isEqualTo(new ResetEffect(5, 0));
+        assertThat(admin.previewReset(group, partition, 2)).isEqualTo(new ResetEffect(3, 0));
+        assertThat(admin.lag(group, topic).messages()).isZero();
+
+        assertThat(admin.reset(group, partition, 2)).isEqualTo(new ResetEffect(3, 0));
+        assertThat(admin.lag(group, topic).messages()).isEqualTo(3);
+        assertThat(admin.previewReset(group, topic, Instant.MAX)).isEqualTo(new ResetEffect(0, 3));
+        assertRejected(() -> admin.reset(group, partition, 6), "offset: 6");
+    }
+
+    @Test
+    void schedulesKeepTheirMessageAndTiming() {
+        Schedules schedules = mq.admin().schedules();
+        Message message = Message.to(topic).key("k").tag("t").property("p", "1").body("tick");
+        ScheduleStatus status = schedules.put(Schedule.cron("yearly", Schedule.CronForm.UNIX, "0 0 1 1 *", message)
+                .timeZone(ZoneId.of("UTC")));
+        assertThat(status.timing()).isEqualTo("0 0 1 1 * (unix, UTC)");
+        assertThat(status.next()).isNotEmpty();
+
+        String id = schedules.run("yearly").messageId().orElseThrow();
+        ReceivedMessage sent = await().until(() -> mq.admin().messages(topic).find(id), Optional::isPresent)
+                .orElseThrow();
+        assertThat(List.of(sent.text(), sent.keys(), sent.tag()))
+                .containsExactly("tick", List.of("k"), Optional.of("t"));
+        assertThat(sent.properties()).containsEntry("p", "1");
+        assertThat(schedules.pause("yearly").paused()).isTrue();
+        assertThat(schedules.delete("yearly").sent()).isEqualTo(1);
+        assertRejected(() -> schedules.resume("yearly"), "yearly");
+    }
+}
