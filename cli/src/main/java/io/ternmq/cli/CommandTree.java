@@ -16,7 +16,7 @@ final class CommandTree {
 
     /** Commands that are unavailable for a queue in a database. */
     static final Set<String> ONLY_FOR_SERVERS =
-            Set.of("schedule", "alert", "cluster", "audit", "bench", "user", "grant", "token");
+            Set.of( "alert", "cluster", "audit", "bench", "user", "grant", "token");
 
     private final CommandContext context;
     private final boolean isDatabase;

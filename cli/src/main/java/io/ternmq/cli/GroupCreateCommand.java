@@ -64,7 +64,7 @@ final class GroupCreateCommand implements Callable<Integer> {
                 context.console().out().println(JsonText.line(line));
             } else {
                 String what = known.map(before ->
-                                " already exists" + (fields.isEmpty() ? "" : ": " + Changes.text(before, fields)))
+                                " already exists" + (before.equals(fields) && !Lookups.hasSettings(admin) ? "" : ": " + Changes.text(before, fields)))
                         .orElse(" is created");
                 context.console().out().println("group " + group + what);
             }

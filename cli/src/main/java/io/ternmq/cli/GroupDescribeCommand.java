@@ -71,9 +71,7 @@ final class GroupDescribeCommand implements Callable<Integer> {
                                         .map(member -> Map.of("clientId", member.clientId()))
                                         .toList());
                 fields.put("queues", queues.objects());
-                if (!settings.isEmpty()) {
-                    fields.put("settings", settings);
-                }
+                fields.put("settings", settings);
                 out.println(JsonText.line(fields));
                 return ExitStatus.OK;
             }

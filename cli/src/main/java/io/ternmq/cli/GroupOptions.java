@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
@@ -105,16 +106,16 @@ final class GroupOptions {
                 .ifPresent(size ->
                         limit.accept(CLIENT_BYTES, Amounts.bytes("--client-byte-rate", size, 0, BYTE_RATE_MAX)));
         return new GroupAdmin.Change(
-                given(server, "--consuming", consuming)
+                Optional.ofNullable(consuming)
                         .map(text -> Amounts.isOn("--consuming", text))
                         .orElse(null),
                 given(server, "--broadcast", broadcast)
                         .map(text -> Amounts.isOn("--broadcast", text))
                         .orElse(null),
-                given(server, "--ordered", ordered)
+                Optional.ofNullable(ordered)
                         .map(text -> Amounts.isOn("--ordered", text))
                         .orElse(null),
-                given(server, "--retries", retries)
+                Optional.ofNullable(retries)
                         .map(count -> Ranges.check("--retries", count, 0, RETRIES_MAX))
                         .orElse(null),
                 given(server, "--retry-delays", retryDelays)
@@ -123,6 +124,7 @@ final class GroupOptions {
                 limits.isEmpty() ? null : limits);
     }
 
+    /** For an option that a queue in a database lacks. */
     private static <T> Optional<T> given(ServerOptions server, String option, @Nullable T value) {
         if (value != null) {
             server.requireServerFor(option + " " + value);
@@ -150,12 +152,13 @@ final class GroupOptions {
                 .toMillis();
     }
 
-    /**
-     * Returns a group's settings keyed by their JSON names, which are also the option names. The map is empty for a
-     * queue in a database, whose groups have no settings.
-     */
+    /** Returns the settings that the engine has for a group, keyed by their JSON names, which are the option names. */
     static Map<String, Object> fields(ServerAdmin admin, String group) {
-        return Lookups.hasSettings(admin) ? fields(admin.groups().settings(group)) : Map.of();
+        Map<String, Object> fields = fields(admin.groups().settings(group));
+        if (!Lookups.hasSettings(admin)) {
+            fields.keySet().retainAll(Set.of("retries", "consuming", "ordered"));
+        }
+        return fields;
     }
 
     /** Returns the fields of a new group. */

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /**
- * The command-line options for a topic's settings. A setting whose option is omitted keeps its value. For a queue in a
- * database, only the number of queues can be set.
+ * The command-line options for a topic's settings. A setting whose option is omitted keeps its value. A queue in a
+ * database has neither permissions nor compaction.
  */
 final class TopicOptions {
 
@@ -69,13 +69,13 @@ final class TopicOptions {
         Optional<String> access = given(server, "--permission", permission).map(TopicOptions::checkedPermission);
         return new TopicAdmin.Change(
                 queueCount,
-                given(server, "--type", type).map(TopicOptions::checkedType).orElse(null),
+                Optional.ofNullable(type).map(TopicOptions::checkedType).orElse(null),
                 given(server, "--cleanup", cleanup)
                         .map(TopicOptions::isCompaction)
                         .orElse(null),
                 access.map(text -> !text.equals(WRITE_ONLY)).orElse(null),
                 access.map(text -> !text.equals(READ_ONLY)).orElse(null),
-                given(server, "--deduplicate", deduplicate)
+                Optional.ofNullable(deduplicate)
                         .map(window -> Map.of(DEDUPLICATION, window.equalsIgnoreCase(OFF) ? "" : window))
                         .orElse(null));
     }
@@ -94,6 +94,7 @@ final class TopicOptions {
                 : admin.topics().update(before.name(), change);
     }
 
+    /** For an option that a queue in a database lacks. */
     private static Optional<String> given(ServerOptions server, String option, @Nullable String value) {
         if (value != null) {
             server.requireServerFor(option + " " + value);
@@ -146,12 +147,12 @@ final class TopicOptions {
     static Map<String, Object> fields(ServerAdmin admin, TopicView topic) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("queues", topic.partitions());
-        if (Lookups.hasSettings(admin)) {
-            fields.put("type", topic.type());
+        fields.put("type", topic.type());
+ if (Lookups.hasSettings(admin)) {
             fields.put("permission", permission(topic));
             fields.put("cleanup", topic.compacted() ? "compaction" : "delete");
-            fields.put("deduplicate", deduplication(topic).orElse(OFF));
-        }
+            }
+ fields.put("deduplicate", deduplication(topic).orElse(OFF));
         return fields;
     }
 }

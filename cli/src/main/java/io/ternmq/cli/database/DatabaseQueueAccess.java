@@ -7,6 +7,7 @@ import io.ternmq.Partition;
 import io.ternmq.QueueSelector;
 import io.ternmq.QueueSelectors;
 import io.ternmq.SendReceipt;
+import io.ternmq.TernMQ;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.broker.member.Member;
 import io.ternmq.cli.client.CliConsumer;
@@ -54,7 +55,10 @@ public final class DatabaseQueueAccess implements QueueAccess {
         this.nanoClock = nanoClock;
     }
 
-    public ServerAdmin serverAdmin() {
+    /** Returns the application API. Closing it closes this object. */
+ public TernMQ queue() { return tools.queue(); }
+
+ public ServerAdmin serverAdmin() {
         return tools.admin(timeout);
     }
 

@@ -98,6 +98,9 @@ final class OffsetReads implements AutoCloseable {
         boolean readNow(Connection connection) throws SQLException {
             jdbcTopics.refresh(connection, request.partition().topic());
             if (jdbcTopics.isPaused(request.group())) {
+                jdbcTopics.refreshGroup(connection, request.group()); // no heartbeat does this for a plain reader
+            }
+            if (jdbcTopics.isPaused(request.group())) {
                 return false;
             }
             while (messages.isEmpty()) {

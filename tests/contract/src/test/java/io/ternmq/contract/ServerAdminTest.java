@@ -30,6 +30,7 @@ import io.ternmq.admin.MessageQuery.Filter;
 import io.ternmq.admin.MessageTrace.Standing;
 import io.ternmq.admin.MessageView;
 import io.ternmq.admin.MetricsSnapshot;
+import io.ternmq.admin.MissedTicks;
 import io.ternmq.admin.MonitorAdmin;
 import io.ternmq.admin.OffsetAdmin;
 import io.ternmq.admin.OffsetAdmin.Edge;
@@ -37,6 +38,7 @@ import io.ternmq.admin.OffsetAdmin.Target;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.PartitionView;
 import io.ternmq.admin.Reading;
+import io.ternmq.admin.ScheduleAdmin;
 import io.ternmq.admin.SentMessage;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.admin.TimerAdmin;
@@ -506,6 +508,12 @@ class ServerAdminTest {
                 .contains(topicDefinition)
                 .noneMatch(each -> each.name().startsWith("%"));
         assertThat(exported.groups()).contains(groupDefinition);
+
+        admin.schedules().put(new ScheduleAdmin.Schedule(topic, null, HOUR.toMillis(), 0, MissedTicks.LATEST, true, topic, Map.of(), new byte[1]));
+        List<ScheduleAdmin.Schedule> schedules = admin.definitions().export().schedules();
+        admin.schedules().delete(topic);
+        admin.definitions().load(new DefinitionAdmin.Document(1, List.of(), List.of(), schedules, List.of(), List.of()));
+        assertThat(admin.schedules().delete(topic).schedule()).extracting("everyMs", "paused").containsExactly(HOUR.toMillis(), true);
     }
 
     private List<String> send(String... bodies) {

@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 import io.ternmq.AllocationStrategies;
 import io.ternmq.Lease;
 import io.ternmq.Message;
+import io.ternmq.Partition;
 import io.ternmq.Receiver;
 import io.ternmq.Retry;
 import io.ternmq.TernMQ;
@@ -26,6 +27,7 @@ import io.ternmq.admin.MonitorAdmin;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.admin.TopicAdmin;
+import io.ternmq.engine.ReadRequest;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
 import io.ternmq.runtime.EngineMQ;
@@ -198,6 +200,20 @@ class DatabaseAdminTest {
             assertThat(receiver.receive(1, MINUTE, PATIENCE).get(0).message().text())
                     .isEqualTo("second");
         }
+    }
+
+    @Test
+    void aPausedGroupReadsNothingByOffsetUntilAnotherProcessResumesIt() {
+        open(DatabaseKind.POSTGRESQL, "resume_", 1);
+        admin.groups().put("billing", new GroupAdmin.Change(false, null, null, null, null, null));
+        Partition partition = mq.send(Message.to("orders").body("x")).partition();
+        var read = new ReadRequest("billing", partition, 0, io.ternmq.Filter.all(), 1, Duration.ofMillis(100));
+        assertThat(EngineMQ.engineOf(mq).read(read).join().messages()).isEmpty();
+
+        try (TernMQ other = TernMQ.at(server.url()).set("prefix", "resume_").open()) {
+            EngineMQ.engineOf(other).serverAdmin().groups().put("billing", new GroupAdmin.Change(true, null, null, null, null, null));
+        }
+        assertThat(EngineMQ.engineOf(mq).read(read).join().messages()).hasSize(1);
     }
 
     @Test

@@ -45,9 +45,27 @@ class DatabaseCommandsTest {
         assertThat(tern.out()).contains("{\"group\":\"billing\",\"members\":0,\"lag\":1}");
         redrivesADeadLetterOnce(tern, url);
         movesAndCancelsWhatWaits(tern);
+ changesSettingsAndSchedules(tern);
         tern.succeed("topic delete orders");
         tern.fail("topic delete orders");
         assertThat(tern.err()).contains("topic 'orders' does not exist");
+    }
+
+    private static void changesSettingsAndSchedules(ServerCommands tern) {
+        tern.succeed("topic set orders --deduplicate 10m");
+        assertThat(tern.out()).isEqualTo("topic orders: deduplicate off -> 10m\n");
+        tern.succeed("group create billing");
+        assertThat(tern.out()).isEqualTo("group billing already exists\n");
+        tern.succeed("group set billing --consuming off --retries 3");
+        assertThat(tern.out()).isEqualTo("group billing: retries 16 -> 3, consuming on -> off\n");
+        tern.succeed("group describe billing");
+        assertThat(tern.out()).endsWith("settings: retries 3, consuming off\n");
+        tern.misuse("group set billing --rate 5");
+
+        tern.succeed("schedule put nightly --topic orders --every 24h --body tick");
+        tern.succeed("schedule list --json");
+        assertThat(tern.out()).contains("\"schedule\":\"nightly\"");
+        tern.succeed("schedule delete nightly");
     }
 
     private static void redrivesADeadLetterOnce(ServerCommands tern, String url) {
@@ -118,9 +136,9 @@ class DatabaseCommandsTest {
     @Test
     void whatOnlyServersHaveIsRefusedByNameWithoutTheAddress() {
         var tern = new ServerCommands("jdbc:postgresql://127.0.0.1:1/shop?password=secret");
-        tern.misuse("topic create orders --type fifo");
-        assertThat(tern.err()).contains("tern topic create: '--type fifo' is only for a server");
-        for (String command : new String[] {"audit", "schedule list", "bench"}) {
+        tern.misuse("topic create orders --cleanup compaction");
+        assertThat(tern.err()).contains("tern topic create: '--cleanup compaction' is only for a server");
+        for (String command : new String[] {"audit", "user list", "bench"}) {
             tern.misuse(command);
             assertThat(tern.err()).startsWith("tern " + command.split(" ", 2)[0] + ": only for a server");
         }
