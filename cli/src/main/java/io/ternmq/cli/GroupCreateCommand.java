@@ -63,8 +63,10 @@ final class GroupCreateCommand implements Callable<Integer> {
                 line.putAll(fields);
                 context.console().out().println(JsonText.line(line));
             } else {
-                String what = known.map(before ->
-                                " already exists" + (before.equals(fields) && !Lookups.hasSettings(admin) ? "" : ": " + Changes.text(before, fields)))
+                String what = known.map(before -> " already exists"
+                                + (before.equals(fields) && !Lookups.hasSettings(admin)
+                                        ? ""
+                                        : ": " + Changes.text(before, fields)))
                         .orElse(" is created");
                 context.console().out().println("group " + group + what);
             }

@@ -48,7 +48,7 @@ final class GroupSetCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         NameArguments.checkGroup(group);
-        
+
         GroupAdmin.Change change = options.change(server);
         return server.administer(context, admin -> {
             Map<String, Object> before =

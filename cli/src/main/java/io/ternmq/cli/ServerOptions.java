@@ -227,8 +227,10 @@ public final class ServerOptions {
      * @throws UsageException if the address is not a server address
      */
     TernMQ api(CommandContext context, Map<String, String> settings) {
-        if (isDatabase()) { return database(context, false).queue(); }
- TernMQBuilder queue = TernMQ.at(address());
+        if (isDatabase()) {
+            return database(context, false).queue();
+        }
+        TernMQBuilder queue = TernMQ.at(address());
         String timeoutMs = Math.min(timeout().toMillis(), CLIENT_TIMEOUT_MS_MAX) + "ms";
         queue.set("request.timeout", timeoutMs).set("connect.timeout", timeoutMs);
         settings.forEach(queue::set);

@@ -148,11 +148,11 @@ final class TopicOptions {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("queues", topic.partitions());
         fields.put("type", topic.type());
- if (Lookups.hasSettings(admin)) {
+        if (Lookups.hasSettings(admin)) {
             fields.put("permission", permission(topic));
             fields.put("cleanup", topic.compacted() ? "compaction" : "delete");
-            }
- fields.put("deduplicate", deduplication(topic).orElse(OFF));
+        }
+        fields.put("deduplicate", deduplication(topic).orElse(OFF));
         return fields;
     }
 }

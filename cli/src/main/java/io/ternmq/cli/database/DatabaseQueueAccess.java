@@ -56,9 +56,11 @@ public final class DatabaseQueueAccess implements QueueAccess {
     }
 
     /** Returns the application API. Closing it closes this object. */
- public TernMQ queue() { return tools.queue(); }
+    public TernMQ queue() {
+        return tools.queue();
+    }
 
- public ServerAdmin serverAdmin() {
+    public ServerAdmin serverAdmin() {
         return tools.admin(timeout);
     }
 

@@ -509,11 +509,16 @@ class ServerAdminTest {
                 .noneMatch(each -> each.name().startsWith("%"));
         assertThat(exported.groups()).contains(groupDefinition);
 
-        admin.schedules().put(new ScheduleAdmin.Schedule(topic, null, HOUR.toMillis(), 0, MissedTicks.LATEST, true, topic, Map.of(), new byte[1]));
+        admin.schedules()
+                .put(new ScheduleAdmin.Schedule(
+                        topic, null, HOUR.toMillis(), 0, MissedTicks.LATEST, true, topic, Map.of(), new byte[1]));
         List<ScheduleAdmin.Schedule> schedules = admin.definitions().export().schedules();
         admin.schedules().delete(topic);
-        admin.definitions().load(new DefinitionAdmin.Document(1, List.of(), List.of(), schedules, List.of(), List.of()));
-        assertThat(admin.schedules().delete(topic).schedule()).extracting("everyMs", "paused").containsExactly(HOUR.toMillis(), true);
+        admin.definitions()
+                .load(new DefinitionAdmin.Document(1, List.of(), List.of(), schedules, List.of(), List.of()));
+        assertThat(admin.schedules().delete(topic).schedule())
+                .extracting("everyMs", "paused")
+                .containsExactly(HOUR.toMillis(), true);
     }
 
     private List<String> send(String... bodies) {

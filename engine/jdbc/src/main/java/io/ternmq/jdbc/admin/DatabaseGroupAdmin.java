@@ -8,7 +8,7 @@ import io.ternmq.admin.GroupView.TopicProgress;
 import io.ternmq.admin.Page;
 import io.ternmq.jdbc.admin.GroupProgress.PartitionLag;
 import io.ternmq.jdbc.admin.GroupProgress.TopicLag;
-import io.ternmq.jdbc.consume.Subscriptions;
+import io.ternmq.jdbc.consume.LiveMember;
 import io.ternmq.jdbc.topic.Group;
 import io.ternmq.jdbc.topic.JdbcNames;
 import java.util.ArrayList;
@@ -62,7 +62,7 @@ final class DatabaseGroupAdmin implements GroupAdmin {
         List<String> names = groups.stream().map(Group::name).toList();
         Map<String, List<TopicLag>> lags =
                 context.progress().ofGroups(names).stream().collect(Collectors.groupingBy(TopicLag::group));
-        Map<String, List<Subscriptions>> members = context.progress().members();
+        Map<String, List<LiveMember>> members = context.progress().members();
         Map<String, Long> deadLetters =
                 context
                         .catalog()
@@ -75,7 +75,7 @@ final class DatabaseGroupAdmin implements GroupAdmin {
         List<GroupView> views = new ArrayList<>();
         for (Group group : groups) {
             List<TopicLag> own = lags.getOrDefault(group.name(), List.of());
-            List<Subscriptions> present = members.getOrDefault(group.name(), List.of());
+            List<LiveMember> present = members.getOrDefault(group.name(), List.of());
             Settings settings = settings(group);
             views.add(new GroupView(
                     group.name(),
@@ -95,8 +95,7 @@ final class DatabaseGroupAdmin implements GroupAdmin {
         return views;
     }
 
-    private static List<TopicProgress> progress(
-            List<TopicLag> lags, List<Subscriptions> members, boolean withPartitions) {
+    private static List<TopicProgress> progress(List<TopicLag> lags, List<LiveMember> members, boolean withPartitions) {
         Map<String, String> filters = new HashMap<>();
         members.forEach(member ->
                 member.filters().forEach((topic, filter) -> filters.put(topic, filter.replaceFirst("^SQL ", "SQL: "))));

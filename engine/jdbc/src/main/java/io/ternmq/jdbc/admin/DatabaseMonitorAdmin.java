@@ -13,7 +13,7 @@ import io.ternmq.admin.common.MetricFamilies;
 import io.ternmq.admin.common.QueueSeries;
 import io.ternmq.jdbc.admin.GroupProgress.PartitionLag;
 import io.ternmq.jdbc.admin.GroupProgress.TopicLag;
-import io.ternmq.jdbc.consume.Subscriptions;
+import io.ternmq.jdbc.consume.LiveMember;
 import io.ternmq.jdbc.topic.JdbcTopics;
 import java.time.Duration;
 import java.util.Collections;
@@ -61,7 +61,7 @@ final class DatabaseMonitorAdmin implements MonitorAdmin {
     }
 
     private Map<String, Reading.GroupLag> lagsByGroup() {
-        Map<String, List<Subscriptions>> members = context.progress().members();
+        Map<String, List<LiveMember>> members = context.progress().members();
         return context.progress().all().stream()
                 .filter(lag -> lag.messages() > 0 && TopicState.purpose(lag.topic()) != Purpose.RETRY)
                 .collect(Collectors.toMap(

@@ -6,7 +6,7 @@ import io.ternmq.admin.PartitionView;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.TopicView;
 import io.ternmq.jdbc.admin.GroupProgress.TopicLag;
-import io.ternmq.jdbc.consume.Subscriptions;
+import io.ternmq.jdbc.consume.LiveMember;
 import io.ternmq.jdbc.topic.JdbcNames;
 import io.ternmq.jdbc.topic.JdbcTopic;
 import io.ternmq.protocol.attribute.MessageType;
@@ -134,7 +134,7 @@ final class DatabaseTopicAdmin implements TopicAdmin {
 
     @Override
     public List<TopicGroup> groups(String name) {
-        Map<String, List<Subscriptions>> members = context.progress().members();
+        Map<String, List<LiveMember>> members = context.progress().members();
         return context.progress().ofTopics(List.of(context.catalog().topic(name).name())).stream()
                 .map(lag -> new TopicGroup(
                         lag.group(),

@@ -1,8 +1,8 @@
 package io.ternmq.jdbc.admin;
 
 import io.ternmq.jdbc.consume.GroupPosition;
+import io.ternmq.jdbc.consume.LiveMember;
 import io.ternmq.jdbc.consume.StoredProgress;
-import io.ternmq.jdbc.consume.Subscriptions;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -93,9 +93,8 @@ final class GroupProgress {
     }
 
     /** Returns the members in all processes, by group. */
-    Map<String, List<Subscriptions>> members() {
-        return sql.await(parts.consumers().subscriptions()).stream()
-                .collect(Collectors.groupingBy(Subscriptions::group));
+    Map<String, List<LiveMember>> members() {
+        return sql.await(parts.consumers().subscriptions()).stream().collect(Collectors.groupingBy(LiveMember::group));
     }
 
     private List<TopicLag> read(String condition, List<String> values) {

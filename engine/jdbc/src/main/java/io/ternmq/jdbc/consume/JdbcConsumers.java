@@ -168,7 +168,7 @@ public final class JdbcConsumers implements AutoCloseable {
     }
 
     /** Returns the members of all groups in all processes. */
-    public CompletableFuture<List<Subscriptions>> subscriptions() {
+    public CompletableFuture<List<LiveMember>> subscriptions() {
         return partitionAssignor.subscriptions();
     }
 

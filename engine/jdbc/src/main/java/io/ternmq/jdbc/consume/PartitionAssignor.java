@@ -223,7 +223,7 @@ public final class PartitionAssignor {
         return List.copyOf(names);
     }
 
-    CompletableFuture<List<Subscriptions>> subscriptions() {
+    CompletableFuture<List<LiveMember>> subscriptions() {
         return session.submit("listing the members of all groups", connection -> {
             processes.refresh(connection);
             return processes.subscriptions();

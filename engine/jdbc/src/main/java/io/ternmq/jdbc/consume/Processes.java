@@ -306,10 +306,10 @@ final class Processes {
     }
 
     /** Returns the members in all live processes. */
-    List<Subscriptions> subscriptions() {
+    List<LiveMember> subscriptions() {
         return alive.stream()
                 .flatMap(row -> row.members().stream())
-                .map(each -> new Subscriptions(each.group(), each.lane(), each.name(), each.topics()))
+                .map(each -> new LiveMember(each.group(), each.lane(), each.name(), each.topics()))
                 .toList();
     }
 

@@ -211,7 +211,10 @@ class DatabaseAdminTest {
         assertThat(EngineMQ.engineOf(mq).read(read).join().messages()).isEmpty();
 
         try (TernMQ other = TernMQ.at(server.url()).set("prefix", "resume_").open()) {
-            EngineMQ.engineOf(other).serverAdmin().groups().put("billing", new GroupAdmin.Change(true, null, null, null, null, null));
+            EngineMQ.engineOf(other)
+                    .serverAdmin()
+                    .groups()
+                    .put("billing", new GroupAdmin.Change(true, null, null, null, null, null));
         }
         assertThat(EngineMQ.engineOf(mq).read(read).join().messages()).hasSize(1);
     }

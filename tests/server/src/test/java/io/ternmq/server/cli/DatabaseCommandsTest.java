@@ -45,7 +45,7 @@ class DatabaseCommandsTest {
         assertThat(tern.out()).contains("{\"group\":\"billing\",\"members\":0,\"lag\":1}");
         redrivesADeadLetterOnce(tern, url);
         movesAndCancelsWhatWaits(tern);
- changesSettingsAndSchedules(tern);
+        changesSettingsAndSchedules(tern);
         tern.succeed("topic delete orders");
         tern.fail("topic delete orders");
         assertThat(tern.err()).contains("topic 'orders' does not exist");

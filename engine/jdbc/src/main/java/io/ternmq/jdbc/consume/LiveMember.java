@@ -8,4 +8,4 @@ import java.util.Map;
  * @param lane empty for none
  * @param filters by topic: tags, or {@code SQL} and an expression
  */
-public record Subscriptions(String group, String lane, String member, Map<String, String> filters) {}
+public record LiveMember(String group, String lane, String member, Map<String, String> filters) {}
