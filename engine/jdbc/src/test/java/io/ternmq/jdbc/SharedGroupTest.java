@@ -13,15 +13,18 @@ import io.ternmq.Receiver;
 import io.ternmq.Subscription;
 import io.ternmq.TernMQ;
 import io.ternmq.UnsupportedException;
+import io.ternmq.admin.GroupAdmin;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
 import io.ternmq.jdbc.server.Queries;
+import io.ternmq.runtime.EngineMQ;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -124,6 +127,21 @@ class SharedGroupTest {
     }
 
     @Test
+    void aGroupThatIsSetToOrderedIsOrderedInItsLanes() {
+        EngineMQ.engineOf(first).serverAdmin().groups().put(topic, new GroupAdmin.Change(null, null, true, null, null, null));
+        first.send(Stream.of("a1", "a2").map(body -> tagged("t", body).orderingGroup("a").lane("blue"))
+                .toList());
+        first.send(tagged("t", "b1").orderingGroup("b").lane("blue"));
+
+        try (Receiver lane = first.receiver(topic, topic).lane("blue").open()) {
+            Lease head = lane.receive(3, Duration.ofMinutes(1)).get(0);
+            assertThat(lane.receive(3, Duration.ofMinutes(1)).get(0).message().text()).isEqualTo("b1");
+            head.ack();
+            assertThat(lane.receive(3, Duration.ofMinutes(1)).get(0).message().text()).isEqualTo("a2");
+        }
+    }
+
+@Test
     void aLeaseOfALaneOutlastsTheOwnerOfItsPartition() {
         Subscription owner = first.consumer(topic)
                 .on(topic, message -> base.add(message.text()))
@@ -153,6 +171,25 @@ class SharedGroupTest {
         await().untilAsserted(() -> assertThat(base).containsExactlyInAnyOrder("overflow", "overflow", "plain"));
         stuck.close();
         await().until(() -> base.size() == 2_051);
+    }
+
+    @Test
+    void thePriorityFactorLetsLowPrioritiesThrough() {
+        first.admin().putTopic(topic, 2, Map.of("message.type", "PRIORITY"));
+        EngineMQ.engineOf(second).serverAdmin().groups().put(topic, new GroupAdmin.Change(null, null, null, null, null, Map.of("priority.factor", "50")));
+        first.send(Collections.nCopies(50, tagged("t", "high").priority(1)));
+        first.send(Collections.nCopies(50, tagged("t", "low")));
+
+        try (Receiver receiver = first.receiver(topic, topic).open()) {
+            for (int i = 0; i < 20; i++) {
+                base.add(receiver.receive(1, Duration.ofMinutes(1))
+                        .get(0)
+                        .message()
+                        .text());
+            }
+        }
+
+        assertThat(Collections.frequency(base, "low")).isBetween(4, 6);
     }
 
     @Test

@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.ternmq.CronForm;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Lease;
 import io.ternmq.Message;
 import io.ternmq.RecallResult;
 import io.ternmq.ReceivedMessage;
 import io.ternmq.Receiver;
+import io.ternmq.Schedule;
+import io.ternmq.Schedules;
 import io.ternmq.SendReceipt;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -71,6 +74,20 @@ abstract class DeclaredTopicContract extends TopicContract {
     }
 
     @Test
+    void aScheduleSendsItsMessageWithItsPriority() {
+        mq.admin().putTopic(topic, 4, Map.of("message.type", "PRIORITY"));
+        Schedules schedules = mq.admin().schedules();
+
+        schedules.put(Schedule.cron(topic, CronForm.SPRING, "* * * * * *", Message.to(topic).priority(2).body("tick")));
+        ReceivedMessage first = receive(1).get(0);
+
+        assertThat(schedules.delete(topic).sent()).isPositive();
+        assertThat(first.partition().id()).isEqualTo(2);
+        assertThat(first.text()).isEqualTo("tick");
+        assertThat(first.properties()).containsEntry("SCHEDULE", topic).containsKey("SCHEDULED_FOR");
+    }
+
+@Test
     void aBatchHasOnePriority() {
         mq.admin().putTopic(topic, 4, Map.of("message.type", "PRIORITY"));
         Message message = Message.to(topic).body("x");

@@ -4,6 +4,7 @@ import io.ternmq.jdbc.consume.AdaptivePoll.Outcome;
 import io.ternmq.jdbc.topic.Group;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -59,7 +60,8 @@ final class LaneRouter {
             return Outcome.FINISHED;
         }
         Group group = topic.group();
-        Map<String, Boolean> open = context.processes().openLanes(connection, group.name(), topic.topic());
+        Map<String, Boolean> open = new HashMap<>(context.processes().openLanes(connection, group.name(), topic.topic()));
+        if (context.topics().current(group).isOrdered()) { open.replaceAll((lane, isOrdered) -> true); }
         hasOpenLanes = !open.isEmpty();
         List<Integer> parts =
                 windows.keySet().stream().map(PartitionCursor::part).toList();

@@ -2,11 +2,11 @@ package io.ternmq.jdbc.consume;
 
 import io.ternmq.jdbc.message.MessageRow;
 import io.ternmq.jdbc.sql.ClaimCheckpoint;
-import io.ternmq.protocol.message.PropertyNames;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -71,6 +71,7 @@ final class PartitionCursor {
     private boolean isChanged;
 
     private boolean needsRouting;
+    private boolean mayHoldUnfiltered;
 
     /** A checkpoint that is not yet stored in the database. */
     record PendingCheckpoint(PartitionCursor progress, ClaimCheckpoint checkpoint, long next) {}
@@ -190,7 +191,7 @@ final class PartitionCursor {
         if (!prefetched.isEmpty()) {
             hiddenMs = Math.max(hiddenMs, invisibleMs);
         }
-        if (dueMs <= nowMs) {
+        if (mayHoldUnfiltered && dueMs <= nowMs) {
             dropUnwanted(nowMs, wanted);
         }
         return ordered
@@ -200,9 +201,18 @@ final class PartitionCursor {
 
     /** Applies the filter to messages that have entered the window without it: inherited ones, and those of lanes. */
     private void dropUnwanted(long nowMs, Predicate<MessageRow> wanted) {
-        isChanged |= unacked.values()
-                .removeIf(each ->
-                        (each.attempts == 0 || !each.lane.isEmpty()) && isFree(each, nowMs) && !wanted.test(each.row));
+        mayHoldUnfiltered = false;
+        for (Iterator<UnackedMessage> window = unacked.values().iterator(); window.hasNext(); ) {
+            UnackedMessage each = window.next();
+            if (each.isUnfiltered && isFree(each, nowMs)) {
+                each.isUnfiltered = false;
+                if (!wanted.test(each.row)) {
+                    window.remove();
+                    isChanged = true;
+                }
+            }
+            mayHoldUnfiltered |= each.isUnfiltered;
+        }
         updateCommitted();
     }
 
@@ -294,7 +304,7 @@ final class PartitionCursor {
         prefetchedBytes -= row.body().length;
         next = row.pos() + 1;
         isChanged = true;
-        if (!row.all().containsKey(PropertyNames.LANE) && !wanted.test(row)) { // a lane has its own filter
+        if (row.lane().isEmpty() && !wanted.test(row)) { // a lane has its own filter
             return null;
         }
         UnackedMessage fresh = new UnackedMessage(row.pos(), 0, 0);
@@ -304,8 +314,17 @@ final class PartitionCursor {
     }
 
     void load(UnackedMessage message, MessageRow row) {
+        boolean isFirstLoad = message.orderingGroup == null;
         message.load(row);
+        if (isFirstLoad && (!message.lane.isEmpty() || (message.isForeign && message.attempts == 0))) {
+            markUnfiltered(message);
+        }
         needsRouting |= message.route != UnackedMessage.Route.BASE;
+    }
+
+    private void markUnfiltered(UnackedMessage message) {
+        message.isUnfiltered = true;
+        mayHoldUnfiltered = true;
     }
 
     /** Returns whether a message with a lane has been loaded since the last call. */
@@ -326,7 +345,9 @@ final class PartitionCursor {
                 .count();
         while (routed < routedMax && canAdvance()) {
             dueMs = 0;
-            routed += Objects.requireNonNull(advance(row -> true)).lane.isEmpty() ? 0 : 1;
+            UnackedMessage fresh = Objects.requireNonNull(advance(row -> true));
+            markUnfiltered(fresh);
+            routed += fresh.lane.isEmpty() ? 0 : 1;
         }
     }
 

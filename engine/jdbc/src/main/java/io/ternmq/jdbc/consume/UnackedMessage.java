@@ -1,7 +1,6 @@
 package io.ternmq.jdbc.consume;
 
 import io.ternmq.jdbc.message.MessageRow;
-import io.ternmq.protocol.message.PropertyNames;
 import org.jspecify.annotations.Nullable;
 
 /** An unacknowledged message, either in flight or awaiting delivery. Owned by its {@link PartitionCursor}. */
@@ -45,6 +44,9 @@ final class UnackedMessage {
 
     Route route = Route.BASE;
 
+    /** Whether it has entered the window without passing the base's filter. */
+    boolean isUnfiltered;
+
     /** Who may receive a message. Only a message with a lane is ever not for the base. */
     enum Route {
         BASE,
@@ -65,7 +67,7 @@ final class UnackedMessage {
     void load(MessageRow loaded) {
         if (orderingGroup == null) {
             orderingGroup = loaded.orderingGroup();
-            lane = loaded.all().getOrDefault(PropertyNames.LANE, "");
+            lane = loaded.lane();
             route = lane.isEmpty() ? Route.BASE : Route.UNDECIDED;
         }
         row = loaded;

@@ -38,6 +38,11 @@ public record MessageRow(long pos, String id, long sentMs, long storedMs, Map<St
         return new MessageRow(pos, whole, sentMs, storedMs, all, body);
     }
 
+    /** Returns the lane, or an empty string. */
+    public String lane() {
+        return all.getOrDefault(PropertyNames.LANE, "");
+    }
+
     /** Returns the ordering group, or an empty string. */
     public String orderingGroup() {
         return all.getOrDefault(PropertyNames.SHARDING_KEY, "");

@@ -1,0 +1,133 @@
+package io.ternmq.jdbc.consume;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ternmq.jdbc.consume.OfferRows.Offer;
+import io.ternmq.jdbc.message.MessageRow;
+import io.ternmq.jdbc.sql.ClaimCheckpoint;
+import io.ternmq.protocol.message.PropertyNames;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+
+/** Simulates one partition with an ordered base and an ordered lane. A map stands for the table of offers. */
+class LaneRoutingTest {
+
+    private static final int MESSAGES = 60;
+    private static final long LEASE_MS = 1_000_000;
+
+    private final List<MessageRow> log = new ArrayList<>();
+    private final Map<Long, Offer> offers = new TreeMap<>();
+    private final List<MessageRow> handled = new ArrayList<>();
+    private PartitionCursor cursor;
+    private boolean isOpen;
+    private long nowMs;
+
+    @Property(tries = 200, seed = "33")
+    void eachMessageIsHandledOnceAndInOrderWhileLanesCloseWritesFailAndOwnersChange(@ForAll long seed) {
+        Random random = new Random(seed);
+        log.clear();
+        offers.clear();
+        handled.clear();
+        for (int pos = 0; pos < MESSAGES; pos++) {
+            String lane = List.of("", "blue", "blue", "green").get(random.nextInt(4));
+            log.add(new MessageRow(
+                    pos,
+                    "id",
+                    0,
+                    0,
+                    Map.of(PropertyNames.SHARDING_KEY, "k" + random.nextInt(3), PropertyNames.LANE, lane),
+                    new byte[1]));
+        }
+        cursor = new PartitionCursor(new ClaimCheckpoint(1, 1, 1, 0, 0, ""), 0, MESSAGES, nowMs);
+
+        for (int step = 0; step < 20_000 && cursor.done() < MESSAGES; step++) {
+            nowMs += 100;
+            switch (random.nextInt(12)) {
+                case 0 -> isOpen = !isOpen;
+                case 1 -> cursor = new PartitionCursor(cursor.finalCheckpoint().checkpoint(), 0, MESSAGES, nowMs);
+                case 2, 3 -> load();
+                case 4, 5, 6 -> route(random);
+                case 7, 8 -> receiveInBase(random);
+                default -> receiveInLane(random);
+            }
+        }
+
+        assertThat(cursor.done()).isEqualTo(MESSAGES);
+        assertThat(byOrderingGroup(handled)).isEqualTo(byOrderingGroup(log));
+    }
+
+    private static Map<String, List<Long>> byOrderingGroup(List<MessageRow> rows) {
+        return rows.stream()
+                .collect(Collectors.groupingBy(
+                        MessageRow::orderingGroup, Collectors.mapping(MessageRow::pos, Collectors.toList())));
+    }
+
+    private void load() {
+        int from = (int) cursor.prefetchOffset(MESSAGES);
+        if (from >= 0 && from < MESSAGES) {
+            cursor.read(from, log.subList(from, Math.min(MESSAGES, from + 7)));
+        }
+        Optional.ofNullable(cursor.nextCheckpoint(nowMs, 0)).ifPresent(cursor::onCheckpointed);
+        for (UnackedMessage each : cursor.missing(nowMs, 10, true)) {
+            cursor.load(each, log.get((int) each.pos));
+            each.isForeign &= each.dueMs > nowMs;
+        }
+    }
+
+    private void route(Random random) {
+        if (isOpen) {
+            cursor.advanceForLanes(LaneRouting.ROUTED_MAX);
+        }
+        LaneRouting routing =
+                new LaneRouting(isOpen ? Map.of("blue", true) : Map.of(), List.copyOf(offers.values()), nowMs);
+        routing.route(cursor, cursor.window());
+        if (random.nextBoolean()) {
+            receiveInLane(random); // between the pass's read and its writes
+        }
+        if (random.nextInt(4) > 0) {
+            routing.removed.forEach(offer -> offers.remove(offer.pos(), offer));
+            if (random.nextInt(4) > 0) {
+                routing.added.forEach(offer -> offers.putIfAbsent(offer.pos(), offer));
+            }
+        }
+    }
+
+    private void receiveInBase(Random random) {
+        List<PartitionCursor.Delivery> batch = cursor.receive(2, nowMs, LEASE_MS, row -> true, true);
+        boolean fails = random.nextInt(4) == 0;
+        for (PartitionCursor.Delivery each : batch) {
+            if (fails) {
+                cursor.release(cursor.open(each.row().pos()), nowMs + 500, each.attempt());
+            } else {
+                handled.add(each.row());
+                cursor.done(each.row().pos());
+            }
+        }
+    }
+
+    /** Also while the lane counts as closed, as a consumer does that has missed its heartbeats. */
+    private void receiveInLane(Random random) {
+        offers.values().stream()
+                .filter(offer -> offer.untilMs() <= nowMs)
+                .findFirst()
+                .ifPresent(offer -> {
+                    MessageRow row = log.get((int) offer.pos());
+                    assertThat(row.lane()).isEqualTo("blue");
+                    boolean fails = random.nextInt(4) == 0;
+                    offers.put(
+                            offer.pos(),
+                            new Offer(
+                                    1, offer.pos(), "blue", offer.attempt() + 1, fails ? nowMs + 500 : LateAcks.ACKED));
+                    if (!fails) {
+                        handled.add(row);
+                    }
+                });
+    }
+}
