@@ -128,20 +128,26 @@ class SharedGroupTest {
 
     @Test
     void aGroupThatIsSetToOrderedIsOrderedInItsLanes() {
-        EngineMQ.engineOf(first).serverAdmin().groups().put(topic, new GroupAdmin.Change(null, null, true, null, null, null));
-        first.send(Stream.of("a1", "a2").map(body -> tagged("t", body).orderingGroup("a").lane("blue"))
+        EngineMQ.engineOf(first)
+                .serverAdmin()
+                .groups()
+                .put(topic, new GroupAdmin.Change(null, null, true, null, null, null));
+        first.send(Stream.of("a1", "a2")
+                .map(body -> tagged("t", body).orderingGroup("a").lane("blue"))
                 .toList());
         first.send(tagged("t", "b1").orderingGroup("b").lane("blue"));
 
         try (Receiver lane = first.receiver(topic, topic).lane("blue").open()) {
             Lease head = lane.receive(3, Duration.ofMinutes(1)).get(0);
-            assertThat(lane.receive(3, Duration.ofMinutes(1)).get(0).message().text()).isEqualTo("b1");
+            assertThat(lane.receive(3, Duration.ofMinutes(1)).get(0).message().text())
+                    .isEqualTo("b1");
             head.ack();
-            assertThat(lane.receive(3, Duration.ofMinutes(1)).get(0).message().text()).isEqualTo("a2");
+            assertThat(lane.receive(3, Duration.ofMinutes(1)).get(0).message().text())
+                    .isEqualTo("a2");
         }
     }
 
-@Test
+    @Test
     void aLeaseOfALaneOutlastsTheOwnerOfItsPartition() {
         Subscription owner = first.consumer(topic)
                 .on(topic, message -> base.add(message.text()))
@@ -176,7 +182,10 @@ class SharedGroupTest {
     @Test
     void thePriorityFactorLetsLowPrioritiesThrough() {
         first.admin().putTopic(topic, 2, Map.of("message.type", "PRIORITY"));
-        EngineMQ.engineOf(second).serverAdmin().groups().put(topic, new GroupAdmin.Change(null, null, null, null, null, Map.of("priority.factor", "50")));
+        EngineMQ.engineOf(second)
+                .serverAdmin()
+                .groups()
+                .put(topic, new GroupAdmin.Change(null, null, null, null, null, Map.of("priority.factor", "50")));
         first.send(Collections.nCopies(50, tagged("t", "high").priority(1)));
         first.send(Collections.nCopies(50, tagged("t", "low")));
 

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.ternmq.CronForm;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Lease;
 import io.ternmq.Message;
@@ -12,6 +11,7 @@ import io.ternmq.RecallResult;
 import io.ternmq.ReceivedMessage;
 import io.ternmq.Receiver;
 import io.ternmq.Schedule;
+import io.ternmq.Schedule.CronForm;
 import io.ternmq.Schedules;
 import io.ternmq.SendReceipt;
 import java.time.Duration;
@@ -78,7 +78,11 @@ abstract class DeclaredTopicContract extends TopicContract {
         mq.admin().putTopic(topic, 4, Map.of("message.type", "PRIORITY"));
         Schedules schedules = mq.admin().schedules();
 
-        schedules.put(Schedule.cron(topic, CronForm.SPRING, "* * * * * *", Message.to(topic).priority(2).body("tick")));
+        schedules.put(Schedule.cron(
+                topic,
+                CronForm.SPRING,
+                "* * * * * *",
+                Message.to(topic).priority(2).body("tick")));
         ReceivedMessage first = receive(1).get(0);
 
         assertThat(schedules.delete(topic).sent()).isPositive();
@@ -87,7 +91,7 @@ abstract class DeclaredTopicContract extends TopicContract {
         assertThat(first.properties()).containsEntry("SCHEDULE", topic).containsKey("SCHEDULED_FOR");
     }
 
-@Test
+    @Test
     void aBatchHasOnePriority() {
         mq.admin().putTopic(topic, 4, Map.of("message.type", "PRIORITY"));
         Message message = Message.to(topic).body("x");

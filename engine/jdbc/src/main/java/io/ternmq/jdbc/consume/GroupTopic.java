@@ -4,7 +4,6 @@ import io.ternmq.engine.GroupMember.LeaseRequest;
 import io.ternmq.engine.LeasedMessage;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.jdbc.message.MessageRow;
-import io.ternmq.jdbc.read.FetchRange;
 import io.ternmq.jdbc.read.LogPoller;
 import io.ternmq.jdbc.read.LogTableReader;
 import io.ternmq.jdbc.sql.ClaimCheckpoint;
@@ -29,26 +28,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A group's state for one topic in this process: the owned partitions and the pending receives. Receive, ack, lease
  * extension and nack run no SQL statement. Thread-safe: all state is guarded by {@code this}, and futures are
  * completed outside the lock.
  */
-final class GroupTopic implements Leases {
-
-    private static final Logger LOG = LoggerFactory.getLogger(GroupTopic.class);
-
-    private static final int READ_COUNT = 256;
-    private static final int PREFETCH_COUNT_MAX = 512;
-
-    /**
-     * The limit on prefetched bytes for all partitions together. Even at the limit, a partition that has nothing
-     * prefetched may read one more batch.
-     */
-    private static final long PREFETCH_BYTES_MAX = 16 << 20;
+final class GroupTopic {
 
     private static final int LOOKED_UP_MAX = 64;
 
@@ -60,6 +46,8 @@ final class GroupTopic implements Leases {
     private final String topic;
     private final Context context;
     private final LaneRouter lanes;
+    private final BaseLeases leases;
+    private final MessageLookups lookups;
     private final Map<Integer, OwnedPartition> owned = new LinkedHashMap<>();
     private final Deque<PendingReceive> pendingReceives = new ArrayDeque<>();
     private int members;
@@ -103,97 +91,18 @@ final class GroupTopic implements Leases {
             boolean ordered,
             CompletableFuture<List<LeasedMessage>> result) {}
 
-    /** A partition owned by this process. */
-    private final class OwnedPartition implements LogPoller.Subscriber {
-        final PartitionCursor partitionCursor;
-        boolean isRevoked;
-        boolean isLookingUp;
-
-        /** The number of receives when the running fetch began, and when the last completed one did. */
-        long fetchingAfter;
-
-        long fetchedAfter;
-        boolean hasMore;
-
-        private JdbcPartition jdbcPartition;
-
-        OwnedPartition(PartitionCursor partitionCursor, JdbcPartition jdbcPartition) {
-            this.partitionCursor = partitionCursor;
-            this.jdbcPartition = jdbcPartition;
-        }
-
-        /** Returns the current partition metadata, or the last known metadata if the topic was deleted. */
-        JdbcPartition part() {
-            JdbcTopic known = context.topics().cached(topic);
-            int no = jdbcPartition.partition().id();
-            if (known != null
-                    && no < known.parts().size()
-                    && known.parts().get(no).id() == jdbcPartition.id()) {
-                jdbcPartition = known.parts().get(no);
-            }
-            return jdbcPartition;
-        }
-
-        @Override
-        public @Nullable FetchRange nextRange() {
-            synchronized (GroupTopic.this) {
-                boolean isWanted = !pendingReceives.isEmpty()
-                        || lanes.hasOpenLanes()
-                        || context.time().nowMs() - lastReceiveMs < PREFETCH_LINGER_MS;
-                long from = isWanted ? fetchOffset() : -1;
-                fetchingAfter = receives;
-                return from < 0 ? null : new FetchRange(part(), from, READ_COUNT);
-            }
-        }
-
-        /** Returns -1 if nothing more should be prefetched. */
-        private long fetchOffset() {
-            boolean isEnough = aheadBytes() > PREFETCH_BYTES_MAX && partitionCursor.prefetchedBytes() > 0;
-            return isRevoked || isEnough ? -1 : partitionCursor.prefetchOffset(PREFETCH_COUNT_MAX);
-        }
-
-        /** Returns whether messages may be unread that were stored before a receive began. */
-        boolean isBehind(PendingReceive receive) {
-            return fetchedAfter < receive.number() && fetchOffset() >= 0;
-        }
-
-        /** Returns whether it has messages that can be delivered after a checkpoint or a lookup. */
-        boolean isLoading(long nowMs) {
-            return !isRevoked
-                    && (partitionCursor.isAtLimit()
-                            || !partitionCursor.missing(nowMs, 1, false).isEmpty());
-        }
-
-        @Override
-        public void onFetched(boolean isFull) {
-            boolean isAwaited;
-            synchronized (GroupTopic.this) {
-                fetchedAfter = fetchingAfter;
-                hasMore = isFull;
-                isAwaited =
-                        !pendingReceives.isEmpty() && pendingReceives.element().byPriority();
-            }
-            if (isAwaited) {
-                serve();
-            }
-        }
-
-        @Override
-        public void onRows(FetchRange fetchRange, List<MessageRow> rows) {
-            synchronized (GroupTopic.this) {
-                partitionCursor.read(fetchRange.from(), rows);
-            }
-            lanes.onChange(false);
-            serve();
-        }
-    }
-
     GroupTopic(Group group, String topic, Context context) {
         this.group = group;
         this.topic = topic;
 
         this.context = context;
         this.lanes = new LaneRouter(this, context);
+        this.leases = new BaseLeases(this, context);
+        this.lookups = new MessageLookups(this, context);
+    }
+
+    BaseLeases leases() {
+        return leases;
     }
 
     LaneRouter lanes() {
@@ -222,7 +131,23 @@ final class GroupTopic implements Leases {
         return members > 0;
     }
 
-    private long aheadBytes() {
+    /** Returns whether messages should be prefetched. */
+    synchronized boolean wantsRows() {
+        return !pendingReceives.isEmpty()
+                || lanes.hasOpenLanes()
+                || context.time().nowMs() - lastReceiveMs < PREFETCH_LINGER_MS;
+    }
+
+    /** Returns the number of receives so far. */
+    synchronized long receives() {
+        return receives;
+    }
+
+    synchronized boolean isNextReceiveByPriority() {
+        return !pendingReceives.isEmpty() && pendingReceives.element().byPriority();
+    }
+
+    synchronized long aheadBytes() {
         long bytes = 0;
         for (OwnedPartition each : owned.values()) {
             bytes += each.partitionCursor.prefetchedBytes();
@@ -247,8 +172,13 @@ final class GroupTopic implements Leases {
         return owned.containsKey(part);
     }
 
+    synchronized boolean owns(PartitionCursor cursor) {
+        OwnedPartition partition = owned.get(cursor.part());
+        return partition != null && partition.partitionCursor == cursor;
+    }
+
     void claimed(JdbcPartition jdbcPartition, PartitionCursor partitionCursor) {
-        OwnedPartition partition = new OwnedPartition(partitionCursor, jdbcPartition);
+        OwnedPartition partition = new OwnedPartition(this, context, partitionCursor, jdbcPartition);
         synchronized (this) {
             owned.put(jdbcPartition.id(), partition);
         }
@@ -319,8 +249,7 @@ final class GroupTopic implements Leases {
         PartitionCursor partitionCursor = checkpoint.progress();
         partitionCursor.onCheckpointed(checkpoint);
         lanes.onChange(false);
-        OwnedPartition partition = owned.get(partitionCursor.part());
-        if (!isOurs && partition != null && partition.partitionCursor == partitionCursor) {
+        if (!isOurs && owns(partitionCursor)) {
             lost(partitionCursor.part());
         }
     }
@@ -331,8 +260,7 @@ final class GroupTopic implements Leases {
 
     // ---- receiving
 
-    @Override
-    public CompletableFuture<List<LeasedMessage>> receive(
+    CompletableFuture<List<LeasedMessage>> receive(
             LeaseRequest request, Predicate<MessageRow> wanted, boolean ordered) {
         PendingReceive receive;
         boolean isFirst;
@@ -382,7 +310,7 @@ final class GroupTopic implements Leases {
         boolean isNearMark = false;
         synchronized (this) {
             for (OwnedPartition each : owned.values()) {
-                isLow |= each.partitionCursor.prefetchOffset(READ_COUNT) >= 0;
+                isLow |= each.partitionCursor.prefetchOffset(OwnedPartition.READ_COUNT) >= 0;
                 isNearMark |= each.partitionCursor.isNearLimit();
             }
         }
@@ -392,6 +320,10 @@ final class GroupTopic implements Leases {
         if (isNearMark) {
             context.checkpointRequest().run();
         }
+    }
+
+    synchronized boolean hasOrderedReceive() {
+        return pendingReceives.stream().anyMatch(PendingReceive::ordered);
     }
 
     private synchronized void removePending(PendingReceive receive) {
@@ -425,7 +357,7 @@ final class GroupTopic implements Leases {
             }
             if (!first.result().complete(messages)) { // the receive has timed out or was cancelled
                 messages.forEach(each -> {
-                    CompletableFuture<Void> unused = release(each);
+                    CompletableFuture<Void> unused = leases.release(each);
                 });
             }
         }
@@ -441,7 +373,7 @@ final class GroupTopic implements Leases {
         Duration invisible = receive.request().invisible();
         List<OwnedPartition> order = new ArrayList<>(owned.values());
         if (receive.byPriority()) {
-            if (isStrict && order.stream().anyMatch(each -> each.isBehind(receive) || each.isLoading(nowMs))) {
+            if (isStrict && order.stream().anyMatch(each -> each.isBehind(receive.number()) || each.isLoading(nowMs))) {
                 return messages;
             }
             order.sort(Comparator.comparingInt(each -> -each.part().partition().id()));
@@ -475,7 +407,7 @@ final class GroupTopic implements Leases {
             }
             if (isStrict
                     && !each.partitionCursor.isFull()
-                    && (each.hasMore || each.isBehind(receive) || each.partitionCursor.isAtLimit())) {
+                    && (each.hasMore || each.isBehind(receive.number()) || each.partitionCursor.isAtLimit())) {
                 context.tail().wake();
                 break;
             }
@@ -500,7 +432,8 @@ final class GroupTopic implements Leases {
             if (each.partitionCursor.isAtLimit()) {
                 context.checkpointRequest().run();
             }
-            lookUp(each, each.partitionCursor.missing(nowMs, LOOKED_UP_MAX, ordered));
+            lookups.start(
+                    each.partitionCursor, each.part(), each.partitionCursor.missing(nowMs, LOOKED_UP_MAX, ordered));
             long dueMs = each.partitionCursor.nextDueMs(nowMs);
             if (dueMs > nowMs) {
                 nextMs = Math.min(nextMs, dueMs);
@@ -524,7 +457,10 @@ final class GroupTopic implements Leases {
             }
             if (lanes.hasOpenLanes() && context.time().holdsLease()) {
                 cursor.advanceForLanes(LaneRouting.ROUTED_MAX);
-                lookUp(each, cursor.unroutable(context.time().nowMs(), LOOKED_UP_MAX));
+                lookups.start(
+                        each.partitionCursor,
+                        each.part(),
+                        cursor.unroutable(context.time().nowMs(), LOOKED_UP_MAX));
                 if (cursor.isAtLimit()) {
                     context.checkpointRequest().run();
                 }
@@ -535,187 +471,6 @@ final class GroupTopic implements Leases {
             context.tail().resume();
         }
         return windows;
-    }
-
-    private void lookUp(OwnedPartition partition, List<UnackedMessage> missing) {
-        if (partition.isLookingUp || missing.isEmpty()) {
-            return;
-        }
-        partition.isLookingUp = true;
-        List<Long> positions = missing.stream().map(message -> message.pos).toList();
-        JdbcPartition jdbcPartition = partition.part();
-        Map<Long, @Nullable MessageRow> rows = new HashMap<>();
-        CompletableFuture<Boolean> unused = context.reading()
-                .submit("looking up messages of '" + topic + "'", connection -> {
-                    for (long pos : positions) {
-                        rows.put(pos, context.log().one(connection, jdbcPartition, pos));
-                    }
-                    return context.lateAcks()
-                            .find(
-                                    connection,
-                                    group.id(),
-                                    jdbcPartition.id(),
-                                    positions.get(0),
-                                    positions.get(positions.size() - 1));
-                })
-                .handle((lateAcks, failure) -> {
-                    synchronized (this) {
-                        partition.isLookingUp = false;
-                        if (lateAcks != null) {
-                            positions.forEach(
-                                    pos -> lookedUp(partition.partitionCursor, pos, rows.get(pos), lateAcks.get(pos)));
-                        }
-                    }
-                    if (lateAcks != null) {
-                        serve();
-                    } else {
-                        LOG.warn("Failed to look up messages of '{}', retrying", topic, failure);
-                        context.time().later(ConsumeTime.RETRY_DELAY, this::serve);
-                    }
-                    return true;
-                });
-    }
-
-    private void lookedUp(
-            PartitionCursor partitionCursor, long pos, @Nullable MessageRow row, LateAcks.@Nullable LateAck lateAck) {
-        UnackedMessage message = partitionCursor.open(pos);
-        if (message == null) {
-            return;
-        }
-        if (row == null || (message.isForeign && lateAck != null && lateAck.untilMs() == LateAcks.ACKED)) {
-            partitionCursor.done(pos); // deleted by retention, or acknowledged by another process
-            return;
-        }
-        partitionCursor.load(message, row);
-        lanes.onChange(partitionCursor.takeRoutingRequest());
-        if (message.isForeign && message.dueMs <= context.time().nowMs()) {
-            if (lateAck != null && lateAck.untilMs() > context.time().nowMs()) {
-                partitionCursor.release(message, lateAck.untilMs(), lateAck.attempt());
-            } else {
-                message.isForeign = false;
-            }
-        }
-    }
-
-    // ---- acknowledging
-
-    /** Applies an outcome to an in-flight message. */
-    private interface Settlement {
-        void apply(PartitionCursor partitionCursor, UnackedMessage message);
-    }
-
-    @Override
-    public CompletableFuture<Void> ack(LeasedMessage lease) {
-        return settle(
-                lease,
-                new LateAcks.LateAck(LateAcks.ACKED, 0),
-                (partitionCursor, message) -> partitionCursor.done(message.pos));
-    }
-
-    @Override
-    public CompletableFuture<Void> release(LeasedMessage lease) {
-        int before = ((JdbcLeaseHandle) lease.handle()).attempt() - 1;
-        return settle(
-                lease,
-                new LateAcks.LateAck(0, before),
-                (partitionCursor, message) -> partitionCursor.release(message, 0, before));
-    }
-
-    @Override
-    public CompletableFuture<Void> retry(LeasedMessage lease, Duration delay) {
-        long dueMs = context.time().nowMs() + delay.toMillis();
-        int attempt = ((JdbcLeaseHandle) lease.handle()).attempt();
-        return settle(lease, new LateAcks.LateAck(dueMs, attempt), (partitionCursor, message) -> {
-            partitionCursor.release(message, dueMs, attempt);
-            if (delay.compareTo(ConsumeTime.CACHE_DELAY_MAX) > 0) {
-                message.row = null; // evicted; reloaded when due
-            }
-        });
-    }
-
-    @Override
-    public CompletableFuture<LeasedMessage> extend(LeasedMessage lease, Duration invisible) {
-        JdbcLeaseHandle old = (JdbcLeaseHandle) lease.handle();
-        long dueMs = context.time().nowMs() + invisible.toMillis();
-        JdbcLeaseHandle jdbcLeaseHandle =
-                new JdbcLeaseHandle(this, old.progress(), old.pos(), old.lease(), dueMs, old.attempt());
-        LeasedMessage kept =
-                new LeasedMessage(lease.message(), context.time().instant().plus(invisible), jdbcLeaseHandle);
-        return settle(
-                        lease,
-                        new LateAcks.LateAck(dueMs, old.attempt()),
-                        (partitionCursor, message) -> partitionCursor.extend(message, dueMs))
-                .thenApply(done -> kept);
-    }
-
-    @Override
-    public CompletableFuture<Void> check(LeasedMessage lease) {
-        JdbcLeaseHandle jdbcLeaseHandle = (JdbcLeaseHandle) lease.handle();
-        synchronized (this) {
-            boolean isOurs = isOurs(jdbcLeaseHandle);
-            if (isOurs
-                    ? jdbcLeaseHandle.progress().held(jdbcLeaseHandle.pos(), jdbcLeaseHandle.lease()) == null
-                    : isExpired(jdbcLeaseHandle)) {
-                return CompletableFuture.failedFuture(Leases.leaseLost(lease));
-            }
-        }
-        return CompletableFuture.allOf();
-    }
-
-    private CompletableFuture<Void> settle(LeasedMessage lease, LateAcks.LateAck lateAck, Settlement settlement) {
-        JdbcLeaseHandle jdbcLeaseHandle = (JdbcLeaseHandle) lease.handle();
-        boolean mayFree;
-        synchronized (this) {
-            // An ack unblocks other messages only if the in-flight window was full or an ordered receive is pending.
-            mayFree = lateAck.untilMs() != LateAcks.ACKED
-                    || jdbcLeaseHandle.progress().isFull()
-                    || pendingReceives.stream().anyMatch(PendingReceive::ordered);
-            if (isOurs(jdbcLeaseHandle)) {
-                UnackedMessage message =
-                        jdbcLeaseHandle.progress().held(jdbcLeaseHandle.pos(), jdbcLeaseHandle.lease());
-                if (message == null) {
-                    return CompletableFuture.failedFuture(Leases.leaseLost(lease));
-                }
-                settlement.apply(jdbcLeaseHandle.progress(), message);
-            } else if (isExpired(jdbcLeaseHandle)) {
-                return CompletableFuture.failedFuture(Leases.leaseLost(lease));
-            } else {
-                return storeLateAck(jdbcLeaseHandle, lateAck);
-            }
-        }
-        lanes.onChange(false);
-        if (mayFree && hasPendingReceives()) {
-            serve();
-        }
-        return CompletableFuture.allOf();
-    }
-
-    private synchronized boolean hasPendingReceives() {
-        return !pendingReceives.isEmpty();
-    }
-
-    private boolean isOurs(JdbcLeaseHandle jdbcLeaseHandle) {
-        OwnedPartition partition = owned.get(jdbcLeaseHandle.progress().part());
-        return partition != null && partition.partitionCursor == jdbcLeaseHandle.progress();
-    }
-
-    private boolean isExpired(JdbcLeaseHandle jdbcLeaseHandle) {
-        return jdbcLeaseHandle.dueMs() < context.time().nowMs();
-    }
-
-    private CompletableFuture<Void> storeLateAck(JdbcLeaseHandle jdbcLeaseHandle, LateAcks.LateAck lateAck) {
-        return context.reading()
-                .submit("acknowledging a message of '" + topic + "'", connection -> {
-                    context.lateAcks()
-                            .put(
-                                    connection,
-                                    group.id(),
-                                    jdbcLeaseHandle.progress().part(),
-                                    jdbcLeaseHandle.pos(),
-                                    lateAck);
-                    return true;
-                })
-                .thenAccept(done -> {});
     }
 
     /** Runs an action on each owned partition while holding the lock. */

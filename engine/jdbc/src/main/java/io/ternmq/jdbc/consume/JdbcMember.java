@@ -65,20 +65,22 @@ final class JdbcMember implements GroupMember {
             return CompletableFuture.failedFuture(
                     new ClosedException("the member of '" + terms.group() + "' has left"));
         }
-        Leases topic = (inLane.isEmpty() ? topics : inLane).get(request.topic());
+        GroupTopic topic = topics.get(request.topic());
         Predicate<MessageRow> filter = wanted.get(request.topic());
         if (topic == null || filter == null) {
             return CompletableFuture.failedFuture(new InvalidRequestException(
                     "topic: '" + request.topic() + "' (expected: one of " + topics.keySet() + ")"));
         }
-        return topic.receive(
+        LaneLeases ofLane = inLane.get(request.topic());
+        MemberLeases leases = ofLane == null ? topic.leases() : ofLane;
+        return leases.receive(
                 request, filter, terms.ordered() || failed.current(group).isOrdered());
     }
 
-    private Leases topicOf(LeasedMessage lease) {
+    private MemberLeases topicOf(LeasedMessage lease) {
         return lease.handle() instanceof LaneLeases.LaneLease ofLane
                 ? ofLane.from()
-                : ((JdbcLeaseHandle) lease.handle()).from();
+                : ((JdbcLeaseHandle) lease.handle()).from().leases();
     }
 
     @Override

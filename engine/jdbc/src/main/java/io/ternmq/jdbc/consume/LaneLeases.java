@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** Leases the messages that are offered to a lane, for one local member. Each operation is a statement. Thread-safe. */
-final class LaneLeases implements Leases {
+final class LaneLeases implements MemberLeases {
 
     private final GroupTopic topic;
     private final String lane;
@@ -209,7 +209,7 @@ final class LaneLeases implements Leases {
                                         nextLease))
                 .thenAccept(isCurrent -> {
                     if (!isCurrent) {
-                        throw Leases.leaseLost(lease);
+                        throw MemberLeases.leaseLost(lease);
                     }
                 });
     }

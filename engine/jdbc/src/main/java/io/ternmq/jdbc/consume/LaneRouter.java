@@ -60,8 +60,11 @@ final class LaneRouter {
             return Outcome.FINISHED;
         }
         Group group = topic.group();
-        Map<String, Boolean> open = new HashMap<>(context.processes().openLanes(connection, group.name(), topic.topic()));
-        if (context.topics().current(group).isOrdered()) { open.replaceAll((lane, isOrdered) -> true); }
+        Map<String, Boolean> open =
+                new HashMap<>(context.processes().openLanes(connection, group.name(), topic.topic()));
+        if (context.topics().current(group).isOrdered()) {
+            open.replaceAll((lane, isOrdered) -> true);
+        }
         hasOpenLanes = !open.isEmpty();
         List<Integer> parts =
                 windows.keySet().stream().map(PartitionCursor::part).toList();

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /** Leases the messages of one topic to the local members of a group: to its base, or to one of its lanes. */
-interface Leases {
+interface MemberLeases {
 
     /** @param wanted the member's filter; a message that it rejects counts as consumed */
     CompletableFuture<List<LeasedMessage>> receive(

@@ -1,0 +1,140 @@
+package io.ternmq.jdbc.consume;
+
+import io.ternmq.engine.GroupMember.LeaseRequest;
+import io.ternmq.engine.LeasedMessage;
+import io.ternmq.jdbc.message.MessageRow;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+
+/**
+ * The leases of a group's base. While this process owns a message's partition they are settled in memory, under the
+ * lock of the {@link GroupTopic}, and otherwise through the database. Thread-safe.
+ */
+final class BaseLeases implements MemberLeases {
+
+    private final GroupTopic topic;
+    private final GroupTopic.Context context;
+
+    BaseLeases(GroupTopic topic, GroupTopic.Context context) {
+        this.topic = topic;
+        this.context = context;
+    }
+
+    @Override
+    public CompletableFuture<List<LeasedMessage>> receive(
+            LeaseRequest request, Predicate<MessageRow> wanted, boolean ordered) {
+        return topic.receive(request, wanted, ordered);
+    }
+
+    /** Applies an outcome to an in-flight message. */
+    private interface Settlement {
+        void apply(PartitionCursor partitionCursor, UnackedMessage message);
+    }
+
+    @Override
+    public CompletableFuture<Void> ack(LeasedMessage lease) {
+        return settle(
+                lease,
+                new LateAcks.LateAck(LateAcks.ACKED, 0),
+                (partitionCursor, message) -> partitionCursor.done(message.pos));
+    }
+
+    @Override
+    public CompletableFuture<Void> release(LeasedMessage lease) {
+        int before = ((JdbcLeaseHandle) lease.handle()).attempt() - 1;
+        return settle(
+                lease,
+                new LateAcks.LateAck(0, before),
+                (partitionCursor, message) -> partitionCursor.release(message, 0, before));
+    }
+
+    @Override
+    public CompletableFuture<Void> retry(LeasedMessage lease, Duration delay) {
+        long dueMs = context.time().nowMs() + delay.toMillis();
+        int attempt = ((JdbcLeaseHandle) lease.handle()).attempt();
+        return settle(lease, new LateAcks.LateAck(dueMs, attempt), (partitionCursor, message) -> {
+            partitionCursor.release(message, dueMs, attempt);
+            if (delay.compareTo(ConsumeTime.CACHE_DELAY_MAX) > 0) {
+                message.row = null; // evicted; reloaded when due
+            }
+        });
+    }
+
+    @Override
+    public CompletableFuture<LeasedMessage> extend(LeasedMessage lease, Duration invisible) {
+        JdbcLeaseHandle old = (JdbcLeaseHandle) lease.handle();
+        long dueMs = context.time().nowMs() + invisible.toMillis();
+        JdbcLeaseHandle jdbcLeaseHandle =
+                new JdbcLeaseHandle(topic, old.progress(), old.pos(), old.lease(), dueMs, old.attempt());
+        LeasedMessage kept =
+                new LeasedMessage(lease.message(), context.time().instant().plus(invisible), jdbcLeaseHandle);
+        return settle(
+                        lease,
+                        new LateAcks.LateAck(dueMs, old.attempt()),
+                        (partitionCursor, message) -> partitionCursor.extend(message, dueMs))
+                .thenApply(done -> kept);
+    }
+
+    @Override
+    public CompletableFuture<Void> check(LeasedMessage lease) {
+        JdbcLeaseHandle jdbcLeaseHandle = (JdbcLeaseHandle) lease.handle();
+        synchronized (topic) {
+            boolean isOurs = topic.owns(jdbcLeaseHandle.progress());
+            if (isOurs
+                    ? jdbcLeaseHandle.progress().held(jdbcLeaseHandle.pos(), jdbcLeaseHandle.lease()) == null
+                    : isExpired(jdbcLeaseHandle)) {
+                return CompletableFuture.failedFuture(MemberLeases.leaseLost(lease));
+            }
+        }
+        return CompletableFuture.allOf();
+    }
+
+    private CompletableFuture<Void> settle(LeasedMessage lease, LateAcks.LateAck lateAck, Settlement settlement) {
+        JdbcLeaseHandle jdbcLeaseHandle = (JdbcLeaseHandle) lease.handle();
+        boolean mayFree;
+        synchronized (topic) {
+            // An ack unblocks other messages only if the in-flight window was full or an ordered receive is pending.
+            mayFree = lateAck.untilMs() != LateAcks.ACKED
+                    || jdbcLeaseHandle.progress().isFull()
+                    || topic.hasOrderedReceive();
+            if (topic.owns(jdbcLeaseHandle.progress())) {
+                UnackedMessage message =
+                        jdbcLeaseHandle.progress().held(jdbcLeaseHandle.pos(), jdbcLeaseHandle.lease());
+                if (message == null) {
+                    return CompletableFuture.failedFuture(MemberLeases.leaseLost(lease));
+                }
+                settlement.apply(jdbcLeaseHandle.progress(), message);
+            } else if (isExpired(jdbcLeaseHandle)) {
+                return CompletableFuture.failedFuture(MemberLeases.leaseLost(lease));
+            } else {
+                return storeLateAck(jdbcLeaseHandle, lateAck);
+            }
+        }
+        topic.lanes().onChange(false);
+        if (mayFree) {
+            topic.serve();
+        }
+        return CompletableFuture.allOf();
+    }
+
+    private boolean isExpired(JdbcLeaseHandle jdbcLeaseHandle) {
+        return jdbcLeaseHandle.dueMs() < context.time().nowMs();
+    }
+
+    private CompletableFuture<Void> storeLateAck(JdbcLeaseHandle jdbcLeaseHandle, LateAcks.LateAck lateAck) {
+        return context.reading()
+                .submit("acknowledging a message of '" + topic.topic() + "'", connection -> {
+                    context.lateAcks()
+                            .put(
+                                    connection,
+                                    topic.group().id(),
+                                    jdbcLeaseHandle.progress().part(),
+                                    jdbcLeaseHandle.pos(),
+                                    lateAck);
+                    return true;
+                })
+                .thenAccept(done -> {});
+    }
+}

@@ -1,0 +1,105 @@
+package io.ternmq.jdbc.consume;
+
+import io.ternmq.jdbc.message.MessageRow;
+import io.ternmq.jdbc.read.FetchRange;
+import io.ternmq.jdbc.read.LogPoller;
+import io.ternmq.jdbc.topic.JdbcPartition;
+import io.ternmq.jdbc.topic.JdbcTopic;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A partition owned by this process, which it prefetches. Guarded by the lock of the {@link GroupTopic}. */
+final class OwnedPartition implements LogPoller.Subscriber {
+
+    static final int READ_COUNT = 256;
+    private static final int PREFETCH_COUNT_MAX = 512;
+
+    /**
+     * The limit on prefetched bytes for all partitions together. Even at the limit, a partition that has nothing
+     * prefetched may read one more batch.
+     */
+    private static final long PREFETCH_BYTES_MAX = 16 << 20;
+
+    private final GroupTopic topic;
+    private final GroupTopic.Context context;
+    final PartitionCursor partitionCursor;
+    boolean isRevoked;
+
+    /** The number of receives when the running fetch began, and when the last completed one did. */
+    long fetchingAfter;
+
+    long fetchedAfter;
+    boolean hasMore;
+
+    private JdbcPartition jdbcPartition;
+
+    OwnedPartition(
+            GroupTopic topic,
+            GroupTopic.Context context,
+            PartitionCursor partitionCursor,
+            JdbcPartition jdbcPartition) {
+        this.topic = topic;
+        this.context = context;
+        this.partitionCursor = partitionCursor;
+        this.jdbcPartition = jdbcPartition;
+    }
+
+    /** Returns the current partition metadata, or the last known metadata if the topic was deleted. */
+    JdbcPartition part() {
+        JdbcTopic known = context.topics().cached(topic.topic());
+        int no = jdbcPartition.partition().id();
+        if (known != null && no < known.parts().size() && known.parts().get(no).id() == jdbcPartition.id()) {
+            jdbcPartition = known.parts().get(no);
+        }
+        return jdbcPartition;
+    }
+
+    @Override
+    public @Nullable FetchRange nextRange() {
+        synchronized (topic) {
+            long from = topic.wantsRows() ? fetchOffset() : -1;
+            fetchingAfter = topic.receives();
+            return from < 0 ? null : new FetchRange(part(), from, READ_COUNT);
+        }
+    }
+
+    /** Returns -1 if nothing more should be prefetched. */
+    private long fetchOffset() {
+        boolean isEnough = topic.aheadBytes() > PREFETCH_BYTES_MAX && partitionCursor.prefetchedBytes() > 0;
+        return isRevoked || isEnough ? -1 : partitionCursor.prefetchOffset(PREFETCH_COUNT_MAX);
+    }
+
+    /** Returns whether messages may be unread that were stored before a receive began. */
+    boolean isBehind(long receive) {
+        return fetchedAfter < receive && fetchOffset() >= 0;
+    }
+
+    /** Returns whether it has messages that can be delivered after a checkpoint or a lookup. */
+    boolean isLoading(long nowMs) {
+        return !isRevoked
+                && (partitionCursor.isAtLimit()
+                        || !partitionCursor.missing(nowMs, 1, false).isEmpty());
+    }
+
+    @Override
+    public void onFetched(boolean isFull) {
+        boolean isAwaited;
+        synchronized (topic) {
+            fetchedAfter = fetchingAfter;
+            hasMore = isFull;
+            isAwaited = topic.isNextReceiveByPriority();
+        }
+        if (isAwaited) {
+            topic.serve();
+        }
+    }
+
+    @Override
+    public void onRows(FetchRange fetchRange, List<MessageRow> rows) {
+        synchronized (topic) {
+            partitionCursor.read(fetchRange.from(), rows);
+        }
+        topic.lanes().onChange(false);
+        topic.serve();
+    }
+}
