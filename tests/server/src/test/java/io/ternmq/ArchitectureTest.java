@@ -160,7 +160,18 @@ class ArchitectureTest {
             .mayOnlyAccessLayers("http")
             .whereLayer("web")
             .mayOnlyAccessLayers(
-                    "http", "alert", "tls", "node", "admin", "jdbc", "engine", "api", "broker", "log", "protocol")
+                    "http",
+                    "alert",
+                    "tls",
+                    "node",
+                    "admin",
+                    "embedded",
+                    "jdbc",
+                    "engine",
+                    "api",
+                    "broker",
+                    "log",
+                    "protocol")
             .whereLayer("cli")
             .mayOnlyAccessLayers("admin", "client", "jdbc", "engine", "api", "protocol")
             .whereLayer("server")

@@ -15,6 +15,7 @@ import io.ternmq.cli.client.MessageDetails;
 import io.ternmq.cli.client.OutageReporter;
 import io.ternmq.cli.client.QueueAccess;
 import io.ternmq.client.json.JsonObject;
+import io.ternmq.protocol.message.PropertyNames;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
@@ -110,6 +111,9 @@ final class RestMember implements QueueAccess.Member {
     private static MessageDetails details(JsonObject message) {
         Map<String, String> properties = new LinkedHashMap<>();
         message.object("properties").toMap().forEach((name, value) -> properties.put(name, value.toString()));
+        Map.of("id", PropertyNames.UNIQUE_KEY, "key", PropertyNames.KEYS, "tag", PropertyNames.TAGS)
+                .forEach((field, name) -> properties.putIfAbsent(name, message.text(field, "")));
+        properties.values().removeIf(String::isEmpty);
         return new MessageDetails(
                 message.text("topic", ""),
                 (int) message.number("partition", 0),

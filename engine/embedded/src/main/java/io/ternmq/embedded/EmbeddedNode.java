@@ -2,8 +2,8 @@ package io.ternmq.embedded;
 
 import io.ternmq.ClosedException;
 import io.ternmq.TernMQ;
+import io.ternmq.UnavailableException;
 import io.ternmq.admin.MetricsSnapshot;
-import io.ternmq.broker.admin.AdminExecutor;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.CreationRules;
 import io.ternmq.broker.schedule.ShardScheduleStore;
@@ -11,18 +11,25 @@ import io.ternmq.node.LocalShard;
 import io.ternmq.node.Node;
 import io.ternmq.node.ShardIdentity;
 import io.ternmq.node.admin.NodeAdmin;
-import io.ternmq.node.admin.history.History;
 import io.ternmq.node.admin.local.AdminSettings;
 import io.ternmq.runtime.EngineMQ;
 import io.ternmq.schedule.ScheduleService;
 import io.ternmq.shard.catalog.SettingKey;
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * An embedded queue as a node with one shard, which gives it a server's admin code and lets a console serve it. The
@@ -33,10 +40,10 @@ public final class EmbeddedNode {
     private final Broker broker;
     private final EmbeddedTime time;
     private final Sends sends;
-    private final @Nullable Path dataDirectory;
+    private final boolean isInMemory;
     private final long reserveBytes;
 
-    private volatile Path monitoredDirectory;
+    private volatile Path directory;
     private volatile @Nullable Supplier<List<MetricsSnapshot.Family>> processMetrics;
     private volatile @Nullable ScheduleService schedules;
     private @Nullable Running running;
@@ -50,9 +57,9 @@ public final class EmbeddedNode {
         this.broker = broker;
         this.time = time;
         this.sends = sends;
-        this.dataDirectory = dataDirectory;
+        this.isInMemory = dataDirectory == null;
         this.reserveBytes = dataDirectory == null ? 0 : reserveBytes;
-        this.monitoredDirectory = dataDirectory == null ? Path.of("") : dataDirectory;
+        this.directory = dataDirectory == null ? Path.of("") : dataDirectory;
     }
 
     /** Returns the node of an embedded queue; empty for another engine. */
@@ -72,29 +79,26 @@ public final class EmbeddedNode {
         return running().admin();
     }
 
-    /** Returns the data directory; empty for a queue in memory. */
-    public Optional<Path> dataDirectory() {
-        return Optional.ofNullable(dataDirectory);
-    }
-
     /**
-     * Starts to measure sends and to record the metric history, until the queue is closed. Only a console pays for
-     * that.
+     * Starts to measure sends and to record the metric history, until the queue is closed. Only a console pays for that.
      *
-     * @param directory exists; holds the history of a queue in memory
+     * @param metricsOfProcess takes the directory whose disk it measures
+     * @return the data directory, or for a queue in memory a temporary directory that is deleted with it
      */
-    public synchronized void monitor(Path directory, Supplier<List<MetricsSnapshot.Family>> metricsOfProcess) {
+    public synchronized Path monitor(Function<Path, Supplier<List<MetricsSnapshot.Family>>> metricsOfProcess) {
         LocalShard shard = running().shard();
         if (!isMonitored) {
+            try {
+                directory = isInMemory ? Files.createTempDirectory("ternmq-console") : directory;
+            } catch (IOException e) {
+                throw new UnavailableException("cannot create a temporary directory for the metric history: " + e, e);
+            }
             isMonitored = true;
-            monitoredDirectory = dataDirectory == null ? directory : dataDirectory;
-            processMetrics = metricsOfProcess;
+            processMetrics = metricsOfProcess.apply(directory);
             sends.measureIn(broker.traffic());
-            shard.service(AdminExecutor.class)
-                    .schedulePeriodic(
-                            History.EVERY_MS,
-                            service -> shard.service(History.class).sample(shard.broker(), service));
+            NodeAdmin.recordHistory(shard);
         }
+        return directory;
     }
 
     <S> S service(Class<S> type) {
@@ -110,8 +114,7 @@ public final class EmbeddedNode {
                     broker,
                     new ShardIdentity(
                             "", EmbeddedTopics.BROKER, "", EmbeddedClient.HOST, new CreationRules(true, true)));
-            var settings = new AdminSettings(
-                    number -> monitoredDirectory, reserveBytes, false, false, 0, this::processMetrics);
+            var settings = new AdminSettings(number -> directory, reserveBytes, false, false, 0, this::processMetrics);
             running = new Running(
                     node, Objects.requireNonNull(node.router().metadata().local()), new NodeAdmin(node, settings));
             node.provide(ScheduleService.class, this::openSchedules);
@@ -154,13 +157,22 @@ public final class EmbeddedNode {
 
     void close() {
         Running open;
+        boolean hasTemporaryDirectory;
         synchronized (this) {
             isClosed = true;
             open = running;
+            hasTemporaryDirectory = isInMemory && isMonitored;
         }
         if (open != null) {
             open.admin().close();
             open.node().close();
+        }
+        if (hasTemporaryDirectory) {
+            try (Stream<Path> files = Files.walk(directory)) {
+                files.sorted(Comparator.reverseOrder()).map(Path::toFile).forEach(File::delete);
+            } catch (IOException | UncheckedIOException e) {
+                LoggerFactory.getLogger(EmbeddedNode.class).warn("Failed to delete {}: {}", directory, e.toString());
+            }
         }
     }
 }

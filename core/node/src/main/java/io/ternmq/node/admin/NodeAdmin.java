@@ -48,11 +48,16 @@ public final class NodeAdmin implements AdminEntry, AutoCloseable {
                         settings.shardDirectory().apply(shard.number()).resolve("history")));
         scheduleLoginReport();
         if (settings.recordsHistory()) {
-            node.onLead(shard -> shard.service(AdminExecutor.class)
-                    .schedulePeriodic(
-                            History.EVERY_MS,
-                            service -> shard.service(History.class).sample(shard.broker(), service)));
+            node.onLead(NodeAdmin::recordHistory);
         }
+    }
+
+    /** Samples the key metrics of a shard until it is closed. */
+    public static void recordHistory(LocalShard shard) {
+        shard.service(AdminExecutor.class)
+                .schedulePeriodic(
+                        History.EVERY_MS,
+                        service -> shard.service(History.class).sample(shard.broker(), service));
     }
 
     /** Writes failed logins to the audit log, aggregated by address and user name. */

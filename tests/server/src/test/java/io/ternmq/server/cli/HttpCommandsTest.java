@@ -1,15 +1,22 @@
 package io.ternmq.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.ternmq.Receiver;
 import io.ternmq.TernMQ;
+import io.ternmq.TernMQBuilder;
+import io.ternmq.jdbc.server.DatabaseKind;
+import io.ternmq.jdbc.server.DatabaseServer;
 import io.ternmq.server.ServerFixture;
+import io.ternmq.web.TernConsole;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The commands with {@code --connect http://...}. */
 class HttpCommandsTest {
@@ -37,6 +44,19 @@ class HttpCommandsTest {
             tern.succeed("audit --credentials " + admin);
             assertThat(tern.out()).contains("admin  user put shop");
             tern.succeed("topic describe orders --credentials " + admin);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"file", "postgresql"})
+    void onTheConsoleOfAnApplication(String engine) {
+        TernMQBuilder queue = engine.equals("file")
+                ? TernMQ.at("file:" + folder)
+                : TernMQ.at(DatabaseServer.shared(DatabaseKind.POSTGRESQL).url());
+        try (TernMQ mq = queue.open();
+                TernConsole console =
+                        TernConsole.of(mq).port(0).directory(folder).start()) {
+            everydayCommandsWork(new ServerCommands(console.url().toString()), mq);
         }
     }
 
@@ -96,6 +116,7 @@ class HttpCommandsTest {
         try (Receiver receiver = mq.receiver("failing", "orders").open()) {
             receiver.receive(1, Duration.ofMinutes(1)).get(0).deadLetter();
         }
+        await().until(() -> mq.admin().deadLetters("failing").unresolved() == 1);
         tern.succeed("dlq show failing --json");
         assertThat(tern.json().text("id", "")).isEqualTo(id);
     }
