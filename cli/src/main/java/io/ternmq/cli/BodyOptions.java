@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
 /** Options for the message body and the number of messages. */
 final class BodyOptions {
 
-    private static final int SIZE_MAX = 4 << 20;
+    static final int SIZE_MAX = 4 << 20;
 
     @Option(names = "--body", paramLabel = "TEXT", description = "message body")
     private @Nullable String text;
@@ -33,8 +33,11 @@ final class BodyOptions {
             description = "send it N times (default: ${DEFAULT-VALUE})")
     private long count;
 
-    /** @throws UsageException when the options contradict each other */
-    MessageBodies open(InputStream standardInput) throws IOException {
+    /**
+     * @param lineBytesMax the limit for a line of standard input
+     * @throws UsageException when the options contradict each other
+     */
+    MessageBodies open(InputStream standardInput, int lineBytesMax) throws IOException {
         Ranges.check("--count", count, 1, Long.MAX_VALUE);
         int sizeBytes = size.isEmpty() || size.equals("0") ? 0 : (int) Amounts.bytes("--size", size, 1, SIZE_MAX);
         int sources = (text == null ? 0 : 1) + (file == null ? 0 : 1) + (sizeBytes == 0 ? 0 : 1);
@@ -45,7 +48,7 @@ final class BodyOptions {
             if (count > 1) {
                 throw new UsageException("--count: '" + count + "' (expected: together with --body, --file or --size)");
             }
-            return MessageBodies.lines(standardInput, SIZE_MAX);
+            return MessageBodies.lines(standardInput, lineBytesMax);
         }
         return MessageBodies.repeated(body(sizeBytes), count);
     }

@@ -58,6 +58,7 @@ final class CommandTree {
         commands.put(
                 "timer",
                 () -> family("Lists, reschedules and cancels pending delayed messages.", timerCommands(), arguments));
+        commands.put("copy", () -> new CommandLine(new CopyCommand(context)));
         commands.put("schedule", () -> new CommandLine(new ScheduleCommands(context)));
         commands.put("alert", () -> new CommandLine(new AlertCommands(context)));
         commands.put(

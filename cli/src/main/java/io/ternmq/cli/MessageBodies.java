@@ -21,6 +21,11 @@ interface MessageBodies extends AutoCloseable {
     /** Returns whether {@link #next} may block because no input is available. */
     boolean isIdle() throws IOException;
 
+    /** Returns the number of the line that {@link #next} returned last; 0 if the bodies are not lines. */
+    default long lineNumber() {
+        return 0;
+    }
+
     @Override
     void close() throws IOException;
 
@@ -92,6 +97,11 @@ interface MessageBodies extends AutoCloseable {
             }
             lineCount++;
             return checked(withoutMark(line.toByteArray()));
+        }
+
+        @Override
+        public long lineNumber() {
+            return lineCount;
         }
 
         private void add(ByteArrayOutputStream line, int next) {

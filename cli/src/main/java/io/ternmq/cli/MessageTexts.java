@@ -44,7 +44,7 @@ final class MessageTexts {
      * The control characters U+0001 and U+0002 separate names and values in stored properties, so the text must not
      * contain them.
      */
-    private static boolean isStorable(String text) {
+    static boolean isStorable(String text) {
         return text.chars().noneMatch(c -> c <= CONTROL_MAX);
     }
 }

@@ -30,7 +30,8 @@ import picocli.CommandLine.Parameters;
                     + " is dropped and UTF-16 is rejected.",
             "While the server is unavailable, lines of standard input are retried until it is back " + "(--retry-for).",
             "With --json it prints a line for each message: topic, broker, queue, offset, id, "
-                    + "offsetId; and recallHandle for a delayed message."
+                    + "offsetId; and recallHandle for a delayed message. If standard input starts with a line of 'tern sub "
+                    + "--json' or of an export, --json sends those messages with their ids, keys, tags and properties."
         },
         footer = {
             "",
@@ -39,7 +40,8 @@ import picocli.CommandLine.Parameters;
             "  tern pub orders --body 'pay now' --delay '3 days'",
             "  tern pub orders --file order.json --at '2026-12-24 18:00'",
             "  tern pub orders --size 1kb --count 100000",
-            "  tail -f app.log | tern pub logs"
+            "  tail -f app.log | tern pub logs",
+            "  tern pub orders --json < orders.jsonl"
         })
 final class PubCommand implements Callable<Integer> {
 
@@ -110,7 +112,9 @@ final class PubCommand implements Callable<Integer> {
         Map<String, String> allProperties = messageProperties();
         var options = new PipelinedSender.Options(server.timeout(), retryDuration(), common.json());
         try (QueueAccess queue = server.queue(context, true);
-                MessageBodies source = bodies.open(context.console().in())) {
+                MessageBodies source = bodies.open(
+                        context.console().in(),
+                        common.json() ? ExportedMessage.LINE_BYTES_MAX : BodyOptions.SIZE_MAX)) {
             var pipelinedSender = new PipelinedSender(context, queue.sender(topic), options);
             try {
                 publish(source, allProperties, pipelinedSender);
@@ -129,7 +133,8 @@ final class PubCommand implements Callable<Integer> {
             context.console().err().println("tern pub: each line that you type is a message; Ctrl-D ends");
             context.console().err().flush();
         }
-        while (true) {
+        boolean isExport = false;
+        for (boolean isFirst = true; ; isFirst = false) {
             if (source.isIdle()) {
                 pipelinedSender.flush();
             }
@@ -137,7 +142,25 @@ final class PubCommand implements Callable<Integer> {
             if (body.length == 0) {
                 return;
             }
-            pipelinedSender.send(new CliMessage(topic, allProperties, body));
+            isExport |= isFirst
+                    && common.json()
+                    && bodies.areLines()
+                    && ExportedMessage.fields(body).isPresent();
+            try {
+                CliMessage message = isExport
+                        ? ExportedMessage.read(body, topic, allProperties)
+                        : new CliMessage(topic, allProperties, body);
+                if (message.body().length > BodyOptions.SIZE_MAX) {
+                    throw new IllegalArgumentException(
+                            "too long for a message (expected: at most " + BodyOptions.SIZE_MAX + " bytes)");
+                }
+                pipelinedSender.send(message);
+            } catch (IllegalArgumentException invalid) {
+                throw bodies.areLines()
+                        ? new InvalidRequestException(
+                                "line " + source.lineNumber() + ": " + invalid.getMessage(), invalid)
+                        : invalid;
+            }
         }
     }
 

@@ -100,6 +100,16 @@ public final class ServerOptions {
                     + "directory (default: $TERN_HTTP_TOKEN)")
     private @Nullable String token;
 
+    /** Returns the options for one of the addresses of a command that has several. */
+    static ServerOptions of(String address, String timeout, @Nullable String credentials, @Nullable String trust) {
+        var options = new ServerOptions();
+        options.connect = address;
+        options.timeout = timeout;
+        options.credentials = credentials;
+        options.trust = trust;
+        return options;
+    }
+
     /** Returns whether {@code --connect} is on the command line. */
     public boolean isConnectGiven() {
         return connect != null;
@@ -371,7 +381,7 @@ public final class ServerOptions {
         return status;
     }
 
-    private CliConnection open(CommandContext context) {
+    CliConnection open(CommandContext context) {
         return new CliConnection(connectionOptions(context));
     }
 }

@@ -1,9 +1,11 @@
 package io.ternmq.cli.client;
 
+import io.netty.buffer.ByteBuf;
 import io.ternmq.Credentials;
 import io.ternmq.Filter;
 import io.ternmq.Partition;
 import io.ternmq.Tls;
+import io.ternmq.UnavailableException;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.client.admin.Brokers;
 import io.ternmq.client.admin.RemotingAdmin;
@@ -24,8 +26,11 @@ import io.ternmq.runtime.message.Awaiting;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
 
@@ -135,7 +140,7 @@ public final class CliConnection implements AutoCloseable {
     }
 
     /** Returns a topic's readable queues, bypassing the cache; empty if it does not exist. */
-    List<Partition> readableQueues(String topic) {
+    public List<Partition> readableQueues(String topic) {
         routeCache.invalidate(topic);
         return await(routeCache.route(topic)).readable();
     }
@@ -143,6 +148,25 @@ public final class CliConnection implements AutoCloseable {
     /** Returns the broker whose name sorts first, which in a cluster is the metadata shard. */
     public HostPort metadataBroker() {
         return new TreeMap<>(await(brokers.find())).firstEntry().getValue();
+    }
+
+    /** Returns the names of the applications' topics. */
+    public List<String> topics() {
+        return await(admin.topics());
+    }
+
+    public Set<String> brokerNames() {
+        return new TreeSet<>(await(brokers.find()).keySet());
+    }
+
+    /** Sends a request without fields to a broker, and decodes the body of the response. */
+    public <T> T ask(String broker, int code, Function<ByteBuf, T> decoder) {
+        HostPort address = await(brokers.find()).get(broker);
+        if (address == null) {
+            throw new UnavailableException(broker + " is not registered with the name servers");
+        }
+        return await(call(code, "send request " + code + " to " + broker)
+                .expect(connections.to(address), response -> decoder.apply(response.body())));
     }
 
     /** Returns the connections to the brokers that host a topic. */

@@ -1,12 +1,15 @@
 package io.ternmq.cli.client;
 
+import io.ternmq.Message;
 import io.ternmq.Partition;
+import io.ternmq.QueueSelectors;
 import io.ternmq.SendReceipt;
 import io.ternmq.client.message.Bodies;
 import io.ternmq.client.send.RawSendResult;
 import io.ternmq.client.send.SendClient;
 import io.ternmq.client.send.SendContext;
 import io.ternmq.client.send.WireMessage;
+import io.ternmq.engine.StoredMessage;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.runtime.message.MessageIds;
@@ -55,7 +58,7 @@ public final class MessageSender {
         Map<String, String> properties = new LinkedHashMap<>(message.properties());
         properties.put(PropertyNames.UNIQUE_KEY, id);
         return new WireMessage(
-                nextQueue(),
+                own == null ? nextQueue() : queueOf(properties),
                 id,
                 MessageProperties.format(properties),
                 message.body(),
@@ -88,6 +91,17 @@ public final class MessageSender {
         Partition where = new Partition(queue.topic(), queue.broker(), message.queueId());
         return new RawSendResult(
                 new SendReceipt(message.id(), where, message.queueOffset(), Optional.empty()), message.offsetId());
+    }
+
+    /** A message that was sent before goes where the Java API would send it, so that its key keeps its order. */
+    private Partition queueOf(Map<String, String> properties) {
+        StoredMessage.SenderHeaders headers = StoredMessage.SenderHeaders.of(properties);
+        Optional<String> key =
+                headers.orderingGroup().or(() -> headers.keys().stream().findFirst());
+        return key.filter(text -> !text.isEmpty())
+                .map(text -> QueueSelectors.byKey()
+                        .select(Message.to(queues.get(0).topic()).orderingGroup(text), queues))
+                .orElseGet(this::nextQueue);
     }
 
     private Partition nextQueue() {

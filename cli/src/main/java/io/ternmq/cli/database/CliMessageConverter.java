@@ -50,6 +50,10 @@ final class CliMessageConverter {
             message = switch (each.getKey()) {
                 case PropertyNames.KEYS -> message.keys(MessageKeys.split(value));
                 case PropertyNames.TAGS -> message.tag(value);
+                case PropertyNames.UNIQUE_KEY -> message.id(value);
+                case PropertyNames.SHARDING_KEY -> message.orderingGroup(value);
+                case PropertyNames.LANE -> message.lane(value);
+                case PropertyNames.PRIORITY -> message.priority(Integer.parseInt(value));
                 case PropertyNames.DELAY_LEVEL -> message.delay(RetryDelayLevels.delay(Integer.parseInt(value)));
                 case PropertyNames.TIMER_DELIVER_MS -> message.deliverAt(Instant.ofEpochMilli(Long.parseLong(value)));
                 default -> message.property(each.getKey(), value);

@@ -156,7 +156,7 @@ public final class DatabaseQueueAccess implements QueueAccess {
             Message message = CliMessageConverter.toMessage(outgoing);
             return new DatabaseSend(
                     selector.select(message, writable),
-                    new io.ternmq.engine.OutgoingMessage(ids.next(), message, outgoing.body()));
+                    new io.ternmq.engine.OutgoingMessage(message.id().orElseGet(ids::next), message, outgoing.body()));
         };
     }
 

@@ -27,7 +27,7 @@ public final class MessageRows {
      * @throws InvalidRequestException if it is too large or uses a reserved property
      */
     public static NewMessage of(OutgoingMessage outgoing, long nowMs) {
-        return of(outgoing, nowMs, outgoing.reserved());
+        return of(outgoing, nowMs, Map.of());
     }
 
     /** Like {@link #of(OutgoingMessage, long)}, with additional system properties. */
@@ -50,6 +50,7 @@ public final class MessageRows {
             }
             properties.put(name, value);
         });
+        properties.putAll(outgoing.reserved());
         properties.putAll(systemProperties);
         return create(outgoing.id(), nowMs, properties, outgoing.body());
     }

@@ -92,8 +92,9 @@ interface TestNode {
         private final Process process;
         private final Path output;
 
-        Forked(List<String> arguments, Path output) throws IOException {
-            var command = new ArrayList<>(List.of(
+        /** Returns the command that runs {@code tern}, to which arguments can be added. */
+        static List<String> java() {
+            return new ArrayList<>(List.of(
                     Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                     "-Xmx256m",
                     "-XX:+UseSerialGC",
@@ -102,8 +103,12 @@ interface TestNode {
                     "--add-opens=java.base/java.nio=ALL-UNNAMED",
                     "-cp",
                     ManagementFactory.getRuntimeMXBean().getClassPath(),
-                    Main.class.getName(),
-                    "server"));
+                    Main.class.getName()));
+        }
+
+        Forked(List<String> arguments, Path output) throws IOException {
+            List<String> command = java();
+            command.add("server");
             command.addAll(arguments);
             this.output = output;
             this.process = new ProcessBuilder(command)

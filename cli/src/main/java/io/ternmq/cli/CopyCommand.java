@@ -1,0 +1,330 @@
+package io.ternmq.cli;
+
+import io.ternmq.OutcomeUnknownException;
+import io.ternmq.TernMQ;
+import io.ternmq.UnavailableException;
+import io.ternmq.admin.AdminException;
+import io.ternmq.admin.NameEscaping;
+import io.ternmq.cli.client.OutageReporter;
+import io.ternmq.cli.copy.CopyCount;
+import io.ternmq.cli.copy.CopyEndpoint;
+import io.ternmq.cli.copy.CopySource;
+import io.ternmq.cli.copy.QueueCopy;
+import io.ternmq.cli.terminal.CommonOptions;
+import io.ternmq.cli.terminal.ExitStatus;
+import io.ternmq.cli.terminal.ProgressLine;
+import io.ternmq.cli.terminal.TextTable;
+import io.ternmq.cli.terminal.UsageException;
+import io.ternmq.client.ServerAddress;
+import io.ternmq.client.json.JsonText;
+import io.ternmq.engine.Engine;
+import io.ternmq.jdbc.DatabaseTools;
+import io.ternmq.protocol.remoting.HostPort;
+import io.ternmq.runtime.EngineMQ;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code tern copy}. */
+@Command(
+        name = "copy",
+        description = {
+            "Copies topics, messages, groups with their offsets and retries, delayed messages, dead letters and "
+                    + "schedules to another address, and compares both sides. Run it again to resume.",
+            "With --follow it copies messages while applications use the source. Stop them, then press Enter to copy "
+                    + "the rest. Start applications on the target only after the copy has ended.",
+            "With --json it prints a line for each comparison: kind, name, source, target, same."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  tern copy file:./data 'jdbc:postgresql://db/shop?user=shop'",
+            "  tern copy 'jdbc:postgresql://db/shop?user=shop' tern://a:9876 --follow",
+            "  tern copy rocketmq-namesrv:9876 tern://a:9876 --topic orders"
+        })
+final class CopyCommand implements Callable<Integer> {
+    private static final long IDLE_NS = 200_000_000;
+    private static final long RETRY_NS = 1_000_000_000;
+    private static final long FIND_TOPICS_NS = 5_000_000_000L;
+    /** The interval of progress lines without a terminal. */
+    private static final long LOG_NS = 10_000_000_000L;
+
+    private static final String FILE = "file:";
+    /** Opening a directory must not delete messages that its application would keep. */
+    private static final String KEEP_ALL = "36500d";
+
+    private final CommandContext context;
+    private final ProgressLine progress;
+    private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+    private @Nullable QueueCopy running;
+    private long loggedNs;
+
+    @Mixin
+    private final CommonOptions common = new CommonOptions();
+
+    @Parameters(
+            index = "0",
+            paramLabel = "FROM",
+            description = "a JDBC URL, file:DIRECTORY, or a TernMQ or Apache RocketMQ server: tern://HOST:PORT")
+    private String from = "";
+
+    @Parameters(index = "1", paramLabel = "TO", description = "a JDBC URL, file:DIRECTORY or tern://HOST:PORT")
+    private String to = "";
+
+    @Option(
+            names = "--topic",
+            paramLabel = "TOPIC",
+            description = "only this topic and the groups that consume it; may be repeated")
+    private List<String> topics = List.of();
+
+    @Option(names = "--follow", description = "keep copying new messages until a line arrives on standard input")
+    private boolean follow;
+
+    @Option(names = "--follow-until", paramLabel = "FILE", description = "like --follow, until this file exists")
+    private @Nullable Path followUntil;
+
+    @Option(
+            names = "--retry-for",
+            paramLabel = "DURATION",
+            defaultValue = "5m",
+            description = "how long to retry if a side becomes unavailable (default: ${DEFAULT-VALUE})")
+    private String retryFor = "";
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "DURATION",
+            defaultValue = "30",
+            description = "request timeout, in seconds or with a unit (default: ${DEFAULT-VALUE})")
+    private String timeout = "";
+
+    @Option(
+            names = "--from-credentials",
+            paramLabel = "FILE",
+            defaultValue = "${env:TERN_CREDENTIALS}",
+            description = "credentials for the source, if it is a server (default: $TERN_CREDENTIALS)")
+    private @Nullable String fromCredentials;
+
+    @Option(
+            names = "--to-credentials",
+            paramLabel = "FILE",
+            defaultValue = "${env:TERN_CREDENTIALS}",
+            description = "the same for the target")
+    private @Nullable String toCredentials;
+
+    @Option(
+            names = "--from-trust",
+            paramLabel = "FILE",
+            defaultValue = "${env:TERN_TRUST}",
+            description = "use TLS with the source, and trust these certificates (default: $TERN_TRUST)")
+    private @Nullable String fromTrust;
+
+    @Option(
+            names = "--to-trust",
+            paramLabel = "FILE",
+            defaultValue = "${env:TERN_TRUST}",
+            description = "the same for the target")
+    private @Nullable String toTrust;
+
+    @Option(
+            names = "--from-prefix",
+            paramLabel = "TEXT",
+            defaultValue = "tern_",
+            description = "table name prefix of the source, if it is a database (default: ${DEFAULT-VALUE})")
+    private String fromPrefix = "";
+
+    @Option(names = "--to-prefix", paramLabel = "TEXT", defaultValue = "tern_", description = "the same for the target")
+    private String toPrefix = "";
+
+    CopyCommand(CommandContext context) {
+        this.context = context;
+        this.progress = new ProgressLine(context.console(), context.nanoClock());
+    }
+
+    @Override
+    public Integer call() throws Exception {
+        topics.forEach(NameArguments::checkTopic);
+        Duration retryDuration = Amounts.duration("--retry-for", retryFor, Duration.ZERO, Duration.ofDays(365));
+        var source = ServerOptions.of(from, timeout, fromCredentials, fromTrust);
+        var target = ServerOptions.of(to, timeout, toCredentials, toTrust);
+        check("FROM", from, true);
+        check("TO", to, false);
+        if (from.equals(to) && fromPrefix.equals(toPrefix)) {
+            throw new UsageException("TO: the same as FROM (expected: another address)");
+        }
+        if (followUntil != null && Files.exists(followUntil)) {
+            throw new UsageException(
+                    "--follow-until: '" + followUntil + "' exists (expected: a file that does not yet)");
+        }
+        try {
+            CopyEndpoint reading = open(from, source, Map.of("prefix", fromPrefix, "schema", "check"));
+            boolean isServer = !from.startsWith(FILE) && !source.isDatabase();
+            CopySource catalog = QueueCopy.source(reading, isServer ? closeLater(source.open(context)) : null);
+            var copy = new QueueCopy(
+                    catalog,
+                    reading,
+                    open(to, target, Map.of("prefix", toPrefix)),
+                    topics.stream().map(NameEscaping::escape).collect(Collectors.toSet()),
+                    this::notice,
+                    this::showProgress);
+            running = copy;
+            return report(run(copy, retryDuration));
+        } finally {
+            progress.clear();
+            while (!opened.isEmpty()) {
+                opened.pop().close();
+            }
+        }
+    }
+
+    /** A JDBC URL may hold a password, so only its scheme is ever shown. */
+    private static void check(String label, String address, boolean mustExist) {
+        if (DatabaseUrl.isJdbc(address)) {
+            DatabaseUrl.requireDriver(address);
+        } else if (address.startsWith(FILE)) {
+            Path directory = Path.of(address.substring(FILE.length()));
+            if ((mustExist && !Files.isDirectory(directory.resolve("shard-0")))
+                    || Files.exists(directory.resolve("shard-1"))) {
+                throw new UsageException(
+                        label + ": '" + address + "' (expected: the directory of a queue with one shard)");
+            }
+        } else if (!address.startsWith(ServerAddress.SCHEME + "://")
+                && !ServerAddress.isRegistry(address)
+                && HostPort.parse(address).isEmpty()) {
+            throw new UsageException(
+                    label + ": '" + address + "' (expected: a JDBC URL, file:DIRECTORY or tern://HOST:PORT)");
+        }
+    }
+
+    private CopyEndpoint open(String address, ServerOptions options, Map<String, String> databaseSettings) {
+        Duration requestTimeout = options.timeout();
+        Engine engine;
+        if (options.isDatabase()) {
+            engine = closeLater(DatabaseTools.open(address, databaseSettings)).engine();
+        } else {
+            engine = EngineMQ.engineOf(closeLater(
+                    address.startsWith(FILE)
+                            ? TernMQ.at(address).set("retention.time", KEEP_ALL).open()
+                            : options.api(context, Map.of())));
+        }
+        return new CopyEndpoint(engine, requestTimeout, options.isDatabase());
+    }
+
+    private <T extends AutoCloseable> T closeLater(T resource) {
+        opened.push(resource);
+        return resource;
+    }
+
+    private List<CopyCount> run(QueueCopy copy, Duration retryDuration) throws IOException {
+        loggedNs = nowNs();
+        copy.findTopics(); // not retried: a wrong address fails at once
+        boolean unused = retrying(retryDuration, copy::catchUp);
+        if (follow || followUntil != null) {
+            notice("following the source; stop its applications, then "
+                    + (followUntil == null ? "press Enter" : "create " + followUntil) + " to cut over");
+            long foundNs = nowNs();
+            while (!isCutOver()) {
+                boolean findsTopics = nowNs() - foundNs >= FIND_TOPICS_NS;
+                foundNs = findsTopics ? nowNs() : foundNs;
+                boolean hadNew = retrying(retryDuration, () -> {
+                    if (findsTopics) {
+                        copy.findTopics();
+                    }
+                    return copy.catchUp();
+                });
+                showProgress();
+                LockSupport.parkNanos(hadNew ? 0 : IDLE_NS);
+            }
+        }
+        return retrying(retryDuration, copy::cutOver);
+    }
+
+    /** The end of the input is no signal, because that is what a background job sees at once. */
+    private boolean isCutOver() throws IOException {
+        InputStream in = context.console().in();
+        return followUntil != null ? Files.exists(followUntil) : in.available() > 0 && in.read() == '\n';
+    }
+
+    private <T> T retrying(Duration retryDuration, Supplier<T> step) {
+        var outage = new OutageReporter(this::notice, context.nanoClock());
+        while (true) {
+            try {
+                T result = step.get();
+                outage.onSuccess();
+                return result;
+            } catch (UnavailableException | OutcomeUnknownException | AdminException failure) {
+                boolean isFinal = failure instanceof AdminException rejected
+                        && rejected.kind() != AdminException.Kind.BUSY
+                        && rejected.kind() != AdminException.Kind.UNAVAILABLE;
+                if (isFinal || outage.elapsedSeconds() >= retryDuration.toSeconds() || Thread.interrupted()) {
+                    throw failure;
+                }
+                outage.onFailure(String.valueOf(failure.getMessage()));
+                LockSupport.parkNanos(RETRY_NS);
+            }
+        }
+    }
+
+    private long nowNs() {
+        return context.nanoClock().nanoTime();
+    }
+
+    private void showProgress() {
+        QueueCopy copy = Objects.requireNonNull(running);
+        Supplier<String> text = () -> String.format("%,d of %,d messages copied", copy.done(), copy.total());
+        progress.show(text);
+        if (!context.console().terminal() && nowNs() - loggedNs >= LOG_NS) {
+            loggedNs = nowNs();
+            notice(text.get());
+        }
+    }
+
+    private void notice(String text) {
+        progress.clear();
+        context.console().err().println("tern copy: " + text);
+        context.console().err().flush();
+    }
+
+    private int report(List<CopyCount> counts) {
+        progress.clear();
+        var table = new TextTable("KIND", "NAME", "SOURCE", "TARGET", "RESULT");
+        for (CopyCount count : counts) {
+            String name = NameEscaping.unescape(count.name());
+            table.row(count.kind(), name, count.source(), count.target(), count.isSame() ? "same" : "DIFFERENT");
+            if (common.json()) {
+                Map<String, Object> fields = new LinkedHashMap<>();
+                fields.put("kind", count.kind());
+                fields.put("name", name);
+                fields.put("source", count.source());
+                fields.put("target", count.target());
+                fields.put("same", count.isSame());
+                context.console().out().println(JsonText.line(fields));
+            }
+        }
+        if (!common.json()) {
+            table.print(context.console().out());
+        }
+        context.console().out().flush();
+        if (counts.stream().allMatch(CopyCount::isSame)) {
+            return ExitStatus.OK;
+        }
+        notice("the target differs from the source; do not start applications on it");
+        return ExitStatus.FAILED;
+    }
+}

@@ -1,0 +1,133 @@
+package io.ternmq.cli.copy;
+
+import io.ternmq.Filter;
+import io.ternmq.Partition;
+import io.ternmq.UnavailableException;
+import io.ternmq.admin.Capability;
+import io.ternmq.admin.Page;
+import io.ternmq.admin.PartitionView;
+import io.ternmq.admin.ServerAdmin;
+import io.ternmq.admin.TimerAdmin;
+import io.ternmq.admin.TopicAdmin;
+import io.ternmq.admin.TopicView;
+import io.ternmq.engine.Engine;
+import io.ternmq.engine.OffsetRange;
+import io.ternmq.engine.ReadRequest;
+import io.ternmq.engine.ReadResponse;
+import io.ternmq.engine.StoredMessage;
+import io.ternmq.runtime.message.Awaiting;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/** Blocking access to the source or the target of a copy. Not thread-safe. */
+public final class CopyEndpoint {
+    private static final int READ_COUNT = 512;
+
+    private final Engine engine;
+    private final Duration timeout;
+    private final boolean isDatabase;
+
+    /** @param timeout of each request */
+    public CopyEndpoint(Engine engine, Duration timeout, boolean isDatabase) {
+        this.engine = engine;
+        this.timeout = timeout;
+        this.isDatabase = isDatabase;
+    }
+
+    Engine engine() {
+        return engine;
+    }
+
+    boolean isDatabase() {
+        return isDatabase;
+    }
+
+    <T> T await(CompletableFuture<T> response) {
+        return Awaiting.get(response, timeout);
+    }
+
+    /** Runs admin operations, and fails if a shard did not contribute to their result. */
+    <T> T admin(Function<ServerAdmin, T> operations) {
+        ServerAdmin admin = engine.serverAdmin();
+        T result = operations.apply(admin);
+        if (!admin.missingShards().isEmpty()) {
+            throw new UnavailableException(String.join(", ", admin.missingShards()) + " has no reachable leader");
+        }
+        return result;
+    }
+
+    boolean can(Capability capability) {
+        return admin(ServerAdmin::capabilities).contains(capability);
+    }
+
+    /** Returns the applications' topics, and the retry and dead-letter topics. */
+    List<TopicView> topics() {
+        var all = new TopicAdmin.Selection("", true);
+        return admin(admin -> Page.all(page -> admin.topics().list(all, TopicAdmin.Sort.NAME, page))).stream()
+                .filter(topic -> topic.purpose() != TopicAdmin.Purpose.SYSTEM)
+                .toList();
+    }
+
+    /** Returns a topic's partitions in the order of the partitioner. Routes are not used, because they are cached. */
+    List<Partition> partitions(String topic, Predicate<PartitionView> wanted) {
+        return admin(admin -> Page.all(page -> admin.topics().partitions(topic, page)).stream()
+                .filter(wanted)
+                .map(view -> new Partition(
+                        topic,
+                        Objects.requireNonNullElseGet(
+                                view.broker(), () -> admin.shards().get(0)),
+                        view.partition()))
+                .sorted()
+                .toList());
+    }
+
+    OffsetRange range(Partition partition) {
+        return await(engine.range(partition));
+    }
+
+    OptionalLong committed(String group, Partition partition) {
+        return await(engine.committed(group, partition));
+    }
+
+    /** Reads some messages, from an offset before the partition's end. The next offset is always a later one. */
+    ReadResponse read(Partition partition, long offset) {
+        ReadResponse response = await(engine.read(
+                new ReadRequest(ReadRequest.TOOLS_GROUP, partition, offset, Filter.all(), READ_COUNT, Duration.ZERO)));
+        if (response.nextOffset() <= offset) {
+            throw new UnavailableException("cannot read " + partition + " at offset " + offset);
+        }
+        return response;
+    }
+
+    /** Passes on the messages from an offset to the current end, and returns the offset after them. */
+    long readFrom(Partition partition, long offset, Consumer<StoredMessage> action) {
+        OffsetRange range = range(partition);
+        long next = range.clamp(offset);
+        while (next < range.end()) {
+            ReadResponse response = read(partition, next);
+            response.messages().forEach(action);
+            next = response.nextOffset();
+        }
+        return next;
+    }
+
+    /** Passes on each delayed message at least once. */
+    void forEachTimer(Consumer<TimerAdmin.TimedMessage> action) {
+        for (String shard : admin(ServerAdmin::shards)) {
+            String cursor = "";
+            while (cursor != null) {
+                var request = new Page.Request(cursor, Page.LIMIT_MAX);
+                Page<TimerAdmin.TimedMessage> page =
+                        admin(admin -> admin.shard(shard).timers().pending(request));
+                page.items().forEach(action);
+                cursor = page.next();
+            }
+        }
+    }
+}

@@ -1,0 +1,51 @@
+package io.ternmq.cli.copy;
+
+import io.ternmq.Partition;
+import io.ternmq.admin.GroupAdmin;
+import io.ternmq.admin.ScheduleAdmin;
+import io.ternmq.admin.TopicAdmin;
+import io.ternmq.engine.StoredMessage;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** What a copy needs from its source beyond reading partitions and offsets. */
+public interface CopySource {
+    /** Returns the settings of the applications' topics, and of the retry and dead-letter topics, by name. */
+    Map<String, TopicAdmin.Change> topics();
+
+    /** Returns the partitions of an existing topic, sorted. */
+    List<Partition> partitions(String topic);
+
+    List<SourceGroup> groups();
+
+    /** Passes on each delayed message at least once. When this returns, the others are in their partitions. */
+    void forEachDelayed(Consumer<Delayed> action);
+
+    /** Returns the offsets in a range whose dead letters were retried or redriven. */
+    Set<Long> resolved(Partition deadLetters, long from, long to);
+
+    /** Returns whether the body is still compressed, because its codec is missing. */
+    boolean isPacked(Partition partition, StoredMessage message);
+
+    /** Returns the topics of the transactional messages that are neither committed nor rolled back, one for each. */
+    List<String> undecided();
+
+    List<ScheduleAdmin.Schedule> schedules();
+
+    /**
+     * A consumer group.
+     *
+     * @param topics those in which it has offsets
+     * @param isBusy whether it has members or unacknowledged messages
+     */
+    record SourceGroup(String name, GroupAdmin.Change settings, Set<String> topics, boolean isBusy) {}
+
+    /**
+     * A message that waits for its time.
+     *
+     * @param topic its destination; the partition of a retry's message names the original topic
+     */
+    record Delayed(String topic, long dueMs, StoredMessage message) {}
+}

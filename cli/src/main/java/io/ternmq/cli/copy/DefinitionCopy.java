@@ -1,0 +1,162 @@
+package io.ternmq.cli.copy;
+
+import io.ternmq.Partition;
+import io.ternmq.admin.AdminException;
+import io.ternmq.admin.GroupAdmin;
+import io.ternmq.admin.GroupView;
+import io.ternmq.admin.NameEscaping;
+import io.ternmq.admin.PartitionView;
+import io.ternmq.admin.ScheduleAdmin;
+import io.ternmq.admin.ServerAdmin;
+import io.ternmq.admin.TopicAdmin;
+import io.ternmq.admin.TopicView;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Creates topics, groups and schedules in the target. Reports each setting that the target cannot take. */
+final class DefinitionCopy {
+    private static final String TYPE = "message.type";
+
+    private final CopyEndpoint to;
+    private final Consumer<String> notices;
+
+    DefinitionCopy(CopyEndpoint to, Consumer<String> notices) {
+        this.to = to;
+        this.notices = notices;
+    }
+
+    private static Map<String, String> attributes(@Nullable Map<String, String> attributes) {
+        return Objects.requireNonNullElse(attributes, Map.of());
+    }
+
+    static boolean isCompacted(TopicAdmin.Change settings) {
+        return "COMPACTION".equalsIgnoreCase(attributes(settings.attributes()).get("cleanup.policy"));
+    }
+
+    /**
+     * Creates a topic unless it exists. It gets its settings only after its messages, which they could otherwise reject,
+     * deduplicate or move to other partitions.
+     */
+    PartitionLayout layOut(String topic, TopicAdmin.Change settings, List<Partition> sources, boolean exists) {
+        PartitionLayout.Kind kind = GroupTopics.contains(topic)
+                ? PartitionLayout.Kind.SINGLE
+                : "PRIORITY".equalsIgnoreCase(attributes(settings.attributes()).get(TYPE))
+                        ? PartitionLayout.Kind.PRIORITIES
+                        : PartitionLayout.Kind.KEYED;
+        if (!exists) {
+            int partitions =
+                    kind.perShard(sources, to.admin(ServerAdmin::shards).size());
+            put(topic, new TopicAdmin.Change(partitions, null, null, null, null, null));
+        }
+        return new PartitionLayout(sources, to.partitions(topic, PartitionView::writable), kind);
+    }
+
+    /** Takes back the settings that an earlier run has copied. */
+    void unset(TopicView existing, TopicAdmin.Change settings) {
+        Map<String, String> removed = new HashMap<>(existing.attributes());
+        removed.keySet().retainAll(attributes(settings.attributes()).keySet());
+        removed.replaceAll((name, value) -> "");
+        if (!removed.isEmpty() || !existing.writable()) {
+            put(existing.name(), new TopicAdmin.Change(null, null, null, null, true, removed));
+        }
+    }
+
+    private void put(String topic, TopicAdmin.Change change) {
+        TopicView unused = to.admin(admin -> admin.topics().put(topic, change));
+    }
+
+    void set(String topic, TopicAdmin.Change settings) {
+        List<TopicAdmin.Change> changes = new ArrayList<>();
+        attributes(settings.attributes())
+                .forEach((name, value) ->
+                        changes.add(new TopicAdmin.Change(null, null, null, null, null, Map.of(name, value))));
+        if (Boolean.FALSE.equals(settings.writable())) {
+            changes.add(new TopicAdmin.Change(null, null, null, null, false, null));
+        }
+        changes.forEach(change -> attempt("topic", topic, () -> put(topic, change)));
+    }
+
+    void set(String group, GroupAdmin.Change all) {
+        try {
+            put(group, all);
+        } catch (AdminException rejected) {
+            if (rejected.kind() != AdminException.Kind.INVALID) {
+                throw rejected;
+            }
+            put(group, new GroupAdmin.Change(null, null, null, null, null, null));
+            List<GroupAdmin.Change> changes = new ArrayList<>(List.of(
+                    new GroupAdmin.Change(all.consumeEnabled(), null, null, null, null, null),
+                    new GroupAdmin.Change(null, all.broadcastEnabled(), null, null, null, null),
+                    new GroupAdmin.Change(null, null, all.ordered(), null, null, null),
+                    new GroupAdmin.Change(null, null, null, all.retriesMax(), null, null),
+                    new GroupAdmin.Change(null, null, null, null, all.retryDelays(), null)));
+            attributes(all.attributes())
+                    .forEach((name, value) ->
+                            changes.add(new GroupAdmin.Change(null, null, null, null, null, Map.of(name, value))));
+            changes.forEach(change -> attempt("group", group, () -> put(group, change)));
+        }
+    }
+
+    private void put(String group, GroupAdmin.Change change) {
+        GroupView unused = to.admin(admin -> admin.groups().put(group, change));
+    }
+
+    private void attempt(String kind, String name, Runnable change) {
+        try {
+            change.run();
+        } catch (AdminException rejected) {
+            if (rejected.kind() != AdminException.Kind.INVALID) {
+                throw rejected;
+            }
+            notices.accept(
+                    kind + " '" + NameEscaping.unescape(name) + "': a setting is not copied: " + rejected.detail());
+        }
+    }
+
+    /**
+     * Commits a group's offsets, unless the target's are further on.
+     *
+     * @return the number of partitions that have these offsets afterwards
+     */
+    long commit(String group, Map<Partition, Long> offsets) {
+        Map<Partition, Long> ahead = new HashMap<>(offsets);
+        ahead.entrySet().removeIf(offset -> committed(group, offset.getKey()) >= offset.getValue());
+        if (!ahead.isEmpty()) {
+            to.await(to.engine().commit(group, ahead));
+            if (!to.isDatabase()) {
+                // a server stores commits within a second, and this change before it responds
+                to.engine().serverAdmin().offsets().copy(group, group, null);
+            }
+        }
+        return offsets.entrySet().stream()
+                .filter(offset -> committed(group, offset.getKey()) == offset.getValue())
+                .count();
+    }
+
+    private long committed(String group, Partition partition) {
+        return to.committed(group, partition).orElse(-1);
+    }
+
+    /** @param mayStart false to only count them */
+    CopyCount put(List<ScheduleAdmin.Schedule> schedules, boolean mayStart) {
+        if (mayStart) {
+            schedules.forEach(schedule -> to.admin(admin -> admin.schedules().put(schedule)));
+        }
+        Set<String> names = new HashSet<>();
+        schedules.forEach(schedule -> names.add(schedule.name()));
+        return new CopyCount(
+                "schedules",
+                "",
+                names.size(),
+                to.admin(admin -> admin.schedules().list()).stream()
+                        .filter(status -> names.contains(status.schedule().name()))
+                        .count());
+    }
+}

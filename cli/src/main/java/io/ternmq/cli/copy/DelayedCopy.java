@@ -1,0 +1,178 @@
+package io.ternmq.cli.copy;
+
+import io.ternmq.Message;
+import io.ternmq.SendReceipt;
+import io.ternmq.admin.AdminException;
+import io.ternmq.engine.Engine;
+import io.ternmq.engine.OutgoingMessage;
+import io.ternmq.engine.StoredMessage;
+import io.ternmq.protocol.message.PropertyNames;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Copies delayed messages and pending retries. They change while the source is in use, so they are copied only at the
+ * cut-over, in rounds: {@link #beginRound} reads what the target has, and the source's messages are then offered.
+ */
+final class DelayedCopy {
+    private static final int IN_FLIGHT_MAX = 256;
+    private static final int IN_FLIGHT_BYTES_MAX = 4 << 20;
+
+    private final TopicCopy.Sides sides;
+    private final Function<String, @Nullable TopicCopy> topics;
+    private final List<CompletableFuture<SendReceipt>> inFlight = new ArrayList<>();
+    private long inFlightBytes;
+
+    /** @param topics returns the copy of a topic, or null if the topic is not copied */
+    DelayedCopy(TopicCopy.Sides sides, Function<String, @Nullable TopicCopy> topics) {
+        this.sides = sides;
+        this.topics = topics;
+    }
+
+    /** Lists the target's delayed messages. Read its partitions afterwards, to find those that came due. */
+    void beginRound() {
+        inFlight.clear();
+        sides.waiting().all().forEach(copy -> {
+            copy.isListed = false;
+            copy.isSent = false;
+            copy.handle = null;
+        });
+        sides.to().forEachTimer(timer -> {
+            StoredMessage message = CopiedMessages.stored(timer);
+            CopyMark mark = CopyMark.of(message);
+            if (mark != null
+                    && mark.isWaiting()
+                    && topics.apply(message.partition().topic()) != null) {
+                sides.waiting().get(mark.source(), mark.position(), message).handle = timer.handle();
+            }
+        });
+    }
+
+    /**
+     * Sends a delayed message unless the target has it.
+     *
+     * @param mayWait whether to leave it to the source, which is about to put it into a partition
+     * @return whether the target lacked it
+     */
+    boolean offerDelayed(CopySource.Delayed delayed, boolean mayWait) {
+        TopicCopy topic = topics.apply(delayed.topic());
+        if (topic == null) {
+            return false;
+        }
+        WaitingCopies.Copy copy = listed(CopyMark.DELAYED + delayed.topic(), delayed.dueMs(), delayed.message());
+        if (!copy.isInTarget() && !mayWait) {
+            send(copy, delayed, topic, Map.of());
+        }
+        return !copy.isInTarget();
+    }
+
+    /**
+     * Sends a group's retry unless the target has it. A server keeps retries in the group's retry topic, and a database
+     * in the original topic.
+     *
+     * @return whether the target lacked it
+     */
+    boolean offerRetry(String group, long dueMs, StoredMessage message) {
+        String origin = message.partition().topic();
+        boolean isDatabase = sides.to().isDatabase();
+        String destination = isDatabase ? origin : GroupTopics.RETRIES + group;
+        TopicCopy topic = topics.apply(destination);
+        if (topic == null || topics.apply(origin) == null) {
+            return false;
+        }
+        WaitingCopies.Copy copy = listed(CopyMark.RETRY + group, message.attempt(), message);
+        if (!copy.isInTarget()) {
+            send(
+                    copy,
+                    new CopySource.Delayed(destination, dueMs, message),
+                    topic,
+                    isDatabase ? Map.of(PropertyNames.RETRY_GROUP, group) : Map.of(PropertyNames.RETRY_TOPIC, origin));
+        }
+        return !copy.isInTarget();
+    }
+
+    private WaitingCopies.Copy listed(String source, long position, StoredMessage message) {
+        WaitingCopies.Copy copy = sides.waiting().get(source, position, message);
+        copy.isListed = true;
+        return copy;
+    }
+
+    private void send(
+            WaitingCopies.Copy copy, CopySource.Delayed delayed, TopicCopy topic, Map<String, String> reserved) {
+        if (copy.isSent) {
+            return; // listed twice
+        }
+        copy.isSent = true;
+        StoredMessage stored = delayed.message();
+        Message message = CopiedMessages.marked(
+                        CopiedMessages.headers(stored, delayed.topic()), stored, copy.source, copy.position)
+                .deliverAt(Instant.ofEpochMilli(delayed.dueMs()));
+        Engine engine = sides.to().engine();
+        var unused = sides.to().await(engine.writable(delayed.topic())); // loads the route
+        inFlight.add(engine.send(
+                topic.layout().targetOf(message, stored.id()),
+                new OutgoingMessage(stored.id(), message, stored.body(), reserved)));
+        inFlightBytes += stored.body().length;
+        if (inFlight.size() >= IN_FLIGHT_MAX || inFlightBytes >= IN_FLIGHT_BYTES_MAX) {
+            flush();
+        }
+    }
+
+    /** Waits until all sends have ended, even if one fails. */
+    void flush() {
+        sides.to().await(CompletableFuture.allOf(inFlight.toArray(CompletableFuture<?>[]::new)));
+        inFlight.clear();
+        inFlightBytes = 0;
+    }
+
+    /** Cancels the copies whose original was cancelled, moved or consumed. Call at the end of a whole round. */
+    void cancelObsolete(Consumer<String> notices) {
+        long delivered = 0;
+        for (WaitingCopies.Copy copy :
+                sides.waiting().all().filter(one -> !one.isInSource()).toList()) {
+            String handle = copy.handle;
+            if (copy.deliveredInTarget != null || (handle != null && !cancel(handle))) {
+                delivered++;
+            }
+            copy.handle = null;
+        }
+        if (delivered > 0) {
+            notices.accept(delivered + " delayed messages or retries came due in the target after an earlier run, and"
+                    + " the source no longer has them; consumers may receive them");
+        }
+    }
+
+    private boolean cancel(String handle) {
+        try {
+            sides.to().engine().serverAdmin().timers().cancel(handle);
+            return true;
+        } catch (AdminException rejected) {
+            if (rejected.kind() != AdminException.Kind.NOT_FOUND) {
+                throw rejected;
+            }
+            return false;
+        }
+    }
+
+    List<CopyCount> compare() {
+        Map<String, List<WaitingCopies.Copy>> bySource = sides.waiting()
+                .all()
+                .filter(WaitingCopies.Copy::isInSource)
+                .collect(Collectors.groupingBy(copy -> copy.source, TreeMap::new, Collectors.toList()));
+        List<CopyCount> counts = new ArrayList<>();
+        bySource.forEach((source, copies) -> counts.add(new CopyCount(
+                source.startsWith(CopyMark.RETRY) ? "retries" : "delayed",
+                source.substring(source.indexOf(':') + 1),
+                copies.size(),
+                copies.stream().filter(WaitingCopies.Copy::isInTarget).count())));
+        return counts;
+    }
+}

@@ -1,0 +1,346 @@
+package io.ternmq.cli.copy;
+
+import io.ternmq.InvalidRequestException;
+import io.ternmq.Partition;
+import io.ternmq.UnsupportedException;
+import io.ternmq.admin.NameEscaping;
+import io.ternmq.admin.ScheduleAdmin;
+import io.ternmq.admin.ServerAdmin;
+import io.ternmq.admin.TopicAdmin;
+import io.ternmq.admin.TopicView;
+import io.ternmq.cli.client.CliConnection;
+import io.ternmq.engine.StoredMessage;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Copies a queue. Messages can be copied while the source is in use; all that changes in place is copied at the
+ * cut-over. After a failure, any method can be called again. Not thread-safe.
+ */
+public final class QueueCopy {
+    /** A cut-over ends with a round that finds nothing new; a source without one in so many is still in use. */
+    private static final int ROUNDS_MAX = 8;
+    /** For so many rounds, overdue messages are left to the source, which keeps their order. */
+    private static final int PATIENT_ROUNDS = 3;
+
+    private static final long PATIENCE_NS = 250_000_000;
+    private static final TopicAdmin.Change NO_SETTINGS = new TopicAdmin.Change(null, null, null, null, null, null);
+
+    private final TopicCopy.Sides sides;
+    private final Set<String> selected;
+    private final Consumer<String> notices;
+    private final Runnable progress;
+    private final DefinitionCopy definitions;
+    private final DelayedCopy delayed;
+    private final Map<String, TopicCopy> topics = new TreeMap<>();
+    private Map<String, TopicAdmin.Change> sourceTopics = Map.of();
+    /** Whether the target's delayed messages are known for all topics, which must precede copying their messages. */
+    private boolean isPrepared;
+
+    /**
+     * @param selected the topics to copy; empty for all
+     * @param notices receives lines for the operator
+     * @param progress called often while messages are copied
+     */
+    public QueueCopy(
+            CopySource source,
+            CopyEndpoint from,
+            CopyEndpoint to,
+            Set<String> selected,
+            Consumer<String> notices,
+            Runnable progress) {
+        this.sides = new TopicCopy.Sides(source, from, to, new WaitingCopies());
+        this.selected = selected;
+        this.notices = notices;
+        this.progress = progress;
+        this.definitions = new DefinitionCopy(to, notices);
+        this.delayed = new DelayedCopy(sides, topics::get);
+    }
+
+    /** @param connection to the source if it is a server, which may be Apache RocketMQ */
+    public static CopySource source(CopyEndpoint from, @Nullable CliConnection connection) {
+        try {
+            var unused = from.admin(ServerAdmin::shards);
+        } catch (UnsupportedException notTern) {
+            if (connection == null) {
+                throw notTern;
+            }
+            return new RocketMqSource(from, connection);
+        }
+        return new TernSource(from);
+    }
+
+    /** Finds the source's new topics, creates them in the target, and reads what the target has of them. */
+    public void findTopics() {
+        sourceTopics = sides.source().topics();
+        for (String name : selected) {
+            if (!sourceTopics.containsKey(name) || GroupTopics.contains(name)) {
+                throw new InvalidRequestException(
+                        "--topic: '" + NameEscaping.unescape(name) + "' (expected: a topic of the source)");
+            }
+        }
+        open(sourceTopics.keySet().stream()
+                .filter(name -> !GroupTopics.contains(name) && (selected.isEmpty() || selected.contains(name)))
+                .toList());
+    }
+
+    private void open(List<String> names) {
+        List<String> added =
+                names.stream().filter(name -> !topics.containsKey(name)).toList();
+        if (added.isEmpty() && isPrepared) {
+            return;
+        }
+        isPrepared = false;
+        Map<String, TopicView> existing =
+                sides.to().topics().stream().collect(Collectors.toMap(TopicView::name, topic -> topic));
+        for (String name : added) {
+            TopicAdmin.Change settings = sourceTopics.getOrDefault(name, NO_SETTINGS);
+            List<Partition> sources = GroupTopics.isRetries(name) ? List.of() : sourcePartitions(name);
+            PartitionLayout layout = definitions.layOut(name, settings, sources, existing.containsKey(name));
+            var topic = new TopicCopy(name, sides, layout, DefinitionCopy.isCompacted(settings));
+            topic.readBack();
+            if (existing.containsKey(name) && !GroupTopics.contains(name)) {
+                definitions.unset(existing.get(name), settings);
+            }
+            topics.put(name, topic);
+        }
+        readTarget();
+        isPrepared = true;
+    }
+
+    private List<Partition> sourcePartitions(String topic) {
+        List<Partition> partitions = sides.source().partitions(topic);
+        if (partitions.isEmpty()
+                || Boolean.FALSE.equals(
+                        sourceTopics.getOrDefault(topic, NO_SETTINGS).readable())) {
+            throw new InvalidRequestException(
+                    "topic '" + NameEscaping.unescape(topic) + "' in the source: not readable (expected: readable)");
+        }
+        return partitions;
+    }
+
+    private void readTarget() {
+        delayed.beginRound();
+        topics.values().forEach(TopicCopy::readBack);
+    }
+
+    /** Copies the topics up to their current ends, and returns whether they had new messages. */
+    public boolean catchUp() {
+        boolean hadNew = false;
+        for (TopicCopy topic : topics.values()) {
+            hadNew |= topic.catchUp(progress);
+        }
+        return hadNew;
+    }
+
+    /** Returns the number of the source's messages that are in the target, as far as this run has come. */
+    public long done() {
+        return topics.values().stream().mapToLong(TopicCopy::done).sum();
+    }
+
+    public long total() {
+        return topics.values().stream().mapToLong(TopicCopy::total).sum();
+    }
+
+    /** Copies all that is left, and compares both sides. Schedules are copied only if all else is the same. */
+    public List<CopyCount> cutOver() {
+        findTopics();
+        List<CopySource.SourceGroup> groups = sides.source().groups().stream()
+                .filter(group -> selected.isEmpty() || !Collections.disjoint(selected, group.topics()))
+                .toList();
+        openGroups(groups);
+        Map<String, Map<Partition, Long>> committed = new HashMap<>();
+        boolean isSettled = false;
+        for (int round = 0; round < ROUNDS_MAX && !isSettled; round++) {
+            readTarget();
+            boolean unused = catchUp();
+            groups.forEach(group -> committed.put(group.name(), committed(group)));
+            // in this order, because a message moves from the timers to a partition
+            boolean lackedSome = offerDelayed(round < PATIENT_ROUNDS);
+            lackedSome |= offerRetries(groups, committed);
+            delayed.flush();
+            isSettled = !catchUp() && !lackedSome;
+        }
+        delayed.cancelObsolete(notices);
+        List<CopyCount> counts = compare(groups, committed, isSettled);
+        topics.keySet().stream()
+                .filter(name -> !GroupTopics.contains(name))
+                .forEach(name -> definitions.set(name, sourceTopics.getOrDefault(name, NO_SETTINGS)));
+        List<ScheduleAdmin.Schedule> schedules = sides.source().schedules().stream()
+                .filter(schedule -> selected.isEmpty() || selected.contains(schedule.topic()))
+                .toList();
+        if (!schedules.isEmpty()) {
+            counts.add(definitions.put(schedules, counts.stream().allMatch(CopyCount::isSame)));
+        }
+        return counts;
+    }
+
+    private void openGroups(List<CopySource.SourceGroup> groups) {
+        List<String> names = new ArrayList<>();
+        for (CopySource.SourceGroup group : groups) {
+            definitions.set(group.name(), group.settings());
+            if (!sides.to().isDatabase()) {
+                names.add(GroupTopics.RETRIES + group.name());
+            }
+            if (group.isBusy()) {
+                notices.accept("group '" + NameEscaping.unescape(group.name()) + "' has members or unacknowledged "
+                        + "messages in the source; it gets all from its first unacknowledged message again");
+            }
+        }
+        for (String name : sourceTopics.keySet()) {
+            // dead letters outlive their group
+            if (GroupTopics.isDeadLetters(name)
+                    && (selected.isEmpty()
+                            || groups.stream()
+                                    .anyMatch(group -> name.equals(GroupTopics.DEAD_LETTERS + group.name())))) {
+                names.add(name);
+            }
+        }
+        open(names);
+        topics.forEach((name, topic) -> {
+            if (!GroupTopics.isRetries(name)) {
+                topic.update(sourcePartitions(name));
+            }
+        });
+    }
+
+    private Map<Partition, Long> committed(CopySource.SourceGroup group) {
+        Map<Partition, Long> offsets = new HashMap<>();
+        for (String name : group.topics()) {
+            TopicCopy topic = topics.get(name);
+            for (Partition partition :
+                    topic == null ? List.<Partition>of() : topic.layout().sources()) {
+                sides.from().committed(group.name(), partition).ifPresent(offset -> offsets.put(partition, offset));
+            }
+        }
+        return offsets;
+    }
+
+    private boolean offerDelayed(boolean isPatient) {
+        long nowMs = sides.from().engine().clock().millis();
+        boolean[] lackedSome = {false};
+        boolean[] waits = {false};
+        sides.source().forEachDelayed(one -> {
+            if (GroupTopics.isRetries(one.topic())) {
+                String group = one.topic().substring(GroupTopics.RETRIES.length());
+                lackedSome[0] |= delayed.offerRetry(group, one.dueMs(), one.message());
+            } else {
+                boolean mayWait = isPatient && one.dueMs() <= nowMs;
+                boolean lacked = delayed.offerDelayed(one, mayWait);
+                lackedSome[0] |= lacked;
+                waits[0] |= lacked && mayWait;
+            }
+        });
+        if (waits[0]) {
+            LockSupport.parkNanos(PATIENCE_NS);
+        }
+        return lackedSome[0];
+    }
+
+    /** Offers the retries that are due and not consumed. */
+    private boolean offerRetries(List<CopySource.SourceGroup> groups, Map<String, Map<Partition, Long>> committed) {
+        boolean[] lackedSome = {false};
+        for (CopySource.SourceGroup group : groups) {
+            retryTopics(group, groups).forEach((name, origin) -> {
+                for (Partition partition : sourcePartitions(name)) {
+                    long from = sides.from().committed(group.name(), partition).orElse(0);
+                    long unused = sides.from().readFrom(partition, from, message -> {
+                        lackedSome[0] |= offerRetry(
+                                group.name(),
+                                partition,
+                                origin.isEmpty() ? message : CopiedMessages.inTopic(message, origin));
+                    });
+                }
+            });
+        }
+        for (TopicCopy topic : topics.values()) {
+            topic.retries().forEach((place, group) -> {
+                Map<Partition, Long> offsets = committed.get(group);
+                if (offsets != null && place.offset() >= offsets.getOrDefault(place.partition(), 0L)) {
+                    sides.from().read(place.partition(), place.offset()).messages().stream()
+                            .filter(message -> message.offset() == place.offset())
+                            .forEach(message -> lackedSome[0] |= offerRetry(group, place.partition(), message));
+                }
+            });
+        }
+        return lackedSome[0];
+    }
+
+    private boolean offerRetry(String group, Partition partition, StoredMessage message) {
+        if (sides.source().isPacked(partition, message)) {
+            throw CopiedMessages.codecMissing(message.id(), partition.topic());
+        }
+        return delayed.offerRetry(group, 0, message);
+    }
+
+    /**
+     * Returns a group's retry topics in the source. For POP, RocketMQ has one for each topic, which is the value here;
+     * it is empty where the messages name their original topic.
+     */
+    private Map<String, String> retryTopics(CopySource.SourceGroup group, List<CopySource.SourceGroup> all) {
+        String own = GroupTopics.RETRIES + group.name();
+        Map<String, String> origins = new TreeMap<>(Map.of(own, ""));
+        for (String topic : group.topics()) {
+            origins.put(own + '+' + topic, topic);
+            if (all.stream().noneMatch(other -> other.name().equals(group.name() + '_' + topic))) {
+                origins.put(own + '_' + topic, topic);
+            }
+        }
+        origins.keySet().retainAll(sourceTopics.keySet());
+        return origins;
+    }
+
+    private List<CopyCount> compare(
+            List<CopySource.SourceGroup> groups, Map<String, Map<Partition, Long>> committed, boolean isSettled) {
+        List<CopyCount> counts = new ArrayList<>();
+        topics.forEach((name, topic) -> {
+            if (!GroupTopics.isRetries(name)) {
+                counts.add(topic.compare());
+            }
+        });
+        counts.addAll(delayed.compare());
+        for (CopySource.SourceGroup group : groups) {
+            Map<Partition, Long> offsets = translate(group.name(), committed.getOrDefault(group.name(), Map.of()));
+            counts.add(
+                    new CopyCount("offsets", group.name(), offsets.size(), definitions.commit(group.name(), offsets)));
+        }
+        long undecided =
+                sides.source().undecided().stream().filter(topics::containsKey).count();
+        if (undecided > 0) {
+            counts.add(new CopyCount("undecided transactions", "", undecided, 0));
+        }
+        if (!isSettled) {
+            counts.add(new CopyCount("sources still in use", "", 1, 0));
+        }
+        return counts;
+    }
+
+    private Map<Partition, Long> translate(String group, Map<Partition, Long> committed) {
+        Map<Partition, Long> offsets = new HashMap<>();
+        Set<String> consumed = committed.keySet().stream().map(Partition::topic).collect(Collectors.toSet());
+        topics.forEach((name, topic) -> {
+            if (consumed.contains(name)) {
+                offsets.putAll(topic.translate(committed));
+            }
+        });
+        TopicCopy retries = topics.get(GroupTopics.RETRIES + group);
+        for (Partition partition :
+                retries == null ? List.<Partition>of() : retries.layout().targets()) {
+            // without an offset, a group that starts at the latest message would skip them
+            if (sides.to().committed(group, partition).isEmpty()) {
+                definitions.commit(
+                        group, Map.of(partition, sides.to().range(partition).begin()));
+            }
+        }
+        return offsets;
+    }
+}

@@ -1,0 +1,120 @@
+package io.ternmq.cli.copy;
+
+import io.ternmq.Partition;
+import io.ternmq.engine.ReadResponse;
+import io.ternmq.engine.StoredMessage;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** What a partition of the target holds. It is known only from reading it, never from having sent it. */
+final class TargetPartition {
+    /** One message in this many is indexed. */
+    private static final int INDEX_INTERVAL = 2_048;
+
+    private final CopyEndpoint target;
+    private final Partition partition;
+    private final Map<String, Part> parts = new HashMap<>();
+    private final long begin;
+    private long end;
+
+    /** The messages from one source partition, which are in their original order. */
+    static final class Part {
+        /** Target offsets by source offset. */
+        private final NavigableMap<Long, Long> index = new TreeMap<>();
+
+        private long seen;
+        long lastOffset = -1;
+        int lastChecksum;
+        /** Counts and sums only messages that the source still has. */
+        long count;
+
+        long checksums;
+    }
+
+    /** Tells the origins of messages. */
+    interface Origins {
+        /**
+         * Returns the first retained offset of the source partition that a message came from; empty if it was not
+         * copied from one. Throws if the message must not be there.
+         */
+        OptionalLong check(Partition partition, StoredMessage message, @Nullable CopyMark mark);
+    }
+
+    TargetPartition(CopyEndpoint target, Partition partition) {
+        this.target = target;
+        this.partition = partition;
+        this.begin = target.range(partition).begin();
+        this.end = begin;
+    }
+
+    Part part(Partition source) {
+        return part(source.toString());
+    }
+
+    private Part part(String source) {
+        return parts.computeIfAbsent(source, name -> new Part());
+    }
+
+    /** Reads the messages that were stored since the last call. */
+    void readBack(Origins origins) {
+        end = target.readFrom(partition, end, message -> {
+            CopyMark mark = CopyMark.of(message);
+            OptionalLong retainedFrom = origins.check(partition, message, mark);
+            if (mark != null && retainedFrom.isPresent()) {
+                add(message, mark, retainedFrom.getAsLong());
+            }
+            end = message.offset() + 1; // the next read may fail
+        });
+    }
+
+    private void add(StoredMessage message, CopyMark mark, long retainedFrom) {
+        Part part = part(mark.source());
+        int checksum = CopiedMessages.checksum(message);
+        if (mark.position() >= retainedFrom) {
+            part.count++;
+            part.checksums += checksum;
+        }
+        if (mark.position() > part.lastOffset) {
+            part.lastOffset = mark.position();
+            part.lastChecksum = checksum;
+            if (part.seen++ % INDEX_INTERVAL == 0) {
+                part.index.put(mark.position(), message.offset());
+            }
+        }
+    }
+
+    /** Returns how many messages the target's retention has deleted during this run. */
+    long expired() {
+        return target.range(partition).begin() - begin;
+    }
+
+    long end() {
+        return end;
+    }
+
+    /** Returns the offset of the first message that had at least this offset in the source partition, or the end. */
+    long offsetOf(Partition source, long sourceOffset) {
+        Part part = part(source);
+        if (part.index.isEmpty() || sourceOffset > part.lastOffset) {
+            return end;
+        }
+        long offset = Objects.requireNonNullElse(part.index.floorEntry(sourceOffset), part.index.firstEntry())
+                .getValue();
+        while (offset < end) {
+            ReadResponse response = target.read(partition, offset);
+            for (StoredMessage message : response.messages()) {
+                CopyMark mark = CopyMark.of(message);
+                if (mark != null && mark.source().equals(source.toString()) && mark.position() >= sourceOffset) {
+                    return message.offset();
+                }
+            }
+            offset = response.nextOffset();
+        }
+        return end;
+    }
+}

@@ -1,0 +1,316 @@
+package io.ternmq.cli.copy;
+
+import io.ternmq.InvalidRequestException;
+import io.ternmq.Message;
+import io.ternmq.Partition;
+import io.ternmq.admin.NameEscaping;
+import io.ternmq.engine.Engine;
+import io.ternmq.engine.OffsetRange;
+import io.ternmq.engine.OutgoingMessage;
+import io.ternmq.engine.ReadResponse;
+import io.ternmq.engine.StoredMessage;
+import io.ternmq.jdbc.message.RowOrigin;
+import io.ternmq.protocol.message.PropertyNames;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Copies the messages of one topic. After a failure, any method can be called again. */
+final class TopicCopy {
+    private static final int BATCH_COUNT = 2_000;
+    private static final int BATCH_BYTES = 1 << 20;
+    /** Allowed for a message's fixed fields and the mark, beyond its body and headers. */
+    private static final int MESSAGE_BYTES = 512;
+
+    private final String topic;
+    private final Sides sides;
+    private final boolean isCompacted;
+    private final Map<String, Cursor> cursors = new LinkedHashMap<>();
+    private final Map<Partition, TargetPartition> targets = new LinkedHashMap<>();
+    /** The messages that a database keeps in the topic for the retry of one group, with that group. */
+    private final Map<WaitingCopies.Place, String> retries = new LinkedHashMap<>();
+
+    private final Set<WaitingCopies.Copy> delivered = new HashSet<>();
+    private PartitionLayout layout;
+    private boolean isReadBack;
+
+    /** What all topics of a copy share. */
+    record Sides(CopySource source, CopyEndpoint from, CopyEndpoint to, WaitingCopies waiting) {}
+
+    /** The progress in a source partition. Each run starts at the beginning, to count what earlier runs copied. */
+    private static final class Cursor {
+        final Partition partition;
+        final long begin;
+        long next;
+        long end;
+        long count;
+        long checksums;
+
+        Cursor(Partition partition, OffsetRange range) {
+            this.partition = partition;
+            this.begin = range.begin();
+            this.next = range.begin();
+            this.end = range.end();
+        }
+    }
+
+    TopicCopy(String topic, Sides sides, PartitionLayout layout, boolean isCompacted) {
+        this.topic = topic;
+        this.sides = sides;
+        this.layout = layout;
+        this.isCompacted = isCompacted;
+        layout.targets().forEach(partition -> targets.put(partition, new TargetPartition(sides.to(), partition)));
+        update(layout.sources());
+    }
+
+    PartitionLayout layout() {
+        return layout;
+    }
+
+    /** Takes the source's current partitions. Only a dead-letter topic may gain some. */
+    void update(List<Partition> sources) {
+        if (layout.kind() != PartitionLayout.Kind.SINGLE && !sources.equals(layout.sources())) {
+            throw new InvalidRequestException("topic '" + name() + "' in the source: now " + sources.size()
+                    + " partitions (expected: the " + layout.sources().size() + " that it had at the start)");
+        }
+        for (Partition source : sources) {
+            cursors.computeIfAbsent(
+                    source.toString(), name -> new Cursor(source, sides.from().range(source)));
+        }
+        layout = new PartitionLayout(sources, layout.targets(), layout.kind());
+    }
+
+    private String name() {
+        return NameEscaping.unescape(topic);
+    }
+
+    /** Reads what is new in the target. Throws if this copy did not write it. */
+    void readBack() {
+        targets.values().forEach(target -> target.readBack(this::check));
+        isReadBack = true;
+    }
+
+    private OptionalLong check(Partition partition, StoredMessage message, @Nullable CopyMark mark) {
+        Cursor cursor = mark == null ? null : cursors.get(mark.source());
+        if (cursor != null) {
+            return OptionalLong.of(cursor.begin);
+        }
+        if (mark != null && mark.isWaiting()) {
+            WaitingCopies.Copy copy = sides.waiting().get(mark.source(), mark.position(), message);
+            copy.deliveredInTarget = new WaitingCopies.Place(partition, message.offset());
+            delivered.add(copy);
+        } else if (!GroupTopics.isRetries(topic)) {
+            throw notOurs("message " + message.id() + " was not copied from this source");
+        }
+        return OptionalLong.empty();
+    }
+
+    private InvalidRequestException notOurs(String reason) {
+        return new InvalidRequestException("topic '" + name() + "' in the target: " + reason
+                + " (expected: a topic that is new, empty, or written only by an earlier run of this copy)");
+    }
+
+    /**
+     * Copies up to the source's current end.
+     *
+     * @param progress called after each batch
+     * @return whether the source had new messages, other than delayed ones that the target has already
+     */
+    boolean catchUp(Runnable progress) {
+        if (!isReadBack) {
+            readBack();
+        }
+        boolean hadNew = false;
+        for (Cursor cursor : cursors.values()) {
+            cursor.end = sides.from().range(cursor.partition).end();
+            if (targets.values().stream().anyMatch(target -> target.part(cursor.partition).lastOffset >= cursor.end)) {
+                throw notOurs("it has messages beyond the end of " + cursor.partition);
+            }
+            while (cursor.next < cursor.end) {
+                hadNew |= copyBatch(cursor);
+                progress.run();
+            }
+        }
+        return hadNew;
+    }
+
+    private boolean copyBatch(Cursor cursor) {
+        List<StoredMessage> messages = new ArrayList<>();
+        long next = cursor.next;
+        for (long bytes = 0; next < cursor.end && messages.size() < BATCH_COUNT && bytes < BATCH_BYTES; ) {
+            ReadResponse response = sides.from().read(cursor.partition, next);
+            messages.addAll(response.messages());
+            bytes += response.messages().stream()
+                    .mapToLong(message -> message.body().length)
+                    .sum();
+            next = response.nextOffset();
+        }
+        // Offsets without a message were deleted or are corrupt. They count, so that the comparison shows the loss.
+        long count = isCompacted ? 0 : next - cursor.next - messages.size();
+        long checksums = 0;
+        boolean hasNew = false;
+        Set<Long> resolved = GroupTopics.isDeadLetters(topic)
+                ? sides.source().resolved(cursor.partition, cursor.next, next)
+                : Set.of();
+        Map<Partition, List<OutgoingMessage>> batches = new LinkedHashMap<>();
+        for (StoredMessage message : messages) {
+            if (resolved.contains(message.offset()) || sides.waiting().claim(cursor.partition, message)) {
+                continue;
+            }
+            hasNew = true;
+            if (!isRetry(cursor.partition, message)) {
+                int checksum = CopiedMessages.checksum(message);
+                count++;
+                checksums += checksum;
+                addIfMissing(cursor.partition, message, checksum, batches);
+            }
+        }
+        batches.forEach(this::store);
+        cursor.next = next;
+        cursor.count += count;
+        cursor.checksums += checksums;
+        return hasNew;
+    }
+
+    private boolean isRetry(Partition source, StoredMessage message) {
+        String group = message.origin() instanceof RowOrigin row && !GroupTopics.contains(topic)
+                ? row.all().get(PropertyNames.RETRY_GROUP)
+                : null;
+        if (group != null) {
+            retries.put(new WaitingCopies.Place(source, message.offset()), group);
+        }
+        return group != null;
+    }
+
+    Map<WaitingCopies.Place, String> retries() {
+        return retries;
+    }
+
+    private void addIfMissing(
+            Partition source, StoredMessage stored, int checksum, Map<Partition, List<OutgoingMessage>> batches) {
+        Message message = CopiedMessages.headers(stored, topic);
+        Partition target = layout.targetOf(source, message);
+        TargetPartition.Part part = target(target).part(source);
+        if (stored.offset() == part.lastOffset && checksum != part.lastChecksum) {
+            throw notOurs("its copy of offset " + stored.offset() + " of " + source + " is another message");
+        }
+        if (stored.offset() <= part.lastOffset) {
+            return;
+        }
+        if (sides.source().isPacked(source, stored)) {
+            throw CopiedMessages.codecMissing(stored.id(), topic);
+        }
+        String origin = stored.partition().topic();
+        batches.computeIfAbsent(target, partition -> new ArrayList<>())
+                .add(new OutgoingMessage(
+                        stored.id(),
+                        CopiedMessages.marked(message, stored, source.toString(), stored.offset()),
+                        stored.body(),
+                        GroupTopics.isDeadLetters(topic) && !origin.equals(topic)
+                                ? Map.of(PropertyNames.RETRY_TOPIC, origin)
+                                : Map.of()));
+    }
+
+    private TargetPartition target(Partition partition) {
+        return Objects.requireNonNull(targets.get(partition));
+    }
+
+    /** Sends one atomic batch at a time, so that a failure leaves no gap. */
+    private void store(Partition partition, List<OutgoingMessage> messages) {
+        isReadBack = false;
+        Engine engine = sides.to().engine();
+        for (int from = 0, to = 0; from < messages.size(); from = to) {
+            long bytes = bytes(messages.get(to++));
+            while (to < messages.size() && (bytes += bytes(messages.get(to))) <= BATCH_BYTES) {
+                to++;
+            }
+            List<OutgoingMessage> batch = messages.subList(from, to);
+            // only a single message can be compressed, and its body may fit only then
+            Object unused = sides.to()
+                    .await(engine.writable(topic)
+                            .thenCompose(routed -> batch.size() == 1
+                                    ? engine.send(partition, batch.get(0)).thenApply(List::of)
+                                    : engine.send(partition, batch)));
+        }
+        target(partition).readBack(this::check);
+        isReadBack = true;
+    }
+
+    /** An upper bound: a character takes up to three bytes. */
+    private static long bytes(OutgoingMessage outgoing) {
+        Message message = outgoing.message();
+        List<Object> headers = List.of(
+                outgoing.id(),
+                message.keys(),
+                message.tag(),
+                message.orderingGroup(),
+                message.lane(),
+                message.properties());
+        return MESSAGE_BYTES + outgoing.body().length + 3L * headers.toString().length();
+    }
+
+    /**
+     * Translates a group's offsets. It never skips a message that the group has not consumed in the source.
+     *
+     * @param committed by source partition; one that is missing is not consumed at all
+     */
+    Map<Partition, Long> translate(Map<Partition, Long> committed) {
+        Map<Partition, Long> offsets = new LinkedHashMap<>();
+        targets.forEach((partition, target) -> offsets.put(
+                partition,
+                layout.sources().stream()
+                        .mapToLong(source -> target.offsetOf(source, committed.getOrDefault(source, 0L)))
+                        .min()
+                        .orElse(target.end())));
+        for (WaitingCopies.Copy copy : delivered) {
+            WaitingCopies.Place inSource = copy.deliveredInSource;
+            WaitingCopies.Place inTarget = Objects.requireNonNull(copy.deliveredInTarget);
+            if (inSource == null
+                    ? copy.isListed
+                    : inSource.offset() >= committed.getOrDefault(inSource.partition(), 0L)) {
+                offsets.merge(inTarget.partition(), inTarget.offset(), Math::min);
+            }
+        }
+        return offsets;
+    }
+
+    /** Returns the number of source messages that this run has passed. */
+    long done() {
+        return cursors.values().stream()
+                .mapToLong(cursor -> cursor.next - cursor.begin)
+                .sum();
+    }
+
+    long total() {
+        return cursors.values().stream()
+                .mapToLong(cursor -> Math.max(cursor.next, cursor.end) - cursor.begin)
+                .sum();
+    }
+
+    CopyCount compare() {
+        long inSource = 0;
+        long inTarget =
+                -targets.values().stream().mapToLong(TargetPartition::expired).sum();
+        long checksums = 0;
+        for (Cursor cursor : cursors.values()) {
+            inSource += cursor.count;
+            checksums += cursor.checksums;
+            for (TargetPartition target : targets.values()) {
+                inTarget += target.part(cursor.partition).count;
+                checksums -= target.part(cursor.partition).checksums;
+            }
+        }
+        // the source may have compacted what an earlier run copied
+        boolean isSame = (inSource == inTarget && checksums == 0) || (isCompacted && inTarget > inSource);
+        return GroupTopics.isDeadLetters(topic)
+                ? new CopyCount(
+                        "dead letters", topic.substring(GroupTopics.DEAD_LETTERS.length()), inSource, inTarget, isSame)
+                : new CopyCount("messages", topic, inSource, inTarget, isSame);
+    }
+}

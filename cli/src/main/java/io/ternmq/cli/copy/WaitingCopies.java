@@ -1,0 +1,94 @@
+package io.ternmq.cli.copy;
+
+import io.ternmq.Partition;
+import io.ternmq.engine.StoredMessage;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks the delayed messages and pending retries that the source or the target has.
+ *
+ * <p>Once copied, a delayed message comes due on both sides. The source's delivery of it is then recognised here, and
+ * is not copied again.
+ */
+final class WaitingCopies {
+    /** RocketMQ delivers a timer up to a second early. */
+    private static final long EARLY_MS_MAX = 1_000;
+
+    private final Map<String, List<Copy>> byId = new HashMap<>();
+
+    /** A message's place in a partition. */
+    record Place(Partition partition, long offset) {}
+
+    /** One delayed message or retry. */
+    static final class Copy {
+        final String source;
+        final long position;
+        private final int checksum;
+        /** Whether the source listed it in the current round. */
+        boolean isListed;
+
+        boolean isSent;
+
+        @Nullable
+        Place deliveredInSource;
+
+        @Nullable
+        Place deliveredInTarget;
+        /** The recall handle in the target, if it waited there at the start of the round. */
+        @Nullable
+        String handle;
+
+        private Copy(String source, long position, int checksum) {
+            this.source = source;
+            this.position = position;
+            this.checksum = checksum;
+        }
+
+        boolean isInSource() {
+            return isListed || deliveredInSource != null;
+        }
+
+        boolean isInTarget() {
+            return handle != null || deliveredInTarget != null;
+        }
+    }
+
+    /** Returns the entry for a message, with source and position as in its {@link CopyMark}. */
+    Copy get(String source, long position, StoredMessage message) {
+        int checksum = CopiedMessages.checksum(message);
+        List<Copy> copies = byId.computeIfAbsent(message.id(), id -> new ArrayList<>(1));
+        for (Copy copy : copies) {
+            if (copy.position == position && copy.checksum == checksum && copy.source.equals(source)) {
+                return copy;
+            }
+        }
+        Copy added = new Copy(source.intern(), position, checksum);
+        copies.add(added);
+        return added;
+    }
+
+    /** Returns whether a message of a source partition is the delivery of a delayed message that the target has. */
+    boolean claim(Partition partition, StoredMessage message) {
+        for (Copy copy : byId.getOrDefault(message.id(), List.of())) {
+            var place = new Place(partition, message.offset());
+            if (copy.source.equals(CopyMark.DELAYED + partition.topic())
+                    && (copy.isSent || copy.isInTarget())
+                    && (copy.deliveredInSource == null || copy.deliveredInSource.equals(place))
+                    && message.storedAt().toEpochMilli() >= copy.position - EARLY_MS_MAX
+                    && copy.checksum == CopiedMessages.checksum(message)) {
+                copy.deliveredInSource = place;
+                return true;
+            }
+        }
+        return false;
+    }
+
+    Stream<Copy> all() {
+        return byId.values().stream().flatMap(List::stream);
+    }
+}
