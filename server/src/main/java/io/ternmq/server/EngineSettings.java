@@ -125,7 +125,7 @@ final class EngineSettings {
     }
 
     /**
-     * @param brokerPort the advertised broker port
+     * @param brokerPort the advertised broker port; 0 if there is none
      * @param startedMs when the server started serving, in epoch milliseconds
      */
     static HttpSettings http(
@@ -155,7 +155,7 @@ final class EngineSettings {
                         Version.current(),
                         serverConfig.get(ServerSetting.CLUSTER_NAME),
                         serverConfig.get(ServerSetting.BROKER_NAME),
-                        advertised + ":" + brokerPort,
+                        brokerPort == 0 ? advertised : advertised + ":" + brokerPort,
                         Instant.ofEpochMilli(startedMs)),
                 ServerSetting.all().stream()
                         .map(setting -> new ServerResource.SettingView(

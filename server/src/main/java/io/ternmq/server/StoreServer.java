@@ -63,12 +63,8 @@ public final class StoreServer implements AutoCloseable {
                 FirstAdministrator.createIfAbsent(owner.accounts(), DataDirectory.firstAdministrator(directory));
             }
             ShardServer.readDefinitions(config.get(ServerSetting.DEFINITIONS), owner);
-            HttpSettings settings = EngineSettings.http(
-                    config,
-                    tls,
-                    config.get(ServerSetting.HTTP_PORTS).ports().get(0),
-                    engine.clock().millis(),
-                    true);
+            HttpSettings settings =
+                    EngineSettings.http(config, tls, 0, engine.clock().millis(), true);
             return new StoreServer(engine, backend, HttpServer.start(settings, backend.http(), HttpGate.OPEN));
         } catch (RuntimeException failure) {
             if (backend != null) {

@@ -24,7 +24,7 @@ export function bytesOf(message) {
 /** Parses a failure as clients report it: 'CLIENT: package.SomeException: text'. */
 export function failureOf(failure) {
   if (!failure) return null;
-  const [, member, told] = /^(\S+[@#]\S+): (.*)$/s.exec(failure) || [null, null, failure];
+  const [, member, told] = /^(\S+[@#]\S+|\S+-\d+): (.*)$/s.exec(failure) || [null, null, failure];
   const [, error, text] = /^(?:[\w$]+\.)*([\w$]*(?:Exception|Error))(?:: (.*))?$/s.exec(told) || [];
   return { member, error, reason: text || error || told };
 }

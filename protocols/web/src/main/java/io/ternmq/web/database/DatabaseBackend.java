@@ -131,7 +131,7 @@ public final class DatabaseBackend implements AdminEntry, AutoCloseable {
                         LOG.error("A background task failed, retrying", failure);
                     }
                 },
-                pauseMs,
+                0, // the first sample is what later dead letters are counted from
                 pauseMs,
                 TimeUnit.MILLISECONDS);
     }

@@ -5,6 +5,7 @@ import io.ternmq.Message;
 import io.ternmq.ReceivedMessage;
 import io.ternmq.Retry;
 import io.ternmq.SendReceipt;
+import io.ternmq.Subscription;
 import io.ternmq.TernMQ;
 import io.ternmq.Transaction;
 import java.time.Duration;
@@ -27,6 +28,7 @@ final class Shop implements AutoCloseable {
     private final TernMQ mq;
     private final Random random = new Random(7);
     private final Transaction undecided;
+    private final List<Subscription> running = new ArrayList<>();
     private int sold;
 
     Shop(Console console) {
@@ -35,8 +37,8 @@ final class Shop implements AutoCloseable {
         mq.admin().putTopic("orders", 8);
         mq.admin().putTopic("payments", 4);
         mq.admin().putTopic("mail", 4);
-        mq.consumer("warehouse").on("orders", order -> {}).start();
-        mq.consumer("ledger").on("payments", payment -> {}).start();
+        running.add(mq.consumer("warehouse").on("orders", order -> {}).start());
+        running.add(mq.consumer("ledger").on("payments", payment -> {}).start());
         undecided =
                 mq.prepare(Message.to("payments").key("order-88001").body("{\"order\":88001,\"total\":\"129.00\"}"));
     }
@@ -75,13 +77,13 @@ final class Shop implements AutoCloseable {
     /** Sends mails that cannot be delivered, and waits until each was tried as often as it may. */
     void failToMail() throws InterruptedException {
         CountDownLatch dead = new CountDownLatch(MAILS_THAT_FAIL);
-        mq.consumer("mailer")
+        running.add(mq.consumer("mailer")
                 .retry(Retry.every(Duration.ofMillis(10)).attempts(3))
                 .on("mail", this::mail)
-                .start();
-        mq.consumer("post-office")
+                .start());
+        running.add(mq.consumer("post-office")
                 .on(mq.admin().deadLetterTopic("mailer"), Filter.all(), letter -> dead.countDown())
-                .start();
+                .start());
         for (int i = 0; i < MAILS_THAT_FAIL; i++) {
             int order = 88_100 + i;
             mq.send(Message.to("mail")
@@ -115,6 +117,7 @@ final class Shop implements AutoCloseable {
 
     @Override
     public void close() {
+        running.forEach(Subscription::close);
         undecided.close();
         console.disconnect(mq);
     }
