@@ -10,12 +10,12 @@ import java.util.stream.Collectors;
 /** The flags of {@code tern server}; most are shorthand for a setting. */
 enum ServerFlag {
     DATA("--data", "DIR", "data directory (default: ./data)"),
-    STORE("--store", "JDBC_URL", "serve the queue in this database: console and REST, no RocketMQ or MQTT"),
     PORT("--port", "P", "name server and broker port; also sets gRPC (P - 1), HTTP (P - 3), MQTT (P - 4)"),
     HOST("--host", "H", "address to listen on (default: 127.0.0.1)"),
     ADVERTISE("--advertise", "H", "host name or address advertised to clients"),
     CLUSTER("--cluster", "A,B,C", "bootstrap a cluster with these nodes (HOST:PORT), including this one"),
     JOIN("--join", "A", "join the cluster that node A (HOST:PORT) belongs to"),
+    STORE("--store", "JDBC_URL", "serve the queue in this database: console and REST, no RocketMQ or MQTT"),
     CONFIG("--config", "FILE", "properties file with settings"),
     SET("--set", "KEY=VALUE", "one setting; may be repeated");
 
