@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
  * URLs, whereas no valid key contains white space other than the space.
  */
 public final class MessageKeys {
+    /** Describes a valid key, for error messages. */
+    public static final String EXPECTED = "a key that is not blank, with no white space but spaces";
+
     private static final char SPACE = ' ';
     private static final char STORED_SPACE = '\u2002';
 

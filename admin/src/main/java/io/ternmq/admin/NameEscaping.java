@@ -81,6 +81,11 @@ public final class NameEscaping {
                 : kind + ": '" + unescape(stored) + "' (expected: letters, digits and %|-_" + PUNCTUATION + " only)";
     }
 
+    /** Returns whether a name begins with a percent sign of its own, as those of retry and dead-letter topics do. */
+    public static boolean isReserved(String stored) {
+        return stored.startsWith("%") && unescape(stored).startsWith("%");
+    }
+
     /** Returns whether a stored name may contain the character. */
     public static boolean isStorable(int c) {
         return (c >= 'a' && c <= 'z')

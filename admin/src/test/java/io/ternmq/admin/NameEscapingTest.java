@@ -82,6 +82,12 @@ class NameEscapingTest {
     }
 
     @Test
+    void aNameThatBeginsWithAnEscapeIsNotReserved() {
+        assertThat(List.of("%DLQ%a", "%RETRY%%2Ea", "%REPLY%")).allMatch(NameEscaping::isReserved);
+        assertThat(List.of("a%", "%E8%AE%A2", "%40a")).noneMatch(NameEscaping::isReserved);
+    }
+
+    @Test
     void problemsExplainTheStoredForm() {
         assertThat(NameEscaping.problem("group", "a.b", 9)).contains("the escaped form 'a%2Eb'");
         assertThat(NameEscaping.problem("group", NameEscaping.escape("订单"), 9)).contains("18 char", "counts as 3");

@@ -1,5 +1,6 @@
 package io.ternmq.cli;
 
+import io.ternmq.admin.MessageKeys;
 import io.ternmq.cli.terminal.UsageException;
 import io.ternmq.protocol.message.PropertyNames;
 import java.io.IOException;
@@ -82,7 +83,7 @@ final class DeadLetterChange {
             all.put(PropertyNames.TAGS, tag);
         }
         if (!keys.isEmpty()) {
-            all.put(PropertyNames.KEYS, String.join(String.valueOf(PropertyNames.KEY_SEPARATOR), keys));
+            all.put(PropertyNames.KEYS, MessageKeys.join(keys));
         }
         return all;
     }

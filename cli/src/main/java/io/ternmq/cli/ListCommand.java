@@ -2,6 +2,7 @@ package io.ternmq.cli;
 
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Partition;
+import io.ternmq.admin.NameEscaping;
 import io.ternmq.cli.client.CliConnection;
 import io.ternmq.cli.client.MessageDetails;
 import io.ternmq.cli.client.QueueAccess;
@@ -91,14 +92,15 @@ final class ListCommand implements Callable<Integer> {
             throw new UsageException("--from-offset and --from-time together (expected: one of them)");
         }
         try (QueueAccess queue = server.queue(context, false)) {
-            List<Partition> all = queue.get(topic);
+            String stored = NameEscaping.escape(topic);
+            List<Partition> all = queue.get(stored);
             if (id != null) {
-                MessageDetails message = queue.byId(topic, id)
+                MessageDetails message = queue.byId(stored, id)
                         .orElseThrow(
                                 () -> new InvalidRequestException("no message with id '" + id + "' in topic " + topic));
                 show(message);
             } else if (key != null) {
-                queue.byKey(topic, key, countMax).stream().limit(countMax).forEach(this::show);
+                queue.byKey(stored, key, countMax).stream().limit(countMax).forEach(this::show);
             } else {
                 browse(queue, queues(all));
             }

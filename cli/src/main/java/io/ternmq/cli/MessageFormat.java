@@ -1,5 +1,7 @@
 package io.ternmq.cli;
 
+import io.ternmq.admin.MessageKeys;
+import io.ternmq.admin.NameEscaping;
 import io.ternmq.cli.client.MessageDetails;
 import io.ternmq.client.json.JsonText;
 import java.nio.ByteBuffer;
@@ -23,13 +25,14 @@ final class MessageFormat {
 
     static Map<String, Object> fields(MessageDetails message) {
         Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("topic", message.topic());
+        fields.put("topic", NameEscaping.unescape(message.topic()));
         fields.put("queue", message.queueId());
         fields.put("offset", message.queueOffset());
         fields.put("id", message.id());
         fields.put("offsetId", message.offsetId());
         fields.put("tag", message.tag());
-        fields.put("keys", message.keys());
+        fields.put("keys", MessageKeys.unescape(message.keys()));
+        fields.put("keyList", MessageKeys.split(message.keys()));
         fields.put("bornMs", message.bornMs());
         fields.put("storedMs", message.storedMs());
         fields.put("reconsumeTimes", message.reconsumeTimes());
@@ -50,7 +53,7 @@ final class MessageFormat {
             line.append("  tag=").append(message.tag());
         }
         if (!message.keys().isEmpty()) {
-            line.append("  keys=").append(message.keys());
+            line.append("  keys=").append(MessageKeys.unescape(message.keys()));
         }
         if (message.reconsumeTimes() > 0) {
             line.append("  retries=").append(message.reconsumeTimes());

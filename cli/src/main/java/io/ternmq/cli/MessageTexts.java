@@ -1,5 +1,6 @@
 package io.ternmq.cli;
 
+import io.ternmq.admin.MessageKeys;
 import io.ternmq.cli.terminal.UsageException;
 import java.util.Map;
 
@@ -12,11 +13,8 @@ final class MessageTexts {
 
     /** @throws UsageException if the key is invalid */
     static void checkKey(String option, String key) {
-        boolean valid =
-                !key.isEmpty() && key.codePoints().noneMatch(c -> Character.isWhitespace(c) || c <= CONTROL_MAX);
-        if (!valid) {
-            throw new UsageException(
-                    option + ": '" + key + "' (expected: a key without spaces; repeat " + option + " for several)");
+        if (!MessageKeys.isValid(key) || !isStorable(key)) {
+            throw new UsageException(option + ": '" + key + "' (expected: " + MessageKeys.EXPECTED + ")");
         }
     }
 

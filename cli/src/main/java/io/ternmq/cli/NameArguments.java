@@ -1,5 +1,6 @@
 package io.ternmq.cli;
 
+import io.ternmq.admin.NameEscaping;
 import io.ternmq.cli.terminal.UsageException;
 
 /** Validates topic and group names before any request is sent. */
@@ -20,12 +21,9 @@ final class NameArguments {
     }
 
     private static String check(String label, String name) {
-        boolean valid = !name.isEmpty()
-                && name.length() <= LENGTH_MAX
-                && name.chars().allMatch(c -> (c < 128 && Character.isLetterOrDigit(c)) || "%|-_".indexOf(c) >= 0);
-        if (!valid) {
-            throw new UsageException(
-                    label + ": '" + name + "' (expected: 1.." + LENGTH_MAX + " letters, digits, '-', '_', '%' or '|')");
+        String problem = NameEscaping.problem(label, NameEscaping.escape(name), LENGTH_MAX);
+        if (problem != null) {
+            throw new UsageException(problem);
         }
         return name;
     }

@@ -4,6 +4,7 @@ import io.ternmq.OutcomeUnknownException;
 import io.ternmq.SendReceipt;
 import io.ternmq.TernMQException;
 import io.ternmq.UnavailableException;
+import io.ternmq.admin.NameEscaping;
 import io.ternmq.cli.client.CliMessage;
 import io.ternmq.cli.client.OutageReporter;
 import io.ternmq.cli.client.QueueAccess;
@@ -159,7 +160,8 @@ final class PipelinedSender {
         } else if (sentCount <= SHOWN_MAX) {
             context.console()
                     .out()
-                    .println("sent " + receipt.id() + " to " + receipt.partition() + " at offset " + receipt.offset());
+                    .println("sent " + receipt.id() + " to "
+                            + NameEscaping.unescape(receipt.partition().toString()) + " at offset " + receipt.offset());
         } else {
             progress.show(() -> String.format("%,d sent", sentCount));
         }
@@ -168,7 +170,7 @@ final class PipelinedSender {
     private static Map<String, Object> fields(RawSendResult rawSendResult) {
         SendReceipt receipt = rawSendResult.receipt();
         Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("topic", receipt.partition().topic());
+        fields.put("topic", NameEscaping.unescape(receipt.partition().topic()));
         fields.put("broker", receipt.partition().broker());
         fields.put("queue", receipt.partition().id());
         fields.put("offset", receipt.offset());

@@ -1,6 +1,8 @@
 package io.ternmq.cli;
 
 import io.ternmq.InvalidRequestException;
+import io.ternmq.admin.MessageKeys;
+import io.ternmq.admin.NameEscaping;
 import io.ternmq.cli.client.CliMessage;
 import io.ternmq.cli.client.QueueAccess;
 import io.ternmq.cli.terminal.CommonOptions;
@@ -68,10 +70,7 @@ final class PubCommand implements Callable<Integer> {
     @Parameters(paramLabel = "TOPIC", description = "topic to send to")
     private String topic = "";
 
-    @Option(
-            names = "--key",
-            paramLabel = "KEY",
-            description = "a key for looking the message up, without spaces; may be repeated")
+    @Option(names = "--key", paramLabel = "KEY", description = "a key for looking the message up; may be repeated")
     private List<String> keys = List.of();
 
     @Option(names = "--tag", paramLabel = "TAG", description = "a tag that consumers can filter by")
@@ -115,7 +114,7 @@ final class PubCommand implements Callable<Integer> {
                 MessageBodies source = bodies.open(
                         context.console().in(),
                         common.json() ? ExportedMessage.LINE_BYTES_MAX : BodyOptions.SIZE_MAX)) {
-            var pipelinedSender = new PipelinedSender(context, queue.sender(topic), options);
+            var pipelinedSender = new PipelinedSender(context, queue.sender(NameEscaping.escape(topic)), options);
             try {
                 publish(source, allProperties, pipelinedSender);
             } catch (InvalidRequestException notSent) {
@@ -148,8 +147,8 @@ final class PubCommand implements Callable<Integer> {
                     && ExportedMessage.fields(body).isPresent();
             try {
                 CliMessage message = isExport
-                        ? ExportedMessage.read(body, topic, allProperties)
-                        : new CliMessage(topic, allProperties, body);
+                        ? ExportedMessage.read(body, NameEscaping.escape(topic), allProperties)
+                        : new CliMessage(NameEscaping.escape(topic), allProperties, body);
                 if (message.body().length > BodyOptions.SIZE_MAX) {
                     throw new IllegalArgumentException(
                             "too long for a message (expected: at most " + BodyOptions.SIZE_MAX + " bytes)");
@@ -175,7 +174,7 @@ final class PubCommand implements Callable<Integer> {
         keys.forEach(key -> MessageTexts.checkKey("--key", key));
         MessageTexts.checkTag("--tag", tag);
         if (!keys.isEmpty()) {
-            allProperties.put(PropertyNames.KEYS, String.join(" ", keys));
+            allProperties.put(PropertyNames.KEYS, MessageKeys.join(keys));
         }
         if (!tag.isEmpty()) {
             allProperties.put(PropertyNames.TAGS, tag);

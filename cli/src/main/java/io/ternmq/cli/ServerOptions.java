@@ -6,6 +6,7 @@ import io.ternmq.TernMQBuilder;
 import io.ternmq.TernMQException;
 import io.ternmq.Tls;
 import io.ternmq.UnavailableException;
+import io.ternmq.admin.EscapingAdmin;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.cli.client.CliConnection;
 import io.ternmq.cli.client.CredentialsFile;
@@ -360,7 +361,7 @@ public final class ServerOptions {
             throws IOException {
         if (isDatabase()) {
             try (DatabaseQueueAccess database = database(context, createTables)) {
-                return work.run(database.serverAdmin());
+                return work.run(EscapingAdmin.of(database.serverAdmin()));
             }
         }
         if (isHttp()) {
@@ -373,7 +374,7 @@ public final class ServerOptions {
 
     /** Runs the work, and fails if its result lacks a shard. */
     static int complete(ServerAdmin admin, AdminWork work) throws IOException {
-        int status = work.run(admin);
+        int status = work.run(EscapingAdmin.of(admin));
         if (!admin.missingShards().isEmpty()) {
             throw new UnavailableException("the result is incomplete: " + String.join(", ", admin.missingShards())
                     + " has no reachable leader; see 'tern cluster status'");

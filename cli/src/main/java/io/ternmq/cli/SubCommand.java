@@ -2,6 +2,7 @@ package io.ternmq.cli;
 
 import io.ternmq.Filter;
 import io.ternmq.StartAt;
+import io.ternmq.admin.NameEscaping;
 import io.ternmq.cli.client.CliConsumer;
 import io.ternmq.cli.client.MessageDetails;
 import io.ternmq.cli.client.QueueAccess;
@@ -28,7 +29,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Consumes a topic as a member of a consumer group, until Ctrl-C. A message counts as "
                     + "consumed once it is printed and, in a pipe, once the next program has read it.",
-            "With --json it prints a line for each message: topic, queue, offset, id, offsetId, tag, keys, bornMs,"
+            "With --json it prints a line for each message: topic, queue, offset, id, offsetId, tag, keys, keyList, bornMs,"
                     + " storedMs, reconsumeTimes, properties, body (or bodyBase64 where it is not text)."
         },
         footer = {
@@ -88,7 +89,8 @@ final class SubCommand implements Callable<Integer> {
         NameArguments.checkGroup(group);
         Ranges.check("--count", countMax, 0, Long.MAX_VALUE);
         waitTime();
-        var subscription = new CliConsumer.Subscription(group, topic, filter(), startAt());
+        var subscription = new CliConsumer.Subscription(
+                NameEscaping.escape(group), NameEscaping.escape(topic), filter(), startAt());
         try (var signal = new StopSignal();
                 QueueAccess queue = server.queue(context, true);
                 QueueAccess.Member member = queue.member(subscription, this::notice)) {
@@ -102,8 +104,8 @@ final class SubCommand implements Callable<Integer> {
     }
 
     private void warnIfTopicMissing(QueueAccess queue) {
-        if (queue.find(topic).isEmpty()) {
-            String nearest = NearestWord.of(topic, queue.topics())
+        if (queue.find(NameEscaping.escape(topic)).isEmpty()) {
+            String nearest = NearestWord.of(topic, queue.shownTopics())
                     .map(name -> " (did you mean '" + name + "'?)")
                     .orElse("");
             notice("topic '" + topic + "' does not exist" + nearest + "; waiting for it");
@@ -180,7 +182,7 @@ final class SubCommand implements Callable<Integer> {
     }
 
     private void notice(String text) {
-        context.console().err().println("tern sub: " + text);
+        context.console().err().println("tern sub: " + NameEscaping.unescape(text));
         context.console().err().flush();
     }
 }

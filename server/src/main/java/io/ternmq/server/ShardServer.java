@@ -1,5 +1,6 @@
 package io.ternmq.server;
 
+import io.ternmq.admin.EscapingAdmin;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.broker.admin.AdminExecutor;
 import io.ternmq.broker.admin.MetadataReplicator;
@@ -161,7 +162,8 @@ final class ShardServer implements AutoCloseable {
         try {
             if (!file.isEmpty()
                     && InitialDefinitions.importIfEmpty(
-                            Path.of(file), owner.shard(owner.shards().get(0)))) {
+                            Path.of(file),
+                            EscapingAdmin.of(owner).shard(owner.shards().get(0)))) {
                 LOG.info("Imported the definitions from {}", file);
             }
         } catch (IllegalArgumentException invalid) {

@@ -1,6 +1,7 @@
 package io.ternmq.cli.client;
 
 import io.ternmq.Partition;
+import io.ternmq.admin.MessageKeys;
 import io.ternmq.client.wire.ServerConnection;
 import io.ternmq.client.wire.WireErrors;
 import io.ternmq.protocol.message.OffsetMessageId;
@@ -26,8 +27,8 @@ public final class MessageSearch {
      * @param countMax the maximum per broker
      */
     public List<MessageDetails> byKey(String topic, String key, int countMax) {
-        return query(topic, key, countMax, false).stream()
-                .filter(message -> List.of(message.keys().split(" ", -1)).contains(key))
+        return query(topic, MessageKeys.escape(key), countMax, false).stream()
+                .filter(message -> MessageKeys.split(message.keys()).contains(key))
                 .toList();
     }
 

@@ -3,6 +3,7 @@ package io.ternmq.cli.client;
 import io.ternmq.Health;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Partition;
+import io.ternmq.admin.NameEscaping;
 import io.ternmq.cli.text.NearestWord;
 import io.ternmq.client.offset.PullClient;
 import io.ternmq.client.send.RawSendResult;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The send, consume and browse operations of the commands, on a server or a database. Failures are thrown as a
- * {@link io.ternmq.TernMQException} with a one-line message.
+ * {@link io.ternmq.TernMQException} with a one-line message. Names are in the stored form.
  */
 public interface QueueAccess extends AutoCloseable {
 
@@ -63,6 +64,10 @@ public interface QueueAccess extends AutoCloseable {
     /** Returns the names of the user topics, sorted. */
     List<String> topics();
 
+    default List<String> shownTopics() {
+        return topics().stream().map(NameEscaping::unescape).toList();
+    }
+
     /** Returns a topic's readable queues; empty if it does not exist. */
     List<Partition> find(String topic);
 
@@ -74,7 +79,7 @@ public interface QueueAccess extends AutoCloseable {
     default List<Partition> get(String topic) {
         List<Partition> queues = find(topic);
         if (queues.isEmpty()) {
-            throw missing("topic", topic, topics());
+            throw missing("topic", NameEscaping.unescape(topic), shownTopics());
         }
         return queues;
     }

@@ -25,6 +25,8 @@ import io.ternmq.runtime.message.ContextPropagation;
 import io.ternmq.runtime.message.Converters;
 import io.ternmq.runtime.message.EngineReceivedMessage;
 import io.ternmq.runtime.message.MessageIds;
+import io.ternmq.runtime.name.EscapingEngine;
+import io.ternmq.runtime.name.Spelling;
 import io.ternmq.runtime.read.EngineReaderBuilder;
 import io.ternmq.runtime.read.OpenReceivers;
 import io.ternmq.runtime.send.EngineProducer;
@@ -48,6 +50,7 @@ public final class EngineMQ implements TernMQ {
 
     private static final Logger LOG = LoggerFactory.getLogger(EngineMQ.class);
 
+    private final Engine stored;
     private final Engine engine;
     private final SendGate sendGate;
     private final OpenOptions options;
@@ -60,9 +63,10 @@ public final class EngineMQ implements TernMQ {
     private final List<Runnable> closers = new CopyOnWriteArrayList<>();
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    private EngineMQ(Engine engine, OpenOptions options) {
+    private EngineMQ(Engine stored, OpenOptions options) {
         ContextPropagation contextPropagation = new ContextPropagation();
-        this.engine = engine;
+        this.stored = stored;
+        this.engine = new EscapingEngine(stored);
         this.sendGate = new SendGate(engine);
         this.options = options;
         this.converters = new Converters(options.converters());
@@ -78,12 +82,12 @@ public final class EngineMQ implements TernMQ {
     }
 
     /**
-     * Returns the engine below an instance, for tools that need more than the API.
+     * Returns the engine below an instance, for tools that need more than the API. Its names are in the stored form.
      *
      * @throws IllegalArgumentException if the instance was not opened by {@link TernMQ#open} or its builder
      */
     public static Engine engineOf(TernMQ queue) {
-        return unwrap(queue).engine;
+        return unwrap(queue).stored;
     }
 
     /** Makes closing the instance first close something that uses its engine. */
@@ -120,8 +124,8 @@ public final class EngineMQ implements TernMQ {
         }
         TransactionChecker checker = options.transactions().orElseThrow().checker();
         try {
-            Decision decision =
-                    checker.check(new EngineReceivedMessage(prepared, new Converters(options.converters())));
+            Decision decision = checker.check(new EngineReceivedMessage(
+                    Spelling.UNESCAPED.shown(prepared), new Converters(options.converters())));
             return Objects.requireNonNull(decision, "decision: null (expected: COMMIT, ROLLBACK or UNKNOWN)");
         } catch (Exception e) {
             LOG.warn("Transaction check failed for message {}, will be retried", prepared.id(), e);

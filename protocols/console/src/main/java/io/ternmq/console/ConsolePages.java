@@ -35,6 +35,7 @@ public final class ConsolePages implements Pages {
             "core/api.js",
             "core/load.js",
             "core/message.js",
+            "core/names.js",
             "core/route.js",
             "core/session.js",
             "core/text.js",

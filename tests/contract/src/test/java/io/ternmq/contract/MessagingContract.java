@@ -66,8 +66,8 @@ abstract class MessagingContract {
     @BeforeEach
     void open(TestInfo test) {
         String name = test.getTestMethod().orElseThrow().getName();
-        topic = name;
-        group = "g-" + name;
+        topic = "t." + name; // the other contracts use names that need no escaping
+        group = "g." + name;
         mq = queue().transactions("shop", prepared -> Decision.UNKNOWN).open();
     }
 
@@ -175,6 +175,28 @@ abstract class MessagingContract {
         assertThatThrownBy(() -> Message.to(topic).property("note", ""))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("not empty");
+    }
+
+    @Test
+    void aNameComesBackAsItWasWrittenAndAKeyKeepsItsSpaces() {
+        String escaped = "%E8%AE%A2%E5%8D%95%2Ecreated";
+        List<ReceivedMessage> received = new CopyOnWriteArrayList<>();
+        mq.consumer("财务.billing").on("订单.created", received::add).start();
+        mq.consumer("old%2Ebilling").on(escaped, received::add).start();
+
+        SendReceipt receipt =
+                mq.send(Message.to("订单.created").key("order 42").key("a%20b").body("x"));
+
+        assertThat(receipt.partition().topic()).isEqualTo("订单.created");
+        await().untilAsserted(() -> assertThat(received)
+                .extracting(ReceivedMessage::topic)
+                .containsExactlyInAnyOrder("订单.created", escaped));
+        assertThat(received).allSatisfy(message -> assertThat(message.keys()).containsExactly("order 42", "a%20b"));
+        assertThat(mq.admin().topics()).contains("订单.created").doesNotContain(escaped);
+        assertThat(mq.admin().groups()).contains("财务.billing", "old.billing");
+        await().untilAsserted(() -> assertThat(
+                        mq.admin().lag("old.billing", "订单.created").messages())
+                .isZero());
     }
 
     @Test

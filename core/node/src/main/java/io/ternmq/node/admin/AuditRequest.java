@@ -2,6 +2,8 @@ package io.ternmq.node.admin;
 
 import io.ternmq.admin.AdminCall;
 import io.ternmq.admin.Audited;
+import io.ternmq.admin.EscapingAdmin;
+import io.ternmq.admin.NameEscaping;
 import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.admin.AdminExecutor;
 import io.ternmq.broker.request.Callback;
@@ -11,6 +13,7 @@ import io.ternmq.node.ShardRequest;
 import io.ternmq.protocol.message.HostAddress;
 import java.lang.reflect.RecordComponent;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -29,8 +32,9 @@ public record AuditRequest(String action, String subject, String who, Map<String
         Map<String, String> values = new LinkedHashMap<>();
         add(values, "broker", broker);
         String[] names = audited.parameters();
-        for (int i = 0; i < Math.min(names.length, call.arguments().size()); i++) {
-            Object argument = call.arguments().get(i);
+        List<@Nullable Object> arguments = EscapingAdmin.unescapedCall(call).arguments();
+        for (int i = 0; i < Math.min(names.length, arguments.size()); i++) {
+            Object argument = arguments.get(i);
             if (names[i].equals("*") && argument instanceof Record components) {
                 addComponents(values, components);
             } else if (!names[i].isEmpty()) {
@@ -41,7 +45,7 @@ public record AuditRequest(String action, String subject, String who, Map<String
         HostAddress from = caller.address();
         Map<String, String> details = new LinkedHashMap<>();
         details.put("from", from.port() == 0 ? ip(from) : from.toString());
-        details.put("outcome", shorten(outcome, TEXT_CHARS_MAX));
+        details.put("outcome", shorten(NameEscaping.unescape(outcome), TEXT_CHARS_MAX));
         values.forEach((name, value) -> details.putIfAbsent(name, shorten(value, VALUE_CHARS_MAX)));
         return new AuditRequest(audited.value(), shorten(subject, TEXT_CHARS_MAX), caller.name(), details);
     }

@@ -1,5 +1,6 @@
 package io.ternmq.client.admin;
 
+import io.ternmq.admin.NameEscaping;
 import java.util.Locale;
 import java.util.Set;
 
@@ -36,7 +37,7 @@ public final class SystemNames {
     /** Returns whether a topic is a system, retry or dead-letter topic. */
     public static boolean isTopic(String name) {
         return TOPICS.contains(name)
-                || name.startsWith("%")
+                || NameEscaping.isReserved(name)
                 || name.toLowerCase(Locale.ROOT).startsWith("rmq_sys_")
                 || name.endsWith("_REPLY_TOPIC");
     }

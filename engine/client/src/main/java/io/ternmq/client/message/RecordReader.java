@@ -3,6 +3,7 @@ package io.ternmq.client.message;
 import io.netty.buffer.ByteBuf;
 import io.ternmq.Partition;
 import io.ternmq.UnavailableException;
+import io.ternmq.admin.NameEscaping;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.MessageRecordLayout;
@@ -30,8 +31,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RecordReader {
 
-    /** The prefix reserved for retry and dead-letter topics. */
-    private static final String GROUP_TOPIC_PREFIX = "%";
     /**
      * How many property names are cached, counted from a message's first property. Consecutive messages usually have
      * the same names.
@@ -151,7 +150,7 @@ public final class RecordReader {
      * the topic to which it was first sent.
      */
     private String originalTopic(Map<String, String> reserved) {
-        return topic.startsWith(GROUP_TOPIC_PREFIX) ? reserved.getOrDefault(PropertyNames.RETRY_TOPIC, topic) : topic;
+        return NameEscaping.isReserved(topic) ? reserved.getOrDefault(PropertyNames.RETRY_TOPIC, topic) : topic;
     }
 
     private static String id(MessageRecord record, Map<String, String> reserved) {

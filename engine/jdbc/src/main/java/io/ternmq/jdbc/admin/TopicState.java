@@ -2,6 +2,7 @@ package io.ternmq.jdbc.admin;
 
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.AuditAdmin;
+import io.ternmq.admin.NameEscaping;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.jdbc.topic.JdbcNames;
 import java.util.List;
@@ -21,7 +22,7 @@ record TopicState(String name, int writable, Map<String, String> attributes, Lis
         if (topic.startsWith(JdbcNames.RETRY_PREFIX)) {
             return TopicAdmin.Purpose.RETRY;
         }
-        return topic.startsWith("%") || topic.equals(AuditAdmin.TOPIC)
+        return NameEscaping.isReserved(topic) || topic.equals(AuditAdmin.TOPIC)
                 ? TopicAdmin.Purpose.SYSTEM
                 : TopicAdmin.Purpose.NORMAL;
     }

@@ -39,7 +39,7 @@ public final class JdbcNames {
 
     /** Returns whether the topic is hidden from topic listings. */
     static boolean isHidden(String topic) {
-        return topic.startsWith("%"); // retries, dead letters and replies
+        return NameEscaping.isReserved(topic); // retries, dead letters and replies
     }
 
     private static void check(String kind, String name, int charsMax) {

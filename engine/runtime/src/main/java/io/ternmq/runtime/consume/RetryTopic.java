@@ -2,6 +2,7 @@ package io.ternmq.runtime.consume;
 
 import io.ternmq.Filter;
 import io.ternmq.Partition;
+import io.ternmq.admin.NameEscaping;
 import java.util.List;
 
 /**
@@ -35,7 +36,7 @@ final class RetryTopic {
      */
     private static TopicPlan origin(String name, List<TopicPlan> topics) {
         return topics.stream()
-                .filter(topic -> topic.topic().equals(name))
+                .filter(topic -> NameEscaping.escape(topic.topic()).equals(NameEscaping.escape(name)))
                 .findFirst()
                 .or(() -> topics.stream()
                         .filter(topic -> topic.topic().startsWith(DEAD_LETTERS))

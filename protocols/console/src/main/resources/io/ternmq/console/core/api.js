@@ -27,13 +27,13 @@ export class Problem extends Error {
   }
 }
 
-export async function request(method, where, { query, body, json, signal } = {}) {
+export async function request(method, where, { query, body, json, signal, headers } = {}) {
   const parameters = new URLSearchParams();
   for (const [name, value] of Object.entries(query || {})) {
     if (value !== undefined && value !== null && value !== '') parameters.set(name, value);
   }
   const url = BASE + where + (String(parameters) && '?' + parameters);
-  const options = { method, signal, headers: { Accept: 'application/json' } };
+  const options = { method, signal, headers: { Accept: 'application/json', ...headers } };
   if (body !== undefined || json !== undefined) {
     options.headers['Content-Type'] = 'application/json';
     options.body = json ?? JSON.stringify(body);
@@ -61,7 +61,8 @@ export const get = (where, query, signal) => request('GET', where, { query, sign
 export const post = (where, body, query) => request('POST', where, { body, query });
 /** Posts JSON that a user wrote, unparsed: parsing would change its numbers. */
 export const postText = (where, json) => request('POST', where, { json });
-export const put = (where, body) => request('PUT', where, { body });
+/** With `isNew`, the server rejects a name that is in use instead of overwriting it. */
+export const put = (where, body, { isNew } = {}) => request('PUT', where, { body, headers: isNew && { 'If-None-Match': '*' } });
 export const del = (where, query) => request('DELETE', where, { query });
 
 let retry = 0;

@@ -129,7 +129,7 @@ function editRule(rule, done) {
       await put(path`alerts/rules/${name}`, {
         watch: values.watch, above: values.above === '' ? undefined : Number(values.above), lasting: values.lasting || undefined, repeat: values.repeat || undefined,
         of: listOf(values.of), except: listOf(values.except), channels: listOf(values.channels), enabled: values.enabled,
-      });
+      }, { isNew: !rule });
       say(t('Saved {name}', { name }));
       done();
     },
@@ -176,7 +176,7 @@ function editChannel(channel, done) {
       const own = isMail(values)
         ? { host: values.host, port: Number(values.port), security: values.security, user: values.user || undefined, from: values.from, to: listOf(values.to) }
         : { url: values.url, keyword: values.keyword || undefined };
-      await put(path`alerts/channels/${name}`, { kind: values.kind, secret: values.secret || undefined, enabled: values.enabled, ...own });
+      await put(path`alerts/channels/${name}`, { kind: values.kind, secret: values.secret || undefined, enabled: values.enabled, ...own }, { isNew: !channel });
       say(t('Saved {name}', { name }));
       done();
     },

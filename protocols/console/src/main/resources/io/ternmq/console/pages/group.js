@@ -2,6 +2,7 @@
 import { defineComponent, h, reactive, watch } from '../lib/vue.js';
 import { del, get, path, post, put } from '../core/api.js';
 import { useLoaded } from '../core/load.js';
+import { topicLabel } from '../core/names.js';
 import { change, go, route, to } from '../core/route.js';
 import { has, hasRole, may } from '../core/session.js';
 import { duration, localField, number, t } from '../core/text.js';
@@ -52,7 +53,7 @@ export const Group = defineComponent(() => {
             ] : [{ title: t('Client ID'), class: 'wrap', cell: (member) => mono(member.clientId) }]),
           ], members, { key: (member) => member.clientId + member.address, none: empty(t('No clients connected'), data.lagMessages > 0 ? t('Start a consumer: the group has a lag of {n} message{n:s}.', { n: data.lagMessages }) : null) })),
           held.data && held.data.items.length > 0 && card(t('In flight'), number(held.data.items.length), ...table(t('In flight'), [
-            { title: t('Message'), class: 'keep', cell: (given) => link(given.topic + ' ' + given.partition + ' : ' + number(given.offset), to(['topics', given.topic], { at: given.partition + '-' + given.offset + (given.broker ? '-' + given.broker : ''), partition: given.partition, broker: given.broker, offset: given.offset })) },
+            { title: t('Message'), class: 'keep', cell: (given) => link(topicLabel(given.topic) + ' ' + given.partition + ' : ' + number(given.offset), to(['topics', given.topic], { at: given.partition + '-' + given.offset + (given.broker ? '-' + given.broker : ''), partition: given.partition, broker: given.broker, offset: given.offset })) },
             { title: t('Attempts'), num: true, cell: (given) => number(given.attempts) },
             { title: t('Lease expires'), class: 'keep', cell: (given) => clock(given.until) },
             { title: h('span', { class: 'unseen' }, t('Actions')), cell: (given) => hasRole('operator') && button(t('Skip'), () => skipOne(name, given.topic, given), { isSmall: true, kind: 'quiet' }) },

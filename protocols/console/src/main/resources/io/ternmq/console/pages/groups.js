@@ -2,6 +2,7 @@
 import { defineComponent, h } from '../lib/vue.js';
 import { get, path, put } from '../core/api.js';
 import { useLoaded } from '../core/load.js';
+import { withoutSystemGroups } from '../core/names.js';
 import { change, go, route, to } from '../core/route.js';
 import { hasRole, may } from '../core/session.js';
 import { duration, number, t } from '../core/text.js';
@@ -11,15 +12,22 @@ import { filterField } from '../parts/filter.js';
 import { pager, table } from '../parts/table.js';
 
 export const Groups = defineComponent(() => {
-  const groups = useLoaded(() => route.query, (signal) => {
-    const { text, sort, cursor } = route.query;
-    return get('groups', { text, sort, cursor }, signal);
+  const groups = useLoaded(() => route.query, async (signal) => {
+    const { text, sort, cursor, all } = route.query;
+    const page = await get('groups', { text, sort, cursor }, signal);
+    return all ? page : withoutSystemGroups(page);
   }, { every: 5000 });
   return () => {
-    const { text = '', sort = 'name' } = route.query;
+    const { text = '', sort = 'name', all } = route.query;
     return [
       head(t('Groups'), null, may('manage', 'group') && button(t('Create group'), create, { kind: 'primary' })),
-      h('div', { class: 'filters' }, filterField(t('Name contains'), 'text', { isWide: true })),
+      h('div', { class: 'filters' }, [
+        filterField(t('Name contains'), 'text', { isWide: true }),
+        hasRole('reader') && h('label', { class: 'check' }, [
+          h('input', { type: 'checkbox', checked: Boolean(all), onChange: (event) => change({ all: event.target.checked ? 1 : '', cursor: '' }) }),
+          h('span', t('Show system groups')),
+        ]),
+      ]),
       card(null, null, ...table(t('Groups'), columns(), groups, {
         key: (group) => group.name, sort, foot: pager(groups),
         none: text
@@ -62,7 +70,7 @@ function create() {
     fields: [{ name: 'name', label: t('Name'), isRequired: true, placeholder: 'billing' }, ...policyFields({ retriesMax: 16, retryDelays: [] })],
     action: t('Create'),
     async submit(values) {
-      await put(path`groups/${values.name}`, policy(values));
+      await put(path`groups/${values.name}`, policy(values), { isNew: true });
       say(t('Created {name}', { name: values.name }));
       go(['groups', values.name]);
     },

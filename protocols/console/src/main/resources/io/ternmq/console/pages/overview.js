@@ -2,6 +2,7 @@
 import { defineComponent, h } from '../lib/vue.js';
 import { get } from '../core/api.js';
 import { needs, stats, useLoaded } from '../core/load.js';
+import { withoutSystemGroups } from '../core/names.js';
 import { failureOf } from '../core/message.js';
 import { change, route, to } from '../core/route.js';
 import { has } from '../core/session.js';
@@ -32,7 +33,7 @@ export const Overview = defineComponent(() => {
     const answers = await Promise.all(names.map((topic) => get('history', { figure: 'sent', topic }, signal)));
     return Object.fromEntries(names.map((name, at) => [name, answers[at].items]));
   }, { every: 30000 });
-  const groups = useLoaded(() => 0, (signal) => get('groups', { sort: 'lag', limit: ROWS }, signal), { every: 5000 });
+  const groups = useLoaded(() => 0, (signal) => get('groups', { sort: 'lag', limit: ROWS }, signal).then(withoutSystemGroups), { every: 5000 });
 
   return () => {
     const now = stats.value;

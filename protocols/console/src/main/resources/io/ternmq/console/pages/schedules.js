@@ -7,7 +7,7 @@ import { fullTime, number, phrase, t, time } from '../core/text.js';
 import { button, card, clock, empty, facts, head, link, mono, problemBox, tag } from '../parts/basics.js';
 import { ask, say } from '../parts/dialog.js';
 import { filterField } from '../parts/filter.js';
-import { messageFields, propertiesFrom } from '../parts/send.js';
+import { keysFrom, messageFields, propertiesFrom } from '../parts/send.js';
 import { pager, table } from '../parts/table.js';
 
 const FORMS = [['unix', phrase('Unix: minute hour day month weekday')], ['spring', phrase('Spring: with seconds')], ['quartz', phrase('Quartz: with seconds, ? for day or weekday')]];
@@ -119,10 +119,10 @@ function edit(schedule, done) {
       await put(path`schedules/${name}`, {
         ...(isCron(values) ? { cron: values.cron, form: values.form, timeZone: values.timeZone } : { every: values.every }),
         missed: values.missed, topic: values.topic, body: values.body, encoding: schedule && schedule.encoding === 'base64' ? 'base64' : 'text',
-        key: values.key || undefined, tag: values.tag || undefined, properties: propertiesFrom(values.properties),
+        ...keysFrom(values.key, schedule), tag: values.tag || undefined, properties: propertiesFrom(values.properties),
         paused: schedule ? schedule.paused : undefined,
         orderingKey: schedule ? schedule.orderingKey : undefined,
-      });
+      }, { isNew: !schedule });
       say(schedule ? t('Saved {name}', { name }) : t('Created {name}', { name }));
       change({ at: name });
       done();

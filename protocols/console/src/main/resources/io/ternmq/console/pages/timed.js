@@ -2,6 +2,7 @@
 import { defineComponent, h } from '../lib/vue.js';
 import { del, get, path, post } from '../core/api.js';
 import { useLoaded } from '../core/load.js';
+import { topicLabel } from '../core/names.js';
 import { preview } from '../core/message.js';
 import { change, route, to } from '../core/route.js';
 import { localField, number, t } from '../core/text.js';
@@ -31,11 +32,11 @@ export const Timed = defineComponent(() => {
       head(t('Delayed messages'), h('span', { class: 'muted' }, t('{n} message{n:s} scheduled', { n: total }))),
       topics.length > 0 && h('div', { class: 'filters' }, h('label', [t('Topic'), h('select', { onChange: (event) => change({ topic: event.target.value }) }, [
         h('option', { value: '' }, t('All')),
-        ...topics.map(({ topic, count }) => h('option', { value: topic, selected: topic === chosen }, topic + ' · ' + number(count))),
+        ...topics.map(({ topic, count }) => h('option', { value: topic, selected: topic === chosen }, topicLabel(topic) + ' · ' + number(count))),
       ])])),
       card(null, null, ...table(t('Delayed messages'), [
         { title: t('Deliver at'), class: 'keep', cell: (timed) => clock(timed.deliverAt) },
-        { title: t('Topic'), class: 'name', cell: (timed) => link(timed.topic, to(['topics', timed.topic])) },
+        { title: t('Topic'), class: 'name', cell: (timed) => link(topicLabel(timed.topic), to(['topics', timed.topic])) },
         { title: t('Key'), class: 'name', cell: (timed) => timed.message.key && mono(timed.message.key) },
         { title: t('Body'), class: 'text', cell: (timed) => mono(preview(timed.message) ?? t('{n} byte{n:s}', { n: timed.message.bodyBytes })) },
         { title: h('span', { class: 'unseen' }, t('Actions')), class: 'keep num', cell: (timed) => [

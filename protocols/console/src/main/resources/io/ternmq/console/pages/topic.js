@@ -2,6 +2,7 @@
 import { defineComponent, h } from '../lib/vue.js';
 import { del, get, path, put } from '../core/api.js';
 import { useLoaded } from '../core/load.js';
+import { withoutSystemGroups } from '../core/names.js';
 import { go, route, to } from '../core/route.js';
 import { has, hasRole, may } from '../core/session.js';
 import { bytes, duration, number, phrase, rate, t } from '../core/text.js';
@@ -71,7 +72,7 @@ const Partitions = defineComponent({
 const Consumers = defineComponent({
   props: ['topic'],
   setup(props) {
-    const list = useLoaded(() => 0, (signal) => get(path`topics/${props.topic}/groups`, {}, signal), { every: 5000 });
+    const list = useLoaded(() => 0, (signal) => get(path`topics/${props.topic}/groups`, {}, signal).then(withoutSystemGroups), { every: 5000 });
     const flow = useLoaded(() => 0, (signal) => has('history') && get('history', { figure: 'sent', topic: props.topic }, signal), { every: 10000 });
     const columns = () => [
       { title: t('Group'), class: 'name', cell: (row) => link(row.group, to(['groups', row.group])) },

@@ -92,7 +92,7 @@ function edit(user, done, isFirst) {
         role: isFirst ? 'admin' : values.role, password: values.password || undefined, secret: values.secret || undefined,
         grants: isFirst ? undefined : checkedGrants(grants),
         enabled: user ? values.enabled : undefined,
-      });
+      }, { isNew: !user });
       say(user ? t('Saved {name}', { name }) : t('Created {name}', { name }));
       done();
     },

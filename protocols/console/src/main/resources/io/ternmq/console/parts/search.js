@@ -1,6 +1,7 @@
 // Finds topics and groups by a part of their name, and messages by id or key.
 import { defineComponent, h, onMounted, onUnmounted, reactive, ref, watch } from '../lib/vue.js';
 import { get } from '../core/api.js';
+import { withoutSystemGroups } from '../core/names.js';
 import { to } from '../core/route.js';
 import { hasRole } from '../core/session.js';
 import { phrase, t } from '../core/text.js';
@@ -21,7 +22,7 @@ export const Search = defineComponent(() => {
       return;
     }
     const [topics, groups] = await Promise.all([
-      get('topics', { text, limit: 5 }), get('groups', { text, limit: 5 }),
+      get('topics', { text, limit: 5 }), get('groups', { text, limit: 5 }).then(withoutSystemGroups),
     ]).catch(() => [{ items: [] }, { items: [] }]);
     if (mine !== round) return;
     state.found = [

@@ -13,6 +13,12 @@ export function propertiesFrom(lines) {
   }));
 }
 
+/** What was typed is one key, even with spaces. An unchanged field keeps the keys that the message has. */
+export function keysFrom(text, message) {
+  if (message && message.key === text) return { key: message.key, keys: message.keys };
+  return text.trim() ? { keys: [text] } : {};
+}
+
 /** The form fields of a message, prefilled if one is given. */
 export function messageFields(message) {
   const isBytes = message && message.encoding === 'base64';
@@ -38,7 +44,7 @@ export function sendTo(topic, message) {
       const receipt = await post(path`topics/${topic}/messages`, {
         body: values.body,
         encoding: message && message.encoding === 'base64' ? 'base64' : 'text',
-        key: values.key || undefined,
+        ...keysFrom(values.key, message),
         tag: values.tag || undefined,
         properties: propertiesFrom(values.properties),
         deliverAt: values.deliverAt ? new Date(values.deliverAt).toISOString() : undefined,

@@ -23,6 +23,7 @@ export default {
 
   // problem details
   'user or password is wrong': '用户名或密码错误',
+  'this name is already in use': '该名称已被使用',
 
   // alerts
   'group {group} is lagging: {n} messages are waiting, the oldest for {text} in {topic}': '消费组 {group} 堆积了 {n} 条消息，{topic} 中最早的已等待 {text}',

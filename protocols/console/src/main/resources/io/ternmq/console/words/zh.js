@@ -248,6 +248,11 @@ export default {
   'No clients connected': '没有客户端在线',
   'Connected producers and consumers appear here.': '在线的生产者和消费者会显示在这里。',
 
+  // core/names.js
+  'Dead letters of {group}': '{group} 的死信',
+  'Retries of {group}': '{group} 的重试消息',
+  'Show system groups': '显示系统消费组',
+
   // pages/dead-letters.js
   '{n} selected': '已选 {n} 条',
   'Redrive': '重投',

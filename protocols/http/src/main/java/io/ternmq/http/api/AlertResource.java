@@ -120,7 +120,10 @@ public final class AlertResource {
                         .audited()
                         .responds(ResponseSchema.of(RuleJson.class), httpCall -> {
                             AlertRule rule = httpCall.body(RuleJson.class).rule(httpCall.path("rule"));
-                            httpCall.respond(admin -> RuleJson.of(admin.alerts().putRule(rule)));
+                            httpCall.respond(admin -> {
+                                httpCall.checkCreateOnly(() -> admin.alerts().rule(rule.name()));
+                                return RuleJson.of(admin.alerts().putRule(rule));
+                            });
                         }),
                 Operation.delete(RULE, "Deletes a rule; a built-in rule is reset to its defaults.")
                         .audited()
@@ -145,7 +148,10 @@ public final class AlertResource {
                         .audited()
                         .responds(ResponseSchema.of(AlertAdmin.ChannelStatus.class), httpCall -> {
                             AlertAdmin.ChannelChange change = httpCall.body(AlertAdmin.ChannelChange.class);
-                            httpCall.respond(admin -> admin.alerts().putChannel(httpCall.path("channel"), change));
+                            httpCall.respond(admin -> {
+                                httpCall.checkCreateOnly(() -> admin.alerts().channel(httpCall.path("channel")));
+                                return admin.alerts().putChannel(httpCall.path("channel"), change);
+                            });
                         }),
                 Operation.delete(CHANNEL, "Deletes a channel.")
                         .audited()

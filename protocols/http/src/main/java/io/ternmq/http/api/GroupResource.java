@@ -179,7 +179,10 @@ public final class GroupResource {
     private static void put(HttpCall httpCall) {
         GroupAdmin.Change change =
                 httpCall.body(GroupBody.class, GroupBody.NOTHING).change();
-        httpCall.respond(admin -> admin.groups().put(httpCall.path("group"), change));
+        httpCall.respond(admin -> {
+            httpCall.checkCreateOnly(() -> admin.groups().get(httpCall.path("group")));
+            return admin.groups().put(httpCall.path("group"), change);
+        });
     }
 
     private static void copy(HttpCall httpCall) {

@@ -1,6 +1,7 @@
 package io.ternmq.http.api;
 
 import io.ternmq.admin.Capability;
+import io.ternmq.admin.EscapingAdmin;
 import io.ternmq.admin.Grant;
 import io.ternmq.admin.Role;
 import io.ternmq.broker.account.Authentication;
@@ -113,7 +114,7 @@ public final class LoginResource {
                 serverToken != null,
                 name.isEmpty() ? null : name,
                 principal.isAuthenticated() ? principal.role() : null,
-                principal.grants(),
+                principal.grants().stream().map(EscapingAdmin::unescaped).toList(),
                 capabilities);
     }
 

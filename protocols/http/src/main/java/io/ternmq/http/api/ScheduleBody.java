@@ -4,6 +4,7 @@ import io.ternmq.admin.CronForm;
 import io.ternmq.admin.MissedTicks;
 import io.ternmq.admin.ScheduleAdmin;
 import io.ternmq.http.call.BodyText;
+import io.ternmq.http.call.MessageJson;
 import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
 import io.ternmq.http.call.RawJson;
@@ -42,6 +43,7 @@ public record ScheduleBody(
         @Nullable RawJson body,
         BodyText.@Nullable Encoding encoding,
         @Nullable String key,
+        @Nullable List<String> keys,
         @Nullable String tag,
         @Nullable Map<String, String> properties,
         @Nullable String orderingKey) {
@@ -61,6 +63,7 @@ public record ScheduleBody(
                 RawJson.ofText(json.body().toString()),
                 json.encoding(),
                 json.key(),
+                json.keys(),
                 json.tag(),
                 json.properties(),
                 json.orderingKey());
@@ -72,7 +75,7 @@ public record ScheduleBody(
                     Problem.invalidValue("name", name, "none, or " + scheduleName + " as in the path"));
         }
         Map<String, String> all = new LinkedHashMap<>(Objects.requireNonNullElse(properties, Map.of()));
-        put(all, PropertyNames.KEYS, key);
+        put(all, PropertyNames.KEYS, MessageJson.storedKeys(key, keys));
         put(all, PropertyNames.TAGS, tag);
         put(all, PropertyNames.SHARDING_KEY, orderingKey);
         return new ScheduleAdmin.Schedule(

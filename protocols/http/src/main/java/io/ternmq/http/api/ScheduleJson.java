@@ -2,6 +2,7 @@ package io.ternmq.http.api;
 
 import io.ternmq.admin.CronForm;
 import io.ternmq.admin.LastRun;
+import io.ternmq.admin.MessageKeys;
 import io.ternmq.admin.MissedTicks;
 import io.ternmq.admin.ScheduleAdmin;
 import io.ternmq.http.call.BodyText;
@@ -12,6 +13,7 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param cron null for an interval schedule
  * @param every the interval; null for a cron schedule
+ * @param keys null unless a key contains a space
  * @param next the next fire times
  * @param last the outcome of the last run
  * @param waiting why a due message cannot be sent yet
@@ -36,6 +39,7 @@ public record ScheduleJson(
         Object body,
         BodyText.Encoding encoding,
         @Nullable String key,
+        @Nullable List<String> keys,
         @Nullable String tag,
         @Nullable String orderingKey,
         Map<String, String> properties,
@@ -48,6 +52,8 @@ public record ScheduleJson(
         ScheduleAdmin.Schedule schedule = view.schedule();
         ScheduleAdmin.CronTiming cron = schedule.cron();
         Map<String, String> more = new LinkedHashMap<>(schedule.properties());
+        String stored = more.remove(PropertyNames.KEYS);
+        String key = stored == null ? null : MessageKeys.unescape(stored);
         BodyText body = BodyText.of(schedule.body(), null);
         return new ScheduleJson(
                 schedule.name(),
@@ -61,7 +67,8 @@ public record ScheduleJson(
                 schedule.topic(),
                 body.value(),
                 body.encoding(),
-                more.remove(PropertyNames.KEYS),
+                key,
+                Objects.equals(key, stored) ? null : MessageKeys.split(stored),
                 more.remove(PropertyNames.TAGS),
                 more.remove(PropertyNames.SHARDING_KEY),
                 more,

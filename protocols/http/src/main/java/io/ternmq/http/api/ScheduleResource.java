@@ -50,7 +50,10 @@ public final class ScheduleResource {
                         .responds(ResponseSchema.of(ScheduleJson.class), httpCall -> {
                             ScheduleAdmin.Schedule schedule =
                                     httpCall.body(ScheduleBody.class).schedule(httpCall.path("schedule"));
-                            respond(httpCall, (schedules, name) -> schedules.put(schedule));
+                            respond(httpCall, (schedules, name) -> {
+                                httpCall.checkCreateOnly(() -> schedules.get(name));
+                                return schedules.put(schedule);
+                            });
                         }),
                 Operation.delete(SCHEDULE, "Deletes a schedule. Messages that it has sent are kept.")
                         .audited()

@@ -108,7 +108,10 @@ public final class TopicResource {
 
     private static void put(HttpCall httpCall) {
         TopicBody body = httpCall.body(TopicBody.class, TopicBody.NOTHING);
-        httpCall.respond(admin -> admin.topics().put(httpCall.path("topic"), body.change()));
+        httpCall.respond(admin -> {
+            httpCall.checkCreateOnly(() -> admin.topics().get(httpCall.path("topic")));
+            return admin.topics().put(httpCall.path("topic"), body.change());
+        });
     }
 
     private static void partitions(HttpCall httpCall) {

@@ -194,7 +194,10 @@ public final class UserResource {
 
     private static void put(HttpCall httpCall) {
         AccountChange change = httpCall.body(UserBody.class).change();
-        httpCall.respond(admin -> admin.accounts().put(httpCall.path("user"), change, AccountAdmin.Mode.PUT));
+        httpCall.respond(admin -> {
+            httpCall.checkCreateOnly(() -> admin.accounts().get(httpCall.path("user")));
+            return admin.accounts().put(httpCall.path("user"), change, AccountAdmin.Mode.PUT);
+        });
     }
 
     private static void createToken(HttpCall httpCall) {

@@ -2,6 +2,7 @@ package io.ternmq.http.call;
 
 import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.AdminException;
+import io.ternmq.admin.EscapingAdmin;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.broker.request.Callback;
@@ -237,6 +238,27 @@ public final class HttpCall {
         return incoming.body().length == 0 ? otherwise : body(type);
     }
 
+    /**
+     * Rejects a request with {@code If-None-Match: *}, which may only create, if its resource exists. The check and the
+     * change that follows are not atomic. Admin threads only.
+     *
+     * @param lookup throws {@link AdminException.Kind#NOT_FOUND} if the resource does not exist
+     */
+    public void checkCreateOnly(Runnable lookup) {
+        if (!"*".equals(request().getHeader("If-None-Match"))) {
+            return;
+        }
+        try {
+            lookup.run();
+        } catch (AdminException rejection) {
+            if (rejection.kind() == AdminException.Kind.NOT_FOUND) {
+                return;
+            }
+            throw rejection;
+        }
+        throw new AdminException(AdminException.Kind.INVALID, Problem.EXISTS, "this name is already in use");
+    }
+
     /** Runs an admin request and responds with its result as JSON. */
     public void respond(Function<AdminAreas, ?> request) {
         execute(request, this::json);
@@ -295,7 +317,14 @@ public final class HttpCall {
     private <T> void execute(
             boolean isPaced, Function<AdminAreas, T> request, Consumer<T> next, Consumer<Problem> otherwise) {
         String broker = get(BROKER);
-        executeOnServer(isPaced, all -> request.apply(broker == null ? all : all.shard(broker)), next, otherwise);
+        executeOnServer(
+                isPaced,
+                stored -> {
+                    ServerAdmin all = EscapingAdmin.of(stored);
+                    return request.apply(broker == null ? all : all.shard(broker));
+                },
+                next,
+                otherwise);
     }
 
     /**

@@ -1,8 +1,13 @@
 package io.ternmq.http.call;
 
+import io.ternmq.admin.MessageKeys;
 import io.ternmq.admin.MessageView;
+import io.ternmq.admin.NameEscaping;
+import io.ternmq.protocol.message.PropertyNames;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param offsetId the id that encodes the storage position
  * @param broker the shard that stores the message; null with a single shard
  * @param key the keys, separated by spaces
+ * @param keys the keys one by one, which may contain spaces; null if there is none
  * @param sent the creation time by the producer's clock
  * @param sender the producer's host and port
  * @param attempts the number of failed deliveries
@@ -26,6 +32,7 @@ public record MessageJson(
         int partition,
         long offset,
         @Nullable String key,
+        @Nullable List<String> keys,
         @Nullable String tag,
         Instant sent,
         Instant stored,
@@ -51,17 +58,44 @@ public record MessageJson(
                 message.broker(),
                 message.partition(),
                 message.offset(),
-                message.key(),
+                message.key() == null ? null : MessageKeys.unescape(message.key()),
+                message.key() == null ? null : message.keys(),
                 message.tag(),
                 message.sent(),
                 message.stored(),
                 message.sender(),
                 message.attempts(),
-                message.properties(),
+                shown(message.properties()),
                 message.bodyBytes(),
                 isTruncated,
                 body.encoding(),
                 body.value());
+    }
+
+    private static Map<String, String> shown(Map<String, String> properties) {
+        Map<String, String> shown = new LinkedHashMap<>(properties);
+        for (String name :
+                List.of(PropertyNames.RETRY_TOPIC, PropertyNames.DEAD_LETTER_ORIGIN_TOPIC, PropertyNames.REAL_TOPIC)) {
+            shown.computeIfPresent(name, (unused, topic) -> NameEscaping.unescape(topic));
+        }
+        return shown;
+    }
+
+    /** Returns the property KEYS for a request's {@code key} and {@code keys}; rejects them if they disagree. */
+    public static @Nullable String storedKeys(@Nullable String key, @Nullable List<String> keys) {
+        if (keys == null) {
+            return key;
+        }
+        for (String one : keys) {
+            if (one == null || !MessageKeys.isValid(one)) {
+                throw new ProblemException(Problem.invalidValue("keys", "'" + one + "'", MessageKeys.EXPECTED));
+            }
+        }
+        if (key != null
+                && !MessageKeys.split(MessageKeys.unescape(key)).equals(MessageKeys.split(String.join(" ", keys)))) {
+            throw new ProblemException(Problem.invalidValue("key", key, "none, or the same as keys"));
+        }
+        return keys.isEmpty() ? null : MessageKeys.join(keys);
     }
 
     /** Returns this message with its body embedded as JSON, if the body is single-line JSON text. */
@@ -81,6 +115,7 @@ public record MessageJson(
                 partition,
                 offset,
                 key,
+                keys,
                 tag,
                 sent,
                 stored,

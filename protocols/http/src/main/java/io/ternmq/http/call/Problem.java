@@ -2,6 +2,7 @@ package io.ternmq.http.call;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.ternmq.admin.AdminException;
+import io.ternmq.admin.NameEscaping;
 import io.ternmq.broker.admin.AdminErrors;
 import io.ternmq.shard.command.RejectedException;
 import io.vertx.core.http.HttpServerResponse;
@@ -19,6 +20,9 @@ public record Problem(
         @Nullable String value,
         @Nullable String expected) {
     public static final String MEDIA_TYPE = "application/problem+json";
+
+    /** The error code of a request that may only create, if its resource exists. */
+    static final String EXISTS = "exists";
 
     /** Matches the project-wide format of validation errors. */
     private static final Pattern VALIDATION_ERROR =
@@ -58,8 +62,8 @@ public record Problem(
         if (rejection.code().equals(AdminException.INTERNAL_ERROR)) {
             return of(500, "failed", "Internal server error", rejection.detail());
         }
-        String detail =
-                rejection.detail().replaceFirst("^queueId: ", "partition: "); // REST says "partition" for "queue"
+        String detail = NameEscaping.unescape(rejection.detail())
+                .replaceFirst("^queueId: ", "partition: "); // REST says "partition" for "queue"
         Matcher validationError = VALIDATION_ERROR.matcher(detail);
         boolean isValidationError = validationError.matches();
         return new Problem(
@@ -89,6 +93,9 @@ public record Problem(
     }
 
     private static int status(AdminException rejection) {
+        if (rejection.code().equals(EXISTS)) {
+            return 412;
+        }
         if (rejection.code().equals("too-large")) {
             return 413;
         }

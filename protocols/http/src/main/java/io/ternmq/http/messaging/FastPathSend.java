@@ -111,7 +111,7 @@ final class FastPathSend implements ProduceCallback {
 
     private void endReceipt(StringBuilder json, int partition, long offset, String brokerName) {
         json.append("\",\"topic\":\"")
-                .append(target.topic())
+                .append(target.name())
                 .append("\",\"partition\":")
                 .append(partition)
                 .append(",\"offset\":")

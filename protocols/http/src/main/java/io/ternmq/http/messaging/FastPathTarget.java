@@ -1,5 +1,6 @@
 package io.ternmq.http.messaging;
 
+import io.ternmq.admin.NameEscaping;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.PropertyNames;
@@ -13,9 +14,11 @@ import org.jspecify.annotations.Nullable;
  * The parsed URI of a send that needs no URL decoding.
  *
  * @param uri the raw request URI
+ * @param name the topic as the URI has it
+ * @param topic its stored name
  * @param properties the message properties in record format; must not be modified
  */
-record FastPathTarget(String uri, String topic, DirectBuffer properties) {
+record FastPathTarget(String uri, String name, String topic, DirectBuffer properties) {
     private static final String BEFORE_TOPIC = HttpCall.BASE + "/topics/";
     private static final String AFTER_TOPIC = "/messages";
     private static final Map<String, String> PROPERTIES = Map.of("key", PropertyNames.KEYS, "tag", PropertyNames.TAGS);
@@ -31,13 +34,12 @@ record FastPathTarget(String uri, String topic, DirectBuffer properties) {
                 || !isPlain(uri, BEFORE_TOPIC.length(), topicEnd)) {
             return null;
         }
+        String name = uri.substring(BEFORE_TOPIC.length(), topicEnd);
         Map<String, String> properties = query < 0 ? Map.of() : properties(uri.substring(query + 1));
         return properties == null
                 ? null
                 : new FastPathTarget(
-                        uri,
-                        uri.substring(BEFORE_TOPIC.length(), topicEnd),
-                        new UnsafeBuffer(MessageProperties.format(properties)));
+                        uri, name, NameEscaping.escape(name), new UnsafeBuffer(MessageProperties.format(properties)));
     }
 
     private static @Nullable Map<String, String> properties(String query) {
@@ -54,12 +56,16 @@ record FastPathTarget(String uri, String topic, DirectBuffer properties) {
         return properties;
     }
 
-    /** Returns whether the range is non-empty and has only characters that need no escaping in URLs or topic names. */
+    /** Returns whether the range is non-empty and has only characters that need no escaping in URLs. A leading dot could be a relative path segment. */
     private static boolean isPlain(String text, int begin, int end) {
         for (int i = begin; i < end; i++) {
             char c = text.charAt(i);
-            boolean isPlain =
-                    (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' || c == '_';
+            boolean isPlain = (c >= 'a' && c <= 'z')
+                    || (c >= 'A' && c <= 'Z')
+                    || (c >= '0' && c <= '9')
+                    || c == '-'
+                    || c == '_'
+                    || (c == '.' && i > begin);
             if (!isPlain) {
                 return false;
             }

@@ -1,6 +1,7 @@
 package io.ternmq.http.messaging;
 
 import io.ternmq.http.call.BodyText;
+import io.ternmq.http.call.MessageJson;
 import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
 import io.ternmq.http.call.RawJson;
@@ -10,6 +11,7 @@ import io.ternmq.protocol.message.PropertyNames;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param encoding by default text for a string and JSON for anything else
  * @param id generated if absent
  * @param key one or more keys, separated by spaces
+ * @param keys keys that may contain spaces
  * @param delay the delivery delay, such as 90s
  * @param lane the canary lane whose consumers should receive the message
  */
@@ -28,13 +31,14 @@ record MessageBody(
         BodyText.@Nullable Encoding encoding,
         @Nullable String id,
         @Nullable String key,
+        @Nullable List<String> keys,
         @Nullable String tag,
         @Nullable Map<String, String> properties,
         @Nullable String delay,
         @Nullable Instant deliverAt,
         @Nullable String orderingKey,
         @Nullable String lane) {
-    static final MessageBody EMPTY = new MessageBody(null, null, null, null, null, null, null, null, null, null);
+    static final MessageBody EMPTY = new MessageBody(null, null, null, null, null, null, null, null, null, null, null);
 
     /** Converts this to a message; rejects conflicting properties. */
     Outgoing message(long nowMs) {
@@ -47,7 +51,7 @@ record MessageBody(
             all.putAll(properties);
         }
         put(all, PropertyNames.UNIQUE_KEY, id);
-        put(all, PropertyNames.KEYS, key);
+        put(all, PropertyNames.KEYS, MessageJson.storedKeys(key, keys));
         put(all, PropertyNames.TAGS, tag);
         put(all, PropertyNames.SHARDING_KEY, orderingKey);
         put(all, PropertyNames.LANE, lane);

@@ -1,5 +1,7 @@
 package io.ternmq.http.messaging;
 
+import io.ternmq.admin.EscapingAdmin;
+import io.ternmq.admin.NameEscaping;
 import io.ternmq.broker.member.TopicSubscription;
 import io.ternmq.broker.receive.Settlement;
 import io.ternmq.broker.request.Callback;
@@ -110,7 +112,7 @@ public final class ReceiveResource {
     }
 
     private void receive(HttpCall httpCall) {
-        String topic = httpCall.require(TOPIC);
+        String topic = NameEscaping.escape(httpCall.require(TOPIC));
         String sql = httpCall.get(SQL);
         TopicSubscription topicSubscription = TopicSubscription.parse(
                 topic,
@@ -122,7 +124,7 @@ public final class ReceiveResource {
                     Problem.of(400, "invalid", "Invalid request", Objects.requireNonNull(topicSubscription.problem())));
         }
         var take = new HttpMessaging.Take(
-                httpCall.path("group"),
+                NameEscaping.escape(httpCall.path("group")),
                 topicSubscription,
                 httpCall.get(COUNT, 1),
                 httpCall.get(WAIT, Duration.ZERO).toMillis(),
@@ -153,7 +155,7 @@ public final class ReceiveResource {
                 leased.lease(),
                 Instant.ofEpochMilli(leased.untilMs()),
                 leased.attempt(),
-                MessageJson.of(leased.message(), encoding));
+                MessageJson.of(EscapingAdmin.unescaped(leased.message()), encoding));
     }
 
     private static Problem unknown(String detail) {

@@ -1,5 +1,6 @@
 package io.ternmq.http.messaging;
 
+import io.ternmq.admin.NameEscaping;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
@@ -32,6 +33,8 @@ public final class SendResource {
                     + "retry with the same id is stored only once.");
     private static final Parameter<String> KEY =
             Parameter.text("key", "Keys for looking up the message, separated by spaces.");
+    private static final Parameter<String> SINGLE_KEY =
+            Parameter.text("single-key", "One key, which may contain spaces; in place of key.");
     private static final Parameter<String> TAG = Parameter.text("tag", "A tag that consumers can filter by.");
     private static final Parameter<String> DELAY = Parameter.text("delay", "The delivery delay, such as 90s.");
     private static final Parameter<Instant> AT = Parameter.time("deliver-at", "When the message is delivered.");
@@ -82,7 +85,7 @@ public final class SendResource {
                                 "Sends a message. The request body is the message body, unless its type is "
                                         + "application/json, in which case it describes the message. Responds once the message is "
                                         + "stored.")
-                        .with(ID, KEY, TAG, DELAY, AT, ORDERING_KEY, PARTITION)
+                        .with(ID, KEY, TAG, DELAY, AT, ORDERING_KEY, PARTITION, SINGLE_KEY)
                         .accepts(MessageBody.class)
                         .orRawBody()
                         .requires(RequiredRole.LOGIN)
@@ -111,6 +114,7 @@ public final class SendResource {
                         envelope.encoding(),
                         either(httpCall, ID, envelope.id()),
                         either(httpCall, KEY, envelope.key()),
+                        keys(httpCall, envelope.keys()),
                         either(httpCall, TAG, envelope.tag()),
                         envelope.properties(),
                         either(httpCall, DELAY, envelope.delay()),
@@ -122,6 +126,14 @@ public final class SendResource {
             message = new Outgoing(httpCall.bodyBytes(), message.properties(), 0, message.bornMs());
         }
         send(httpCall, httpCall.path("topic"), List.of(message), false);
+    }
+
+    private static @Nullable List<String> keys(HttpCall httpCall, @Nullable List<String> inBody) {
+        String key = httpCall.get(SINGLE_KEY);
+        if (key != null && inBody != null) {
+            throw new ProblemException(Problem.invalidValue(SINGLE_KEY.name(), key, "none, as the body has keys"));
+        }
+        return key == null ? inBody : List.of(key);
     }
 
     /** Returns the value from the query or the body; rejects conflicting values. */
@@ -167,7 +179,7 @@ public final class SendResource {
         String broker = httpCall.get(HttpCall.BROKER, "");
         Send send = new Send(
                 Profile.HTTP,
-                topic,
+                NameEscaping.escape(topic),
                 broker.isEmpty() ? null : broker,
                 httpCall.get(PARTITION, Send.ANY_PARTITION),
                 messages);

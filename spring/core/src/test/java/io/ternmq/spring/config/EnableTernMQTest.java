@@ -3,6 +3,7 @@ package io.ternmq.spring.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ternmq.ReceivedMessage;
 import io.ternmq.spring.TernListener;
 import io.ternmq.spring.TernTemplate;
 import io.ternmq.spring.listener.TernListenerRegistry;
@@ -46,6 +47,27 @@ class EnableTernMQTest {
         @TernListener(topics = "payments")
         void book(String id) {
             handled.add("booked " + id);
+        }
+    }
+
+    @Configuration
+    @EnableTernMQ(address = "mem:", group = "shop.billing")
+    static class DottedNames {
+        final List<String> handled = new CopyOnWriteArrayList<>();
+
+        @TernListener(topics = {"order.created", "order%2Epaid"})
+        void book(ReceivedMessage order) {
+            handled.add(order.topic() + " " + order.keys());
+        }
+    }
+
+    @Test
+    void namesMayHaveDotsAndKeysSpaces() {
+        try (var context = new AnnotationConfigApplicationContext(DottedNames.class)) {
+            context.getBean(TernTemplate.class).send("order.created", "order 42", "x");
+            context.getBean(TernTemplate.class).send("order.paid", "order 43", "x");
+            await().untilAsserted(() -> assertThat(context.getBean(DottedNames.class).handled)
+                    .containsExactlyInAnyOrder("order.created [order 42]", "order%2Epaid [order 43]"));
         }
     }
 

@@ -199,6 +199,32 @@ class ConsoleTest {
     }
 
     @Test
+    void namesAreShownUnescapedAndAreNotCreatedTwice() {
+        shop.mq().send(Message.to("order.created").key("order 42").body("dotted"));
+        page.go(console.page("topics/order.created?by=key&q=order+42"));
+        page.clickInRow("order 42");
+        page.sees("dotted");
+        for (String outcome : List.of("Created shop.billing", "this name is already in use")) {
+            page.go(console.page("groups"));
+            page.click("Create group");
+            page.fill("Name", "shop.billing");
+            page.click("Create");
+            page.sees(outcome);
+        }
+        assertThat(page.complaints()).singleElement().asString().contains("412");
+        page.complaints().clear();
+        page.press("Escape");
+
+        shop.mq().receiver("TERN_INTERNAL", "order.created").open().close();
+        page.tick("Show system groups");
+        page.sees("TERN_INTERNAL");
+        page.tick("Show system groups");
+        page.seesNoMore("TERN_INTERNAL");
+        page.sees("shop.billing");
+        assertThat(page.text()).doesNotContain("%2E");
+    }
+
+    @Test
     void anExportOpensInASpreadsheetAsText() throws IOException {
         shop.mq().admin().putTopic("formulas", 1);
         shop.mq().send(Message.to("formulas").key("=1+1").body("=HYPERLINK(\"http://x\")\n\"quoted\""));

@@ -91,7 +91,7 @@ class UsageTest {
                 "publish orders --body x               | unknown command 'publish'; did you mean 'pub'?",
                 "pub orders --boddy x                  | did you mean '--body'?",
                 "pub orders --file /no/such/file       | --file: '/no/such/file' (expected: a file that exists)",
-                "pub or/ders --body x                  | TOPIC: 'or/ders' (expected: 1..255 letters",
+                "pub or/ders --body x                  | TOPIC: 'or/ders' (expected: letters",
                 "pub orders --count many --body x      | Invalid value for option '--count': 'many'",
                 "pub --body x                          | Missing required parameter: 'TOPIC'",
                 "sub orders                            | Missing required option: '--group=GROUP'",
@@ -129,12 +129,12 @@ class UsageTest {
     }
 
     @Test
-    void aKeyWithASpaceIsRefusedWhereverOneIsGiven() {
-        assertThat(tern.run("pub", "orders", "--body", "x", "--key", "order 42"))
+    void aKeyWithATabIsRejectedWhereverOneIsGiven() {
+        assertThat(tern.run("pub", "orders", "--body", "x", "--key", "order\t42"))
                 .isEqualTo(ExitStatus.USAGE);
-        assertThat(tern.err()).contains("--key: 'order 42' (expected: a key without spaces");
-        assertThat(tern.run("list", "orders", "--key", "order 42")).isEqualTo(ExitStatus.USAGE);
-        assertThat(tern.err()).contains("--key: 'order 42' (expected: a key without spaces");
+        assertThat(tern.err()).contains("--key: 'order", "(expected: a key that is not blank");
+        assertThat(tern.run("list", "orders", "--key", "order\t42")).isEqualTo(ExitStatus.USAGE);
+        assertThat(tern.err()).contains("--key: 'order", "(expected: a key that is not blank");
     }
 
     @ParameterizedTest

@@ -22,7 +22,7 @@ final class EventRouting {
 
     /**
      * The characters to replace in a target. Modulith derives a target such as {@code order.OrderPlaced} from the
-     * event's class name, but a topic name cannot contain dots or dollar signs.
+     * event's class name. A topic name cannot contain dollar signs, and existing topics have hyphens for the dots.
      */
     private static final Pattern CLASS_NAME_SEPARATOR = Pattern.compile("[.$]");
 

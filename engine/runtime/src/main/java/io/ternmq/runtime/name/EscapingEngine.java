@@ -1,0 +1,311 @@
+package io.ternmq.runtime.name;
+
+import static io.ternmq.admin.NameEscaping.escape;
+import static io.ternmq.runtime.name.Spelling.stored;
+
+import io.ternmq.Filter;
+import io.ternmq.Health;
+import io.ternmq.Lag;
+import io.ternmq.Partition;
+import io.ternmq.RecallResult;
+import io.ternmq.SendReceipt;
+import io.ternmq.TransactionChecker;
+import io.ternmq.admin.EscapingAdmin;
+import io.ternmq.admin.NameEscaping;
+import io.ternmq.admin.ServerAdmin;
+import io.ternmq.engine.Engine;
+import io.ternmq.engine.GroupMember;
+import io.ternmq.engine.HalfMessageHandle;
+import io.ternmq.engine.MemberOptions;
+import io.ternmq.engine.OffsetRange;
+import io.ternmq.engine.OutgoingMessage;
+import io.ternmq.engine.ProtocolAdmin;
+import io.ternmq.engine.ReadRequest;
+import io.ternmq.engine.ReadResponse;
+import io.ternmq.engine.RequestState;
+import io.ternmq.engine.StoredMessage;
+import io.ternmq.engine.Wakeups;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
+/**
+ * Takes and returns names of topics and groups as applications write them, over an engine that uses the
+ * {@linkplain NameEscaping stored form}. A call whose names need no converting passes through without allocating.
+ * Thread-safe.
+ */
+public final class EscapingEngine implements Engine {
+    private static final String RETRY_PREFIX = "%RETRY%";
+
+    private final Engine engine;
+
+    /** The subscribed topics that the application wrote in the stored form, which their retries then have too. */
+    private final Map<String, String> writtenEscaped = new ConcurrentHashMap<>();
+
+    public EscapingEngine(Engine engine) {
+        this.engine = engine;
+    }
+
+    /** Like {@code thenApply}, but does not wrap a failure. */
+    static <T, R> CompletableFuture<R> map(CompletableFuture<T> source, Function<T, R> convert) {
+        CompletableFuture<R> result = new CompletableFuture<>();
+        var unused = source.whenComplete((value, failure) -> {
+            if (failure == null) {
+                result.complete(convert.apply(value));
+            } else {
+                result.completeExceptionally(failure);
+            }
+        });
+        return result;
+    }
+
+    private static <T> CompletableFuture<T> shown(
+            CompletableFuture<T> result, String topic, String storedTopic, BiFunction<Spelling, T, T> convert) {
+        return Spelling.isPlain(storedTopic)
+                ? result
+                : map(result, value -> convert.apply(new Spelling(Map.of(storedTopic, topic)), value));
+    }
+
+    private static OutgoingMessage addressed(Partition stored, OutgoingMessage out) {
+        return out.message().topic().equals(stored.topic())
+                ? out
+                : new OutgoingMessage(out.id(), out.message().toTopic(stored.topic()), out.body(), out.reserved());
+    }
+
+    @Override
+    public CompletableFuture<List<Partition>> writable(String topic) {
+        String stored = escape(topic);
+        return shown(engine.writable(stored), topic, stored, Spelling::shown);
+    }
+
+    @Override
+    public CompletableFuture<List<Partition>> readable(String topic) {
+        String stored = escape(topic);
+        return shown(engine.readable(stored), topic, stored, Spelling::shown);
+    }
+
+    @Override
+    public CompletableFuture<SendReceipt> send(Partition partition, OutgoingMessage message) {
+        Partition to = stored(partition);
+        return shown(engine.send(to, addressed(to, message)), partition.topic(), to.topic(), Spelling::shown);
+    }
+
+    @Override
+    public CompletableFuture<List<SendReceipt>> send(Partition partition, List<OutgoingMessage> messages) {
+        Partition to = stored(partition);
+        List<OutgoingMessage> batch = Spelling.isPlain(to.topic())
+                ? messages
+                : messages.stream().map(message -> addressed(to, message)).toList();
+        return shown(
+                engine.send(to, batch),
+                partition.topic(),
+                to.topic(),
+                (spelling, receipts) -> receipts.stream().map(spelling::shown).toList());
+    }
+
+    @Override
+    public CompletableFuture<SendReceipt> send(Partition partition, OutgoingMessage message, Object resource) {
+        Partition to = stored(partition);
+        return shown(engine.send(to, addressed(to, message), resource), partition.topic(), to.topic(), Spelling::shown);
+    }
+
+    @Override
+    public void sendOneWay(Partition partition, OutgoingMessage message) {
+        Partition to = stored(partition);
+        engine.sendOneWay(to, addressed(to, message));
+    }
+
+    @Override
+    public CompletableFuture<HalfMessageHandle> prepare(Partition partition, OutgoingMessage message) {
+        Partition to = stored(partition);
+        return shown(
+                engine.prepare(to, addressed(to, message)),
+                partition.topic(),
+                to.topic(),
+                (spelling, half) -> new ShownHalfMessage(half, spelling.shown(half.receipt())));
+    }
+
+    private record ShownHalfMessage(HalfMessageHandle half, SendReceipt receipt) implements HalfMessageHandle {
+        @Override
+        public CompletableFuture<Void> end(TransactionChecker.Decision decision) {
+            return half.end(decision);
+        }
+    }
+
+    @Override
+    public CompletableFuture<StoredMessage> request(Partition partition, OutgoingMessage message, Duration timeout) {
+        Partition to = stored(partition);
+        return shown(
+                engine.request(to, addressed(to, message), timeout), partition.topic(), to.topic(), Spelling::shown);
+    }
+
+    @Override
+    public CompletableFuture<GroupMember> join(MemberOptions options, Runnable events) {
+        String group = escape(options.group());
+        Map<String, String> written = new HashMap<>();
+        Map<String, Filter> topics = new HashMap<>();
+        options.topics().forEach((topic, filter) -> {
+            if (topics.put(escape(topic), filter) != null) {
+                throw new IllegalArgumentException("topic: '" + topic + "' (expected: each one once)");
+            }
+            written.put(escape(topic), topic);
+            if (!NameEscaping.unescape(topic).equals(topic)) {
+                writtenEscaped.put(escape(topic), topic);
+            }
+        });
+        if (Spelling.isPlain(group) && topics.keySet().stream().allMatch(Spelling::isPlain)) {
+            return engine.join(options, events);
+        }
+        written.put(RETRY_PREFIX + group, RETRY_PREFIX + options.group());
+        var stored =
+                new MemberOptions(group, options.mode(), topics, options.ordered(), options.lane(), options.start());
+        return map(engine.join(stored, events), member -> new EscapingMember(member, new Spelling(written)));
+    }
+
+    @Override
+    public CompletableFuture<ReadResponse> read(ReadRequest request) {
+        Partition from = stored(request.partition());
+        String group = escape(request.group());
+        if (Spelling.isPlain(from.topic()) && Spelling.isPlain(group)) {
+            return engine.read(request);
+        }
+        CompletableFuture<ReadResponse> read = engine.read(new ReadRequest(
+                group, from, request.offset(), request.filter(), request.countMax(), request.waitAtMost()));
+        Spelling spelling = from.topic().startsWith(RETRY_PREFIX)
+                ? new Spelling(writtenEscaped)
+                : Spelling.of(request.partition().topic());
+        CompletableFuture<ReadResponse> shown = map(
+                read,
+                response -> new ReadResponse(
+                        response.messages().stream().map(spelling::shown).toList(), response.nextOffset()));
+        var unused = shown.whenComplete((response, failure) -> read.cancel(false)); // if the caller gave up
+        return shown;
+    }
+
+    @Override
+    public CompletableFuture<Void> commit(String group, Map<Partition, Long> offsets) {
+        Map<Partition, Long> stored = new HashMap<>();
+        offsets.forEach((partition, offset) -> stored.put(stored(partition), offset));
+        return engine.commit(escape(group), stored);
+    }
+
+    @Override
+    public CompletableFuture<OptionalLong> committed(String group, Partition partition) {
+        return engine.committed(escape(group), stored(partition));
+    }
+
+    @Override
+    public CompletableFuture<OffsetRange> range(Partition partition) {
+        return engine.range(stored(partition));
+    }
+
+    @Override
+    public CompletableFuture<Long> offsetAt(Partition partition, Instant time) {
+        return engine.offsetAt(stored(partition), time);
+    }
+
+    @Override
+    public CompletableFuture<Lag> lag(String group, String topic) {
+        return engine.lag(escape(group), escape(topic));
+    }
+
+    @Override
+    public boolean once(StoredMessage message, Object resource) {
+        return engine.once(stored(message), resource);
+    }
+
+    @Override
+    public CompletableFuture<Void> reply(StoredMessage request, byte[] body) {
+        return engine.reply(stored(request), body);
+    }
+
+    @Override
+    public RequestState requestState(StoredMessage message) {
+        return engine.requestState(stored(message));
+    }
+
+    @Override
+    public CompletableFuture<Void> replyFailure(StoredMessage request, String reason) {
+        return engine.replyFailure(stored(request), reason);
+    }
+
+    @Override
+    public Optional<String> recallHandle(String topic, String id, Instant deliverAt) {
+        return engine.recallHandle(escape(topic), id, deliverAt);
+    }
+
+    @Override
+    public CompletableFuture<RecallResult> recall(String topic, String handle) {
+        return engine.recall(escape(topic), handle);
+    }
+
+    @Override
+    public CompletableFuture<RecallResult> recall(String topic, String handle, Object resource) {
+        return engine.recall(escape(topic), handle, resource);
+    }
+
+    @Override
+    public InstantSource clock() {
+        return engine.clock();
+    }
+
+    @Override
+    public long nanoTime() {
+        return engine.nanoTime();
+    }
+
+    @Override
+    public Scheduled schedule(Duration delay, Runnable task) {
+        return engine.schedule(delay, task);
+    }
+
+    @Override
+    public Executor callbacks() {
+        return engine.callbacks();
+    }
+
+    @Override
+    public Wakeups wakeups() {
+        return engine.wakeups();
+    }
+
+    @Override
+    public Duration renewable(Duration usual) {
+        return engine.renewable(usual);
+    }
+
+    @Override
+    public Runnable handling() {
+        return engine.handling();
+    }
+
+    @Override
+    public void close() {
+        engine.close();
+    }
+
+    @Override
+    public CompletableFuture<Health> health() {
+        return engine.health();
+    }
+
+    @Override
+    public Optional<ProtocolAdmin> protocolAdmin() {
+        return engine.protocolAdmin().map(EscapingProtocolAdmin::new);
+    }
+
+    @Override
+    public ServerAdmin serverAdmin() {
+        return EscapingAdmin.of(engine.serverAdmin());
+    }
+}

@@ -1,0 +1,68 @@
+package io.ternmq.runtime.name;
+
+import static io.ternmq.admin.NameEscaping.escape;
+
+import io.ternmq.TopicDescription;
+import io.ternmq.admin.NameEscaping;
+import io.ternmq.admin.ScheduleAdmin;
+import io.ternmq.engine.ProtocolAdmin;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** The {@link ProtocolAdmin} of an {@link EscapingEngine}. */
+record EscapingProtocolAdmin(ProtocolAdmin admin) implements ProtocolAdmin {
+    private static List<String> shown(List<String> names) {
+        return names.stream().map(NameEscaping::unescape).sorted().toList();
+    }
+
+    @Override
+    public CompletableFuture<List<String>> topics() {
+        return admin.topics().thenApply(EscapingProtocolAdmin::shown);
+    }
+
+    @Override
+    public CompletableFuture<Optional<TopicDescription>> topic(String name) {
+        return admin.topic(escape(name))
+                .thenApply(found -> found.map(topic -> new TopicDescription(
+                        name, Spelling.of(name).shown(topic.partitions()), topic.messages(), topic.waiting())));
+    }
+
+    @Override
+    public CompletableFuture<Void> putTopic(String name, int partitions, Map<String, String> attributes) {
+        return admin.putTopic(escape(name), partitions, attributes);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> deleteTopic(String name) {
+        return admin.deleteTopic(escape(name));
+    }
+
+    @Override
+    public CompletableFuture<List<String>> groups() {
+        return admin.groups().thenApply(EscapingProtocolAdmin::shown);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> deleteGroup(String name) {
+        return admin.deleteGroup(escape(name));
+    }
+
+    /** The API's schedules escape their topics themselves. */
+    @Override
+    public ScheduleAdmin schedules() {
+        return admin.schedules();
+    }
+
+    @Override
+    public void forgetRoute(String topic) {
+        admin.forgetRoute(escape(topic));
+    }
+
+    @Override
+    public CompletableFuture<Void> reset(String group, String topic, Instant time) {
+        return admin.reset(escape(group), escape(topic), time);
+    }
+}

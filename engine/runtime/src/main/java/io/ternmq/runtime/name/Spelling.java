@@ -1,0 +1,92 @@
+package io.ternmq.runtime.name;
+
+import io.ternmq.Partition;
+import io.ternmq.SendReceipt;
+import io.ternmq.admin.NameEscaping;
+import io.ternmq.engine.LeasedMessage;
+import io.ternmq.engine.StoredMessage;
+import java.util.AbstractList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Renames an engine's results. An application gets a topic's name back as it wrote it, even if that is the stored
+ * form. Other names are unescaped.
+ *
+ * @param written the names as the application wrote them, by stored name
+ */
+public record Spelling(Map<String, String> written) {
+    public static final Spelling UNESCAPED = new Spelling(Map.of());
+
+    static Spelling of(String topic) {
+        return new Spelling(Map.of(NameEscaping.escape(topic), topic));
+    }
+
+    /** Returns whether the names in all results about this topic stay as they are. */
+    static boolean isPlain(String storedTopic) {
+        return storedTopic.indexOf('%') < 0; // retry and dead-letter topics hold messages of other topics
+    }
+
+    static Partition stored(Partition partition) {
+        return inTopic(NameEscaping.escape(partition.topic()), partition);
+    }
+
+    static StoredMessage stored(StoredMessage message) {
+        return message.origin() instanceof StoredMessage original ? original : message;
+    }
+
+    static LeasedMessage stored(LeasedMessage lease) {
+        return lease.handle() instanceof LeasedMessage original ? original : lease;
+    }
+
+    private static Partition inTopic(String topic, Partition partition) {
+        return topic.equals(partition.topic()) ? partition : new Partition(topic, partition.broker(), partition.id());
+    }
+
+    Partition shown(Partition partition) {
+        String topic = written.get(partition.topic());
+        return inTopic(topic == null ? NameEscaping.unescape(partition.topic()) : topic, partition);
+    }
+
+    /** Returns a view, because a send looks at only one of the partitions. */
+    List<Partition> shown(List<Partition> partitions) {
+        return new AbstractList<>() {
+            @Override
+            public Partition get(int index) {
+                return shown(partitions.get(index));
+            }
+
+            @Override
+            public int size() {
+                return partitions.size();
+            }
+        };
+    }
+
+    SendReceipt shown(SendReceipt receipt) {
+        return new SendReceipt(receipt.id(), shown(receipt.partition()), receipt.offset(), receipt.recallHandle());
+    }
+
+    /** The result's origin is the engine's own message. */
+    public StoredMessage shown(StoredMessage message) {
+        Partition partition = shown(message.partition());
+        return partition.equals(message.partition())
+                ? message
+                : new StoredMessage(
+                        partition,
+                        message.offset(),
+                        message.id(),
+                        message.body(),
+                        message.headers(),
+                        message.properties(),
+                        message.attempt(),
+                        message.sentAt(),
+                        message.storedAt(),
+                        message);
+    }
+
+    /** The result's handle is the engine's own lease. */
+    LeasedMessage shown(LeasedMessage lease) {
+        return new LeasedMessage(shown(lease.message()), lease.deadline(), lease);
+    }
+}
