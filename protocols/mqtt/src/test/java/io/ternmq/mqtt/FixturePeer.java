@@ -41,6 +41,9 @@ final class FixturePeer implements PeerShardReader, ShardLeader {
     /** The number of next writes that are delayed until {@link #deliverLate}, while the caller gives up on them. */
     final AtomicInteger requestsToDelay = new AtomicInteger();
 
+    /** The number of next writes that are rejected without being sent, as by a link with too many pending bytes. */
+    final AtomicInteger requestsToReject = new AtomicInteger();
+
     private final int number;
     private final MqttFixture leader;
     private final List<Runnable> delayed = new CopyOnWriteArrayList<>();
@@ -76,6 +79,10 @@ final class FixturePeer implements PeerShardReader, ShardLeader {
         }
         ShardRequest<R> sent = overTheWire(request);
         boolean isWrite = request.getClass().getSimpleName().equals("WriteHome");
+        if (isWrite && takeOne(requestsToReject)) {
+            callback.onRejected(RejectedException.busy());
+            return () -> {};
+        }
         if (isWrite && takeOne(requestsToDelay)) {
             delayed.add(() -> caller.callerLoop().execute(() -> {
                 var unused = leader.asShard(number).attempt(caller, sent, new LoggingCallback<>("a late write"));

@@ -189,6 +189,25 @@ class HomeShardsTest {
     }
 
     @Test
+    void aWriteThatABusyLinkRejectsIsNotOvertaken() throws Exception {
+        String name = nameIn(1, "jobs");
+        try (var client = connected()) {
+            assertThat(client.publish(name, 1, false).next()).isEqualTo(Packet.of(PUBREC, 1));
+            // Both writes wait while the link is opened again, and are then sent together.
+            shards.get(1).restart();
+            server.storeSlowly();
+            var unusedPong = client.publish(name, 2, false)
+                    .publish(name, 3, false)
+                    .ping()
+                    .next();
+            second.requestsToReject.set(1);
+            server.answerAll();
+            client.untilClosed();
+        }
+        assertThat(shards.get(1).stored("jobs")).as("3 does not overtake 2").isEqualTo(1);
+    }
+
+    @Test
     void aLeaderChangeOfAnotherShardDisconnectsNobody() throws Exception {
         String name = nameIn(1, "jobs");
         try (var client = connected()) {

@@ -65,16 +65,30 @@ public final class AtomicBatch {
         return bytes;
     }
 
+    /** Stores a row of the server's own bookkeeping. */
     public void put(String name, String value) {
+        put(name, value, false);
+    }
+
+    /** Stores a row whose existence or size a client controls. */
+    public void putForClient(String name, String value) {
+        put(name, value, true);
+    }
+
+    private void put(String name, String value, boolean isForClient) {
         SettingKey key = StateStore.key(name);
-        change(RECORD_BYTES + name.length() + 2L * value.length(), decision -> {
-            Settings settings = decision.state().settings();
-            String problem = settings.problem(key, value);
-            if (problem != null) {
-                throw new RejectedException(ErrorCode.BUSY, problem);
-            }
-            settings.decidePut(key, value).ifPresent(decision::append);
-        });
+        change(
+                RECORD_BYTES + name.length() + 2L * value.length(),
+                decision -> store(decision, key, value, isForClient));
+    }
+
+    private static void store(Decision decision, SettingKey key, String value, boolean isForClient) {
+        Settings settings = decision.state().settings();
+        String problem = isForClient ? settings.clientStateProblem(key, value) : settings.problem(key, value);
+        if (problem != null) {
+            throw new RejectedException(ErrorCode.BUSY, problem);
+        }
+        settings.decidePut(key, value).ifPresent(decision::append);
     }
 
     /** Removes a row (a key-value entry of the MQTT state), if it exists. */
@@ -144,10 +158,7 @@ public final class AtomicBatch {
         change(RECORD_BYTES + name.length(), decision -> {
             Topic topic = decision.state().topics().get(topicName);
             if (topic != null) {
-                decision.state()
-                        .settings()
-                        .decidePut(StateStore.key(name), value.apply(topic))
-                        .ifPresent(decision::append);
+                store(decision, StateStore.key(name), value.apply(topic), true);
             }
         });
     }

@@ -295,6 +295,7 @@ final class HomeLink {
         private final Callback<HomeChange.HomeResult> callback;
         private long number;
         private int attempts;
+        private boolean isBeingSent;
 
         Write(String publisher, HomeChange change, BooleanSupplier isNeeded, Callback<HomeChange.HomeResult> callback) {
             this.publisher = publisher;
@@ -314,7 +315,9 @@ final class HomeLink {
                     && append.publication().retains()) {
                 lastRetainingCount = sentCount;
             }
+            isBeingSent = true;
             call(new WriteHome(epoch, number - epochFirstCount, change), this);
+            isBeingSent = false;
         }
 
         @Override
@@ -334,7 +337,9 @@ final class HomeLink {
 
         @Override
         public void onRejected(RejectedException rejection) {
-            if (rejection.errorCode() == ErrorCode.STOPPED) {
+            // A full link or mailbox rejects at once, and the publisher repeats the write later.
+            boolean isOverloaded = isBeingSent && rejection.errorCode() == ErrorCode.BUSY;
+            if (rejection.errorCode() == ErrorCode.STOPPED || isOverloaded) {
                 interrupt();
             }
             complete(() -> callback.onRejected(rejection));

@@ -170,7 +170,7 @@ final class HomeShard {
         if (publication.retains() || publication.receipt() != null || writeEpoch != UNFENCED) {
             AtomicBatch batch = fenced(newBatch(), writeEpoch);
             if (publication.receipt() != null) {
-                batch.put(publication.receipt(), "1");
+                batch.putForClient(publication.receipt(), "1");
             }
             if (publication.retains()) {
                 retain(append, batch, appended);

@@ -3,7 +3,6 @@ package io.ternmq.node.pubsub;
 import io.ternmq.broker.receive.Offsets;
 import io.ternmq.broker.request.Callback;
 import io.ternmq.protocol.mqtt.TopicFilter;
-import io.ternmq.shard.catalog.Permission;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.memory.MemoryUse;
@@ -274,8 +273,7 @@ public final class LogTailers<M extends TailedMessage> {
         if (known != null && !known.isSameAs(topic)) {
             stopTailing(topic.name());
         }
-        if (!filters.include(topic.name())
-                || !Permission.isReadable(topic.config().permission())) {
+        if (!filters.include(topic.name())) {
             return;
         }
         TailedTopic found = tailed.computeIfAbsent(topic.name(), name -> new TailedTopic(topic));

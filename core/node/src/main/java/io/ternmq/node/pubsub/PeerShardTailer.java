@@ -58,6 +58,8 @@ final class PeerShardTailer<M extends TailedMessage> implements TailSource {
     /** True while messages are being routed; the checkpoint is then stored with them. */
     private boolean isRouting;
 
+    private boolean isChunkCheckpointed;
+
     /** Identifies the latest scheduled poll; earlier ones do nothing. */
     private long pollNumber;
 
@@ -267,6 +269,7 @@ final class PeerShardTailer<M extends TailedMessage> implements TailSource {
 
     private void onRouted(long end) {
         isRouting = false;
+        isChunkCheckpointed = false;
         processedTo = end;
         endRead();
         if (context.account().hasCapacity(MemoryUse.DELIVERIES, QueueReads.CONCURRENT_READS_FREE_BYTES_MIN)) {
@@ -278,12 +281,13 @@ final class PeerShardTailer<M extends TailedMessage> implements TailSource {
 
     @Override
     public void checkpointAfter(TailedMessage last, AtomicBatch batch) {
+        isChunkCheckpointed = true;
         checkpoint(MessageLocation.position(last.location()) + 1, batch);
     }
 
-    /** Adds the checkpoint to the batch, unless a routing step is about to store it. */
+    /** Adds the checkpoint to the batch, unless a routing step has stored a later one. */
     void checkpoint(AtomicBatch batch) {
-        if (!isRouting && processedTo != UNKNOWN) {
+        if (!isChunkCheckpointed && processedTo != UNKNOWN) {
             checkpoint(processedTo, batch);
         }
     }

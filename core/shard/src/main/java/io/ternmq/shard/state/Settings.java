@@ -45,12 +45,21 @@ public final class Settings {
      * Returns an error message if the value exceeds the settings' limits, otherwise null. Ignores the memory budget.
      */
     public @Nullable String problem(SettingKey key, String value) {
+        return problem(key, value, COUNT_MAX, BYTES_MAX);
+    }
+
+    /** Like {@link #problem}, for state that clients create. It leaves a tenth for users, schedules and the like. */
+    public @Nullable String clientStateProblem(SettingKey key, String value) {
+        return problem(key, value, COUNT_MAX - COUNT_MAX / 10, BYTES_MAX - BYTES_MAX / 10);
+    }
+
+    private @Nullable String problem(SettingKey key, String value, int countMax, long bytesMax) {
         String known = values.get(key);
         boolean isRejected = known == null
-                ? isFull()
-                : storedBytes >= BYTES_MAX && value.length() > known.length() + SMALL_GROWTH_BYTES;
+                ? values.size() >= countMax || storedBytes >= bytesMax
+                : storedBytes >= bytesMax && value.length() > known.length() + SMALL_GROWTH_BYTES;
         return isRejected
-                ? "settings: full (expected: at most " + COUNT_MAX + ", of " + BYTES_MAX + " bytes together)"
+                ? "settings: full (expected: at most " + countMax + ", of " + bytesMax + " bytes together)"
                 : null;
     }
 

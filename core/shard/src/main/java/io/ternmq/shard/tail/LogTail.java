@@ -72,6 +72,7 @@ public final class LogTail {
         long committed =
                 log.committedPosition(); // read before the catalog, so that every committed message's topic is known
         findQueues(log, catalog, from);
+        seenTo = -1; // if a read throws, the next one starts with new cursors
         long first = Math.max(from, firstPosition(log.queues()));
         long end = first >= committed ? committed : Math.min(committed, first + CHUNK_BYTES);
         if (first < committed) {

@@ -172,6 +172,12 @@ final class PublishHandler {
                                 }
                                 ended(rejectAction(
                                         qos, packetId, ReasonCode.of(rejection.errorCode()), rejection.detail()));
+                                if (qos > 0 && !client.isV5() && !acknowledgements.isEmpty()) {
+                                    // The connection closes after the earlier acknowledgements, and the client then
+                                    // resends this
+                                    // message. No later one may be stored before it.
+                                    client.suspend(0);
+                                }
                             }
 
                             /** Closes without an acknowledgement, so the client resends the message. */

@@ -1,12 +1,18 @@
 package io.ternmq.mqtt.session;
 
 import io.netty.buffer.ByteBufUtil;
+import io.ternmq.mqtt.topic.SharedFilter;
 import io.ternmq.node.pubsub.AtomicBatch;
 import io.ternmq.node.pubsub.StateStore;
 import io.ternmq.node.pubsub.TopicDirectory;
+import io.ternmq.protocol.mqtt.TopicFilter;
+import io.ternmq.protocol.mqtt.TopicName;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Persists session state, apart from the queues, as rows of the metadata shard:
@@ -17,11 +23,14 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class MqttSessionStore {
+    private static final Logger LOG = LoggerFactory.getLogger(MqttSessionStore.class);
+
     static final String SESSION = "session/";
     static final String FLIGHT = "flight/";
     private static final String LEGACY_TOPIC_ID = "legacy-topic-id";
 
     private static final int SUBSCRIPTION_FIELDS = 6;
+    private static final Pattern SUBSCRIPTION_LINE = Pattern.compile("sub [0-2] (true|false) (true|false) \\d{1,9} ");
     private static final int HEAD_FIELDS = 3;
     private static final int ROW_HEAP_BYTES = 500;
     private static final int HEAP_BYTES_PER_STORED_BYTE = 12;
@@ -55,8 +64,12 @@ final class MqttSessionStore {
             return "sub " + qos + " " + isNoLocal + " " + isRetainAsPublished + " " + identifier + " " + filter;
         }
 
-        static Options parse(String line) {
+        /** Returns null for the fragments of a share name with a line break, which earlier versions accepted. */
+        static @Nullable Options parse(String line) {
             String[] fields = line.split(" ", SUBSCRIPTION_FIELDS);
+            if (!SUBSCRIPTION_LINE.matcher(line).lookingAt() || !isValid(fields[5])) {
+                return null;
+            }
             return new Options(
                     fields[5],
                     Integer.parseInt(fields[1]),
@@ -74,12 +87,22 @@ final class MqttSessionStore {
         return ROW_HEAP_BYTES + (long) HEAP_BYTES_PER_STORED_BYTE * ByteBufUtil.utf8Bytes(text);
     }
 
+    private static boolean isValid(String filter) {
+        return (filter.startsWith(SharedFilter.PREFIX) ? SharedFilter.validate(filter) : TopicFilter.validate(filter))
+                == null;
+    }
+
     static Row parse(String text) {
         String[] lines = text.split("\n", -1);
         String[] head = lines[0].split(" ", HEAD_FIELDS);
         List<Options> subscriptions = new ArrayList<>();
         for (int i = 1; i < lines.length; i++) {
-            subscriptions.add(Options.parse(lines[i]));
+            Options options = Options.parse(lines[i]);
+            if (options == null) {
+                LOG.warn("Ignoring the invalid stored MQTT subscription '{}'", TopicName.printable(lines[i]));
+            } else {
+                subscriptions.add(options);
+            }
         }
         return new Row(Long.parseLong(head[0]), head[2], head[1], subscriptions);
     }
@@ -92,7 +115,7 @@ final class MqttSessionStore {
                 .append(' ')
                 .append(row.user);
         row.subscriptions.forEach(each -> text.append('\n').append(each.text()));
-        atomicBatch.put(SESSION + clientId, text.toString());
+        atomicBatch.putForClient(SESSION + clientId, text.toString());
     }
 
     void putFlight(AtomicBatch atomicBatch, String clientId, InFlightState inFlightState) {

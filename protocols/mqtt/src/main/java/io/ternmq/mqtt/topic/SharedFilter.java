@@ -38,7 +38,9 @@ public record SharedFilter(String group, TopicFilter filter) {
     public static @Nullable String validate(String text) {
         int slash = text.indexOf(TopicName.SEPARATOR, PREFIX.length());
         boolean isNamed = slash > PREFIX.length()
-                && text.substring(PREFIX.length(), slash).chars().noneMatch(c -> c == '+' || c == '#');
+                && text.substring(PREFIX.length(), slash)
+                        .chars()
+                        .noneMatch(c -> c == '+' || c == '#' || Character.isISOControl(c));
         if (!isNamed) {
             return "filter: '" + TopicName.printable(text) + "' (expected: $share/NAME/FILTER)";
         }
