@@ -32,6 +32,9 @@ public final class QueueCopy {
     /** For so many rounds, overdue messages are left to the source, which keeps their order. */
     private static final int PATIENT_ROUNDS = 3;
 
+    /** A shard's committed offsets show acknowledgements up to a second late. */
+    private static final long OFFSETS_LAG_NS = 1_500_000_000;
+
     private static final long PATIENCE_NS = 250_000_000;
     private static final TopicAdmin.Change NO_SETTINGS = new TopicAdmin.Change(null, null, null, null, null, null);
 
@@ -153,11 +156,18 @@ public final class QueueCopy {
 
     /** Copies all that is left, and compares both sides. Schedules are copied only if all else is the same. */
     public List<CopyCount> cutOver() {
+        long beganNs = sides.from().engine().nanoTime();
         findTopics();
         List<CopySource.SourceGroup> groups = sides.source().groups().stream()
                 .filter(group -> selected.isEmpty() || !Collections.disjoint(selected, group.topics()))
                 .toList();
         openGroups(groups);
+        if (!groups.isEmpty() && !sides.from().isDatabase()) {
+            for (long leftNs = OFFSETS_LAG_NS; leftNs > 0; ) {
+                leftNs = beganNs + OFFSETS_LAG_NS - sides.from().engine().nanoTime();
+                LockSupport.parkNanos(leftNs);
+            }
+        }
         Map<String, Map<Partition, Long>> committed = new HashMap<>();
         boolean isSettled = false;
         for (int round = 0; round < ROUNDS_MAX && !isSettled; round++) {

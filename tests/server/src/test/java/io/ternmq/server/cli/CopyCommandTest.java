@@ -31,6 +31,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -61,7 +62,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class CopyCommandTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Duration LEASE = Duration.ofSeconds(30);
-    private static final String ORDERS = "order_created";
+    private static final String ORDERS = "order.created";
     private static final AtomicInteger DATABASES = new AtomicInteger();
 
     private final CommandRun tern = new CommandRun();
@@ -176,14 +177,14 @@ class CopyCommandTest {
 
     private static Message order(int number) {
         return Message.to(ORDERS)
-                .key("customer-" + number % 7)
+                .key("customer " + number % 7)
                 .tag("paid")
                 .property("number", Integer.toString(number))
                 .body(new byte[] {(byte) number, 0, (byte) 0xFF});
     }
 
     @ParameterizedTest
-    @CsvSource({"POSTGRESQL,SHARDS", "SHARDS,MARIADB", "MARIADB,FILE", "FILE,SERVER", "SERVER,POSTGRESQL"})
+    @CsvSource({"POSTGRESQL,SHARDS", "SHARDS,MYSQL", "MARIADB,FILE", "FILE,SERVER", "SERVER,POSTGRESQL"})
     void everythingArrives(Kind source, Kind target) {
         String from = create(source);
         String to = create(target);
@@ -218,10 +219,10 @@ class CopyCommandTest {
         List<String> counts = copy(ExitStatus.OK, from, to);
         assertThat(counts)
                 .contains(
-                        "messages order_created 60 60",
+                        "messages order.created 60 60",
                         "messages jobs 3 3",
                         "messages mail 3 3",
-                        "delayed order_created 1 1",
+                        "delayed order.created 1 1",
                         "dead letters mailer 1 1",
                         "retries mailer 1 1",
                         "schedules  1 1");
@@ -249,7 +250,7 @@ class CopyCommandTest {
                     .containsExactly("report");
             administer(mq, admin -> {
                 assertThat(admin.groups().get("billing").retriesMax()).isEqualTo(5);
-                assertThat(admin.topics().get("order_created").attributes()).containsKey("deduplication.window");
+                assertThat(admin.topics().get("order%2Ecreated").attributes()).containsKey("deduplication.window");
                 assertThat(admin.timers().next("", "", 10).messages())
                         .singleElement()
                         .satisfies(timer -> {
@@ -352,6 +353,30 @@ class CopyCommandTest {
     }
 
     @Test
+    void followsUntilTheFileAppearsAndSeesTheLastAcknowledgement() throws Exception {
+        String from = create(Kind.SERVER);
+        String to = create(Kind.SERVER);
+        Path file = directory.resolve("cut-over");
+        try (TernMQ source = TernMQ.open(from);
+                TernMQ target = TernMQ.open(to)) {
+            source.send(order(1));
+            var copy = CompletableFuture.supplyAsync(
+                    () -> copy(ExitStatus.OK, from, to, "--follow-until", file.toString()));
+            await().atMost(PATIENCE).until(() -> tern.err().contains("following the source"));
+            source.send(order(2));
+            await().atMost(PATIENCE).until(() -> all(target, ORDERS).size() == 2);
+            source.send(Message.to("added").body("x"));
+            try (Receiver billing = source.receiver("billing", ORDERS).open()) {
+                receive(billing, 2).forEach(Lease::ack);
+            }
+            assertThat(copy).isNotDone();
+            Files.createFile(file);
+            assertThat(copy.get()).contains("messages added 1 1", "messages " + ORDERS + " 2 2");
+            assertThat(target.admin().lag("billing", ORDERS).messages()).isZero();
+        }
+    }
+
+    @Test
     void aLaterRunFollowsWhatHappenedToDelayedMessages() {
         String from = create(Kind.SERVER);
         String to = create(Kind.SERVER);
@@ -397,9 +422,9 @@ class CopyCommandTest {
             }
         }
         copy(ExitStatus.FAILED, from, other);
-        assertThat(tern.err()).contains("topic 'order_created' in the target", "was not copied from this source");
+        assertThat(tern.err()).contains("topic 'order.created' in the target", "was not copied from this source");
 
-        assertThat(copy(ExitStatus.OK, from, to, "--topic", ORDERS)).containsExactly("messages order_created 1 1");
+        assertThat(copy(ExitStatus.OK, from, to, "--topic", ORDERS)).containsExactly("messages order.created 1 1");
         copy(ExitStatus.FAILED, other, to);
         assertThat(tern.err()).contains("is another message");
 
@@ -456,7 +481,7 @@ class CopyCommandTest {
             mq.admin().putTopic("plain", 1);
             mq.send(order(1).toTopic("plain").orderingGroup("first").priority(2));
             mq.send(Message.to("plain")
-                    .key("a-b")
+                    .key("a b")
                     .key("c")
                     .body("two\nlines, \"é\"")
                     .delay(Duration.ofMillis(1)));
