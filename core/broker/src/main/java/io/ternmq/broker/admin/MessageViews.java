@@ -11,6 +11,7 @@ import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.OffsetMessageId;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.SysFlag;
+import io.ternmq.shard.catalog.Names;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Arrays;
@@ -25,6 +26,17 @@ public final class MessageViews {
 
     /** Copies a validated record, truncating its body to {@code bodyBytesMax}. */
     public static MessageView of(MessageRecord record, int bodyBytesMax, @Nullable String broker) {
+        return of(record, record.topic(), bodyBytesMax, broker);
+    }
+
+    /** Copies a record as its consumer sees it: whole, and a retry under its original topic. */
+    public static MessageView delivered(MessageRecord record, @Nullable String broker) {
+        String topic = record.topic();
+        String original = Names.isRetryTopic(topic) ? record.property(PropertyNames.RETRY_TOPIC) : null;
+        return of(record, original == null ? topic : original, Integer.MAX_VALUE, broker);
+    }
+
+    private static MessageView of(MessageRecord record, String topic, int bodyBytesMax, @Nullable String broker) {
         Map<String, String> properties = new LinkedHashMap<>();
         record.forEachProperty(properties::put);
         String offsetId = new OffsetMessageId(record.storeHost(), record.position()).encode();
@@ -34,7 +46,7 @@ public final class MessageViews {
         return new MessageView(
                 properties.getOrDefault(PropertyNames.UNIQUE_KEY, offsetId),
                 offsetId,
-                record.topic(),
+                topic,
                 record.queueId(),
                 record.queueOffset(),
                 properties.get(PropertyNames.KEYS),

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public record Delivery(LeaseId lease, long untilMs, int attempt, byte[] record) {
     /** @param broker the broker name to show; null for none */
     public MessageView message(@Nullable String broker) {
-        return MessageViews.of(view(), Integer.MAX_VALUE, broker);
+        return MessageViews.delivered(view(), broker);
     }
 
     public MessageRecord view() {
