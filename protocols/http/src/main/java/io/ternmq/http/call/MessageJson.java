@@ -83,7 +83,7 @@ public record MessageJson(
 
     /** Returns the property KEYS for a request's {@code key} and {@code keys}; rejects them if they disagree. */
     public static @Nullable String storedKeys(@Nullable String key, @Nullable List<String> keys) {
-        if (keys == null) {
+        if (keys == null || keys.isEmpty()) { // generated clients send an empty array for none
             return key;
         }
         for (String one : keys) {
@@ -95,7 +95,7 @@ public record MessageJson(
                 && !MessageKeys.split(MessageKeys.unescape(key)).equals(MessageKeys.split(String.join(" ", keys)))) {
             throw new ProblemException(Problem.invalidValue("key", key, "none, or the same as keys"));
         }
-        return keys.isEmpty() ? null : MessageKeys.join(keys);
+        return MessageKeys.join(keys);
     }
 
     /** Returns this message with its body embedded as JSON, if the body is single-line JSON text. */

@@ -130,7 +130,7 @@ public final class SendResource {
 
     private static @Nullable List<String> keys(HttpCall httpCall, @Nullable List<String> inBody) {
         String key = httpCall.get(SINGLE_KEY);
-        if (key != null && inBody != null) {
+        if (key != null && inBody != null && !inBody.isEmpty()) {
             throw new ProblemException(Problem.invalidValue(SINGLE_KEY.name(), key, "none, as the body has keys"));
         }
         return key == null ? inBody : List.of(key);
