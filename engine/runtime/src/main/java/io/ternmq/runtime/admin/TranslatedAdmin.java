@@ -88,7 +88,10 @@ public final class TranslatedAdmin implements Admin {
                             .map(each -> AdminValues.partition(admin, name, each.broker(), each.partition()))
                             .toList(),
                     partitions.stream().mapToLong(PartitionView::messages).sum(),
-                    admin.timers().counts().getOrDefault(name, 0L));
+                    // Metrics poll the dead-letter topics, and counting a database's delayed messages scans them.
+                    name.startsWith(deadLetterTopic(""))
+                            ? 0
+                            : admin.timers().counts().getOrDefault(name, 0L));
         });
     }
 
