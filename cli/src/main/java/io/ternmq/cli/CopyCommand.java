@@ -176,10 +176,12 @@ final class CopyCommand implements Callable<Integer> {
             CopyEndpoint reading = open(from, source, Map.of("prefix", fromPrefix, "schema", "check"));
             boolean isServer = !from.startsWith(FILE) && !source.isDatabase();
             CopySource catalog = QueueCopy.source(reading, isServer ? closeLater(source.open(context)) : null);
+            CopyEndpoint writing = open(to, target, Map.of("prefix", toPrefix));
+            writing.checkReachable(); // not retried, so that a wrong address fails at once
             var copy = new QueueCopy(
                     catalog,
                     reading,
-                    open(to, target, Map.of("prefix", toPrefix)),
+                    writing,
                     topics.stream().map(NameEscaping::escape).collect(Collectors.toSet()),
                     this::notice,
                     this::showProgress);
@@ -233,8 +235,10 @@ final class CopyCommand implements Callable<Integer> {
 
     private List<CopyCount> run(QueueCopy copy, Duration retryDuration) throws IOException {
         loggedNs = nowNs();
-        copy.findTopics(); // not retried: a wrong address fails at once
-        boolean unused = retrying(retryDuration, copy::catchUp);
+        boolean unused = retrying(retryDuration, () -> {
+            copy.findTopics();
+            return copy.catchUp();
+        });
         if (follow || followUntil != null) {
             notice("following the source; stop its applications, then "
                     + (followUntil == null ? "press Enter" : "create " + followUntil) + " to cut over");

@@ -62,6 +62,11 @@ public final class CopyEndpoint {
         return result;
     }
 
+    /** Throws {@link io.ternmq.UnsupportedException} if what responds is not TernMQ. */
+    public void checkReachable() {
+        List<String> unused = admin(ServerAdmin::shards);
+    }
+
     boolean can(Capability capability) {
         return admin(ServerAdmin::capabilities).contains(capability);
     }

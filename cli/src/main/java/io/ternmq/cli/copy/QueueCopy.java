@@ -5,7 +5,6 @@ import io.ternmq.Partition;
 import io.ternmq.UnsupportedException;
 import io.ternmq.admin.NameEscaping;
 import io.ternmq.admin.ScheduleAdmin;
-import io.ternmq.admin.ServerAdmin;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.TopicView;
 import io.ternmq.cli.client.CliConnection;
@@ -72,7 +71,7 @@ public final class QueueCopy {
     /** @param connection to the source if it is a server, which may be Apache RocketMQ */
     public static CopySource source(CopyEndpoint from, @Nullable CliConnection connection) {
         try {
-            var unused = from.admin(ServerAdmin::shards);
+            from.checkReachable();
         } catch (UnsupportedException notTern) {
             if (connection == null) {
                 throw notTern;
