@@ -1,6 +1,7 @@
 package io.ternmq.runtime.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.ternmq.Partition;
 import io.ternmq.Reader;
@@ -95,7 +96,9 @@ class EngineReaderTest {
     void aPartitionIsNotAskedToWaitForLongerThanItsReader() {
         engine.partitions(CompletableFuture.completedFuture(List.of(IDLE)));
         Duration shortly = Duration.ofMillis(1);
-        assertThat(reader().read(10, shortly)).isEmpty();
+        Reader reader = reader();
+        // so short a wait can be over before the partition is asked
+        await().pollInSameThread().until(() -> reader.read(10, shortly).isEmpty() && !waiting.isEmpty());
         assertThat(waiting).extracting(ReadRequest::waitAtMost).containsOnly(shortly);
     }
 

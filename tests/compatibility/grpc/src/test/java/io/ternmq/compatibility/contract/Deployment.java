@@ -44,7 +44,11 @@ record Deployment(
         // Both are rejected until a cluster has its leaders, and its nodes have shared the key for secrets.
         retry(() -> assertThat(session.call("GET", "topics").names()).doesNotContain("missing"));
         retry(() -> session.call("PUT", "users/root", "{'role': 'admin', 'password': 'password-of-root'}"));
-        session.call("POST", "login", "{'user': 'root', 'password': 'password-of-root'}");
+        // A session belongs to one node, and a node that is still catching up relays the login to the leader.
+        retry(() -> {
+            session.call("POST", "login", "{'user': 'root', 'password': 'password-of-root'}");
+            session.call("GET", "users");
+        });
         String token = session.call("POST", "tokens", "{'user': 'root', 'label': 'contract'}")
                 .text("token", "");
         retry(() -> session.call("PUT", "users/root", "{'secret': 'secret-of-root'}"));
