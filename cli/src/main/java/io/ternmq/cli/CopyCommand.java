@@ -173,10 +173,11 @@ final class CopyCommand implements Callable<Integer> {
                     "--follow-until: '" + followUntil + "' exists (expected: a file that does not yet)");
         }
         try {
-            CopyEndpoint reading = open(from, source, Map.of("prefix", fromPrefix, "schema", "check"));
+            CopyEndpoint reading = open(
+                    from, source, () -> DatabaseTools.openWhole(from, Map.of("prefix", fromPrefix, "schema", "check")));
             boolean isServer = !from.startsWith(FILE) && !source.isDatabase();
             CopySource catalog = QueueCopy.source(reading, isServer ? closeLater(source.open(context)) : null);
-            CopyEndpoint writing = open(to, target, Map.of("prefix", toPrefix));
+            CopyEndpoint writing = open(to, target, () -> DatabaseTools.open(to, Map.of("prefix", toPrefix)));
             writing.checkReachable(); // not retried, so that a wrong address fails at once
             var copy = new QueueCopy(
                     catalog,
@@ -214,11 +215,11 @@ final class CopyCommand implements Callable<Integer> {
         }
     }
 
-    private CopyEndpoint open(String address, ServerOptions options, Map<String, String> databaseSettings) {
+    private CopyEndpoint open(String address, ServerOptions options, Supplier<DatabaseTools> database) {
         Duration requestTimeout = options.timeout();
         Engine engine;
         if (options.isDatabase()) {
-            engine = closeLater(DatabaseTools.open(address, databaseSettings)).engine();
+            engine = closeLater(database.get()).engine();
         } else {
             engine = EngineMQ.engineOf(closeLater(
                     address.startsWith(FILE)

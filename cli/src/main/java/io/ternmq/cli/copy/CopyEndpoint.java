@@ -32,6 +32,7 @@ public final class CopyEndpoint {
     private final Engine engine;
     private final Duration timeout;
     private final boolean isDatabase;
+    private CompletableFuture<?> sendsEnded = CompletableFuture.completedFuture(null);
 
     /** @param timeout of each request */
     public CopyEndpoint(Engine engine, Duration timeout, boolean isDatabase) {
@@ -50,6 +51,17 @@ public final class CopyEndpoint {
 
     <T> T await(CompletableFuture<T> response) {
         return Awaiting.get(response, timeout);
+    }
+
+    /** Registers a send for {@link #awaitSends}, and returns it. */
+    <T> CompletableFuture<T> sending(CompletableFuture<T> send) {
+        sendsEnded = CompletableFuture.allOf(sendsEnded, send.handle((receipt, failure) -> true));
+        return send;
+    }
+
+    /** Waits until all sends have succeeded or failed. Until then, a message that is missing may still be stored. */
+    void awaitSends() {
+        Object unused = await(sendsEnded);
     }
 
     /** Runs admin operations, and fails if a shard did not contribute to their result. */

@@ -26,6 +26,8 @@ final class DefinitionCopy {
 
     private final CopyEndpoint to;
     private final Consumer<String> notices;
+    /** By topic, the change that must precede the first write to it. */
+    private final Map<String, TopicAdmin.Change> unsets = new HashMap<>();
 
     DefinitionCopy(CopyEndpoint to, Consumer<String> notices) {
         this.to = to;
@@ -58,13 +60,24 @@ final class DefinitionCopy {
         return new PartitionLayout(sources, to.partitions(topic, PartitionView::writable), kind);
     }
 
-    /** Takes back the settings that an earlier run has copied. */
-    void unset(TopicView existing, TopicAdmin.Change settings) {
+    /** Notes the settings that an earlier run has copied. A topic keeps them unless this run writes to it. */
+    void planUnset(TopicView existing, TopicAdmin.Change settings) {
         Map<String, String> removed = new HashMap<>(existing.attributes());
         removed.keySet().retainAll(attributes(settings.attributes()).keySet());
         removed.replaceAll((name, value) -> "");
         if (!removed.isEmpty() || !existing.writable()) {
-            put(existing.name(), new TopicAdmin.Change(null, null, null, null, true, removed));
+            unsets.put(
+                    existing.name(),
+                    new TopicAdmin.Change(null, null, null, null, existing.writable() ? null : true, removed));
+        }
+    }
+
+    /** Takes back the settings that {@link #planUnset} noted, once. */
+    void unset(String topic) {
+        TopicAdmin.Change change = unsets.get(topic);
+        if (change != null) {
+            put(topic, change);
+            unsets.remove(topic);
         }
     }
 
@@ -79,6 +92,8 @@ final class DefinitionCopy {
                         changes.add(new TopicAdmin.Change(null, null, null, null, null, Map.of(name, value))));
         if (Boolean.FALSE.equals(settings.writable())) {
             changes.add(new TopicAdmin.Change(null, null, null, null, false, null));
+        } else if (unsets.containsKey(topic) && unsets.get(topic).writable() != null) {
+            changes.add(new TopicAdmin.Change(null, null, null, null, true, null));
         }
         changes.forEach(change -> attempt("topic", topic, () -> put(topic, change)));
     }

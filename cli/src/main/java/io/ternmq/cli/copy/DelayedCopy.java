@@ -9,8 +9,10 @@ import io.ternmq.engine.StoredMessage;
 import io.ternmq.protocol.message.PropertyNames;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -37,9 +39,24 @@ final class DelayedCopy {
         this.topics = topics;
     }
 
-    /** Lists the target's delayed messages. Read its partitions afterwards, to find those that came due. */
+    /**
+     * Lists the target's delayed messages, and cancels those that were stored twice because a send was repeated. Read
+     * its partitions afterwards, to find those that came due.
+     */
     void beginRound() {
+        sides.to().awaitSends();
         inFlight.clear();
+        inFlightBytes = 0;
+        Set<String> duplicates = list();
+        if (!duplicates.isEmpty()) {
+            duplicates.forEach(this::cancel);
+            Set<String> unused = list(); // relies only on timers that are there after the cancellations
+        }
+    }
+
+    /** Returns the handles of all timers but the first for each copy. */
+    private Set<String> list() {
+        Set<String> duplicates = new HashSet<>();
         sides.waiting().all().forEach(copy -> {
             copy.isListed = false;
             copy.isSent = false;
@@ -51,9 +68,15 @@ final class DelayedCopy {
             if (mark != null
                     && mark.isWaiting()
                     && topics.apply(message.partition().topic()) != null) {
-                sides.waiting().get(mark.source(), mark.position(), message).handle = timer.handle();
+                WaitingCopies.Copy copy = sides.waiting().get(mark.source(), mark.position(), message);
+                if (copy.handle == null) {
+                    copy.handle = timer.handle();
+                } else if (!copy.handle.equals(timer.handle())) {
+                    duplicates.add(timer.handle());
+                }
             }
         });
+        return duplicates;
     }
 
     /**
@@ -116,10 +139,11 @@ final class DelayedCopy {
                         CopiedMessages.headers(stored, delayed.topic()), stored, copy.source, copy.position)
                 .deliverAt(Instant.ofEpochMilli(delayed.dueMs()));
         Engine engine = sides.to().engine();
-        var unused = sides.to().await(engine.writable(delayed.topic())); // loads the route
-        inFlight.add(engine.send(
-                topic.layout().targetOf(message, stored.id()),
-                new OutgoingMessage(stored.id(), message, stored.body(), reserved)));
+        topic.prepareSend();
+        inFlight.add(sides.to()
+                .sending(engine.send(
+                        topic.layout().targetOf(message, stored.id()),
+                        new OutgoingMessage(stored.id(), message, stored.body(), reserved))));
         inFlightBytes += stored.body().length;
         if (inFlight.size() >= IN_FLIGHT_MAX || inFlightBytes >= IN_FLIGHT_BYTES_MAX) {
             flush();

@@ -108,10 +108,11 @@ public final class QueueCopy {
             TopicAdmin.Change settings = sourceTopics.getOrDefault(name, NO_SETTINGS);
             List<Partition> sources = GroupTopics.isRetries(name) ? List.of() : sourcePartitions(name);
             PartitionLayout layout = definitions.layOut(name, settings, sources, existing.containsKey(name));
-            var topic = new TopicCopy(name, sides, layout, DefinitionCopy.isCompacted(settings));
+            var topic = new TopicCopy(
+                    name, sides, layout, DefinitionCopy.isCompacted(settings), () -> definitions.unset(name));
             topic.readBack();
             if (existing.containsKey(name) && !GroupTopics.contains(name)) {
-                definitions.unset(existing.get(name), settings);
+                definitions.planUnset(existing.get(name), settings);
             }
             topics.put(name, topic);
         }

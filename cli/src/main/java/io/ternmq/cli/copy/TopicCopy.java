@@ -31,6 +31,7 @@ final class TopicCopy {
     private final String topic;
     private final Sides sides;
     private final boolean isCompacted;
+    private final Runnable beforeWrite;
     private final Map<String, Cursor> cursors = new LinkedHashMap<>();
     private final Map<Partition, TargetPartition> targets = new LinkedHashMap<>();
     /** The messages that a database keeps in the topic for the retry of one group, with that group. */
@@ -60,11 +61,12 @@ final class TopicCopy {
         }
     }
 
-    TopicCopy(String topic, Sides sides, PartitionLayout layout, boolean isCompacted) {
+    TopicCopy(String topic, Sides sides, PartitionLayout layout, boolean isCompacted, Runnable beforeWrite) {
         this.topic = topic;
         this.sides = sides;
         this.layout = layout;
         this.isCompacted = isCompacted;
+        this.beforeWrite = beforeWrite;
         layout.targets().forEach(partition -> targets.put(partition, new TargetPartition(sides.to(), partition)));
         update(layout.sources());
     }
@@ -92,6 +94,7 @@ final class TopicCopy {
 
     /** Reads what is new in the target. Throws if this copy did not write it. */
     void readBack() {
+        sides.to().awaitSends();
         targets.values().forEach(target -> target.readBack(this::check));
         isReadBack = true;
     }
@@ -221,6 +224,12 @@ final class TopicCopy {
         return Objects.requireNonNull(targets.get(partition));
     }
 
+    /** Call before each send to the topic. */
+    void prepareSend() {
+        beforeWrite.run();
+        var unused = sides.to().await(sides.to().engine().writable(topic)); // loads the route
+    }
+
     /** Sends one atomic batch at a time, so that a failure leaves no gap. */
     private void store(Partition partition, List<OutgoingMessage> messages) {
         isReadBack = false;
@@ -231,12 +240,15 @@ final class TopicCopy {
                 to++;
             }
             List<OutgoingMessage> batch = messages.subList(from, to);
+            prepareSend();
             // only a single message can be compressed, and its body may fit only then
             Object unused = sides.to()
-                    .await(engine.writable(topic)
-                            .thenCompose(routed -> batch.size() == 1
-                                    ? engine.send(partition, batch.get(0)).thenApply(List::of)
-                                    : engine.send(partition, batch)));
+                    .await(sides.to()
+                            .sending(
+                                    batch.size() == 1
+                                            ? engine.send(partition, batch.get(0))
+                                                    .thenApply(List::of)
+                                            : engine.send(partition, batch)));
         }
         target(partition).readBack(this::check);
         isReadBack = true;

@@ -13,6 +13,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 
@@ -23,8 +24,10 @@ import java.util.concurrent.FutureTask;
  * @param isPooled whether the connections come from a pool, in which case idle connections are returned to it
  * @param dialect the SQL dialect for the database product and the schema version
  * @param timeMs the time on the database's clock at startup
+ * @param hidden as in {@link Schema#hidden}
  */
-record Database(BorrowedConnection.Source source, boolean isPooled, Dialect dialect, long timeMs) {
+record Database(
+        BorrowedConnection.Source source, boolean isPooled, Dialect dialect, long timeMs, Optional<String> hidden) {
 
     private static final int NEWEST = Integer.MAX_VALUE;
 
@@ -58,6 +61,7 @@ record Database(BorrowedConnection.Source source, boolean isPooled, Dialect dial
         boolean isPooled;
         boolean isUnnamed;
         boolean needsMultiQueries;
+        Optional<String> hidden;
         try (BorrowedConnection borrowedConnection =
                 BorrowedConnection.of(address.connect(false)).withUnnamedStatements()) {
             Connection connection = borrowedConnection.connection();
@@ -72,7 +76,9 @@ record Database(BorrowedConnection.Source source, boolean isPooled, Dialect dial
             isUnnamed = isBehindPooler && !connection.getMetaData().getURL().contains("prepareThreshold=");
             borrowedConnection.with(newest);
             ConnectionSource plain = () -> address.connect(false);
-            int version = new Schema(plain, newest, settings.prefix()).prepare(connection, settings.createsSchema());
+            Schema schema = new Schema(plain, newest, settings.prefix());
+            int version = schema.prepare(connection, settings.createsSchema());
+            hidden = schema.hidden();
             dialect = dialect(product, settings.prefix(), version);
             needsMultiQueries = dialect.family().equals("mysql") && version == 1;
         }
@@ -81,7 +87,13 @@ record Database(BorrowedConnection.Source source, boolean isPooled, Dialect dial
             return (isUnnamed ? borrowedConnection.withUnnamedStatements() : borrowedConnection).with(dialect);
         };
         try (BorrowedConnection borrowedConnection = source.open()) {
-            return new Database(source, isPooled, dialect, timeMs(borrowedConnection.connection(), dialect));
+            return new Database(source, isPooled, dialect, timeMs(borrowedConnection.connection(), dialect), hidden);
+        }
+    }
+
+    void requireNothingHidden() {
+        if (hidden.isPresent()) {
+            throw new UnavailableException(hidden.get());
         }
     }
 

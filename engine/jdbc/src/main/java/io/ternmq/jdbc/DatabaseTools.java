@@ -35,6 +35,19 @@ public final class DatabaseTools implements AutoCloseable {
                 Address.parse(url), OpenOptions.NONE, JdbcSettings.of(settings).withoutRetention()));
     }
 
+    /**
+     * Like {@link #open}, for a caller that must see all that the queue stores.
+     *
+     * @throws io.ternmq.UnavailableException if this login could not see schedules and attributes
+     */
+    public static DatabaseTools openWhole(String url, Map<String, String> settings) {
+        return new DatabaseTools(JdbcProvider.engine(
+                Address.parse(url),
+                OpenOptions.NONE,
+                JdbcSettings.of(settings).withoutRetention(),
+                Database::requireNothingHidden));
+    }
+
     /** Returns the engine, which is closed with this object. */
     public Engine engine() {
         return engine;

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import javax.sql.DataSource;
 
 /**
@@ -64,6 +65,11 @@ public final class JdbcProvider implements EngineProvider {
     }
 
     static JdbcEngine engine(Address address, OpenOptions options, JdbcSettings settings) {
+        return engine(address, options, settings, database -> {});
+    }
+
+    /** @param check may reject the database before the engine starts */
+    static JdbcEngine engine(Address address, OpenOptions options, JdbcSettings settings, Consumer<Database> check) {
         if (options.tls().isPresent()) {
             throw new IllegalArgumentException(
                     "tls: with a JDBC URL (expected: the driver's TLS options in the URL, such as "
@@ -71,9 +77,10 @@ public final class JdbcProvider implements EngineProvider {
         }
         try {
             Database database = Database.open(DatabaseAddress.of(address, options), settings);
+            check.accept(database);
             return new JdbcEngine(
                     database,
-                    ProcessIds.create(options.instance()),
+                    ProcessIds.create(options.instance(), database.dialect()),
                     settings,
                     options,
                     InstantSource.system(),

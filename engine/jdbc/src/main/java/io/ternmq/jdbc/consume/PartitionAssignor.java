@@ -131,8 +131,7 @@ public final class PartitionAssignor {
     CompletableFuture<Map<String, GroupTopic>> join(Group group, Processes.Registration member, Runnable events) {
         return session.submit("listing the members of group '" + group.name() + "'", connection -> {
                     if (!member.lane().isEmpty()) {
-                        dialect.requireVersion3("lane '" + member.lane() + "'");
-                        ProcessIds.requireNoPreviousRelease(connection, dialect, "lane '" + member.lane() + "'");
+                        ProcessIds.requireAllOnVersion3(connection, dialect, "lane '" + member.lane() + "'");
                     }
                     processes.refresh(connection);
                     processes.requireSameFilters(member);

@@ -8,6 +8,7 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,6 +38,7 @@ public final class Schema {
     private final String prefix;
     private final int newest;
     private final boolean isPostgres;
+    private Optional<String> hidden = Optional.empty();
 
     public Schema(ConnectionSource source, Dialect dialect, String prefix) {
         this.source = source;
@@ -117,19 +119,37 @@ public final class Schema {
      */
     private int usableVersion(Connection connection) throws SQLException {
         int version = version(connection);
+        hidden = Optional.empty();
         if (isPostgres || version < 2) {
             return version;
         }
-        if (!canCall(connection, "tern_append_#(0, '', '[]', '')", "tern_move_#(0, '', '[]', 0)")) {
-            return 1;
+        int usable = 1;
+        try {
+            call(connection, "tern_append_#(0, '', '[]', '')", "tern_move_#(0, '', '[]', 0)");
+            usable = 2;
+            if (version > 2) {
+                call(
+                        connection,
+                        "tern_append_unique_#(0, '', '[]', '')",
+                        "tern_put_and_send('', '', 0, 0, '', 0, '', 0, '', '')");
+            }
+            return version;
+        } catch (SQLException e) {
+            if (e.getErrorCode() != PROCEDURE_MISSING && !SqlFailures.isForbidden(e)) {
+                throw e;
+            }
+            if (version > 2) {
+                hidden = Optional.of("schedules and attributes in the tables '" + prefix + "…' are not available: "
+                        + e.getMessage() + " (expected: the stored procedures of schema version " + version
+                        + ", and the EXECUTE privilege on them)");
+            }
+            return usable;
         }
-        return version == 2
-                        || canCall(
-                                connection,
-                                "tern_append_unique_#(0, '', '[]', '')",
-                                "tern_put_and_send('', '', 0, 0, '', 0, '', 0, '', '')")
-                ? version
-                : 2;
+    }
+
+    /** After {@code prepare}, returns why the version to use hides data that the tables may hold, if it does. */
+    public Optional<String> hidden() {
+        return hidden;
     }
 
     private int version(Connection connection) throws SQLException {
@@ -149,19 +169,13 @@ public final class Schema {
      *
      * @param calls {@code #} stands for the number of each log table
      */
-    private boolean canCall(Connection connection, String... calls) throws SQLException {
+    private void call(Connection connection, String... calls) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             for (String call : calls) {
                 for (int log = 0; log < (call.contains("#") ? Dialect.LOG_TABLES : 1); log++) {
                     statement.execute(dialect.sql("CALL " + call.replace("#", Integer.toString(log))));
                 }
             }
-            return true;
-        } catch (SQLException e) {
-            if (e.getErrorCode() == PROCEDURE_MISSING || SqlFailures.isForbidden(e)) {
-                return false;
-            }
-            throw e;
         }
     }
 

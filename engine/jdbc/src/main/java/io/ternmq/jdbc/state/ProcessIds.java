@@ -7,40 +7,65 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.Stream;
 
-/** The ids of processes, which also tell whether a process is of a release that knows schema version 3. */
+/** The ids of processes, which also tell whether a process knows schema version 3, and whether it uses it. */
 public final class ProcessIds {
 
     private static final int RANDOM_CHARS = 12;
     private static final int INSTANCE_CHARS_MAX = 40;
 
-    /** Never occurs in the ids of previous releases. */
-    private static final char SEPARATOR = '+';
+    /** The separators in an id. Neither occurs in the ids of previous releases. */
+    private static final char VERSION_3 = '+';
+
+    private static final char OLD_SCHEMA = '~';
 
     private ProcessIds() {}
 
     /** Returns a unique id, so that a restarted process is not mistaken for its predecessor. */
-    public static String create(String instance) {
+    public static String create(String instance, Dialect dialect) {
         String random = UUID.randomUUID().toString().replace("-", "").substring(0, RANDOM_CHARS);
         String name = instance.replaceAll("[^A-Za-z0-9_.-]", "_");
         String begin = name.isEmpty() ? "process" : name.substring(0, Math.min(name.length(), INSTANCE_CHARS_MAX));
-        return begin + SEPARATOR + random;
+        return begin + (dialect.version() >= 3 ? VERSION_3 : OLD_SCHEMA) + random;
     }
 
     /**
-     * Rejects a feature that a running process would ignore.
+     * Rejects a feature that previous releases would ignore.
      *
-     * @throws UnsupportedException naming the processes of previous releases
+     * @throws UnsupportedException naming their running processes
      */
     public static void requireNoPreviousRelease(Connection connection, Dialect dialect, String feature)
             throws SQLException {
-        String select = dialect.sql("SELECT id FROM $present WHERE until > $now ORDER BY id");
-        List<String> previous = Statements.query(connection, select, row -> row.getString(1)).stream()
-                .filter(id -> id.indexOf(SEPARATOR) < 0)
+        List<String> previous = running(connection, dialect)
+                .filter(id -> id.indexOf(VERSION_3) < 0 && id.indexOf(OLD_SCHEMA) < 0)
                 .toList();
         if (!previous.isEmpty()) {
             throw new UnsupportedException(feature + ": the processes " + previous
                     + " run a previous release, which would ignore it (expected: all processes updated first)");
         }
+    }
+
+    /**
+     * Rejects a feature unless this process and all running ones use schema version 3.
+     *
+     * @throws UnsupportedException naming the old schema version, or the processes that would ignore the feature
+     */
+    public static void requireAllOnVersion3(Connection connection, Dialect dialect, String feature)
+            throws SQLException {
+        dialect.requireVersion3(feature);
+        List<String> behind = running(connection, dialect)
+                .filter(id -> id.indexOf(VERSION_3) < 0)
+                .toList();
+        if (!behind.isEmpty()) {
+            throw new UnsupportedException(feature + ": the processes " + behind
+                    + " run a previous release or use an older schema version, and would ignore it (expected: none;"
+                    + " update each, or restart it if it started before the schema was upgraded)");
+        }
+    }
+
+    private static Stream<String> running(Connection connection, Dialect dialect) throws SQLException {
+        String select = dialect.sql("SELECT id FROM $present WHERE until > $now ORDER BY id");
+        return Statements.query(connection, select, row -> row.getString(1)).stream();
     }
 }

@@ -89,8 +89,7 @@ public final class StoredAttributes {
             }
         });
         if (differing.values().stream().anyMatch(value -> !value.isEmpty())) {
-            dialect.requireVersion3("attributes " + differing);
-            ProcessIds.requireNoPreviousRelease(connection, dialect, "attributes " + differing);
+            ProcessIds.requireAllOnVersion3(connection, dialect, "attributes " + differing);
         }
         return differing;
     }

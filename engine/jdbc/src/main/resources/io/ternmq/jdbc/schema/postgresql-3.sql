@@ -60,14 +60,17 @@ BEGIN
   RETURN 1;
 END $$;
 
--- Whoever may use the claims may use the new tables.
+-- Whoever owns or may use the claims may use the new tables, and those of version 2, whose script left out the owner.
 DO $$
 DECLARE given record;
 BEGIN
-  FOR given IN SELECT a.grantee, a.privilege_type AS may FROM pg_class c, aclexplode(c.relacl) a
-    WHERE c.oid = 'tern_claim'::regclass AND a.grantee <> c.relowner
+  FOR given IN SELECT a.grantee, a.privilege_type AS may, t.oid::regclass AS target
+    FROM pg_class c, aclexplode(coalesce(c.relacl, acldefault('r', c.relowner))) a, pg_class t
+    WHERE c.oid = 'tern_claim'::regclass AND a.grantee <> t.relowner AND pg_has_role(t.relowner, 'USAGE')
+      AND t.oid IN ('tern_entry'::regclass, 'tern_sent'::regclass, 'tern_offer'::regclass, 'tern_note'::regclass,
+        'tern_beat'::regclass, 'tern_progress'::regclass, 'tern_present'::regclass)
   LOOP
-    EXECUTE format('GRANT %s ON tern_entry, tern_sent, tern_offer TO %s', given.may,
+    EXECUTE format('GRANT %s ON %s TO %s', given.may, given.target,
       CASE given.grantee WHEN 0 THEN 'PUBLIC' ELSE quote_ident(pg_get_userbyid(given.grantee)) END);
   END LOOP;
 END $$;
