@@ -118,13 +118,7 @@ public final class Message {
      * @return a modified copy
      */
     public Message key(String key) {
-        if (key.isBlank() || key.chars().anyMatch(c -> c != ' ' && Character.isWhitespace(c))) {
-            throw new IllegalArgumentException(
-                    "key: '" + key + "' (expected: not blank, with no white space but spaces)");
-        }
-        List<String> more = new ArrayList<>(keys);
-        more.add(key);
-        return new Message(topic, body, Collections.unmodifiableList(more), properties, routing, id);
+        return keys(List.of(key));
     }
 
     /**
@@ -134,11 +128,15 @@ public final class Message {
      * @return a modified copy
      */
     public Message keys(Collection<String> moreKeys) {
-        Message message = this;
+        List<String> more = new ArrayList<>(keys);
         for (String key : moreKeys) {
-            message = message.key(key);
+            if (key.isBlank() || key.chars().anyMatch(c -> c != ' ' && Character.isWhitespace(c))) {
+                throw new IllegalArgumentException(
+                        "key: '" + key + "' (expected: not blank, with no white space but spaces)");
+            }
+            more.add(key);
         }
-        return message;
+        return new Message(topic, body, Collections.unmodifiableList(more), properties, routing, id);
     }
 
     /**
@@ -165,8 +163,20 @@ public final class Message {
      * @return a modified copy
      */
     public Message property(String name, String value) {
+        return withProperties(Map.of(name, value));
+    }
+
+    /**
+     * Sets several user properties, and keeps the others.
+     *
+     * @param moreProperties the properties, each as for {@link #property}
+     * @return a modified copy
+     * @throws IllegalArgumentException if a name or a value is empty
+     */
+    public Message withProperties(Map<String, String> moreProperties) {
         Map<String, String> more = new LinkedHashMap<>(properties);
-        more.put(present("property", name), present("property " + name, value));
+        moreProperties.forEach(
+                (name, value) -> more.put(present("property", name), present("property " + name, value)));
         return new Message(topic, body, keys, Collections.unmodifiableMap(more), routing, id);
     }
 

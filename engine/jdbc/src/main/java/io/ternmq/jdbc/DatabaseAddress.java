@@ -15,6 +15,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import javax.sql.DataSource;
 
 /** Where connections come from: a JDBC URL, or the application's {@link DataSource}. Thread-safe. */
@@ -60,6 +62,9 @@ sealed interface DatabaseAddress {
 
     /** Connects through the {@link DriverManager}. */
     final class OfUrl implements DatabaseAddress {
+        private static final Pattern PASSWORD_PARAMETER = Pattern.compile("(?i)(password\\d?=)[^&]+");
+        private static final Pattern USER_INFO = Pattern.compile("//[^:/?]*:([^?]+@)");
+
         private final String url;
         private final OpenOptions options;
 
@@ -89,7 +94,31 @@ sealed interface DatabaseAddress {
             } else if (multiQueries) {
                 properties.setProperty("allowMultiQueries", "true");
             }
-            return DriverManager.getConnection(url, properties);
+            try {
+                return DriverManager.getConnection(url, properties);
+            } catch (SQLException failure) {
+                throw withoutPassword(failure);
+            }
+        }
+
+        /** Drivers quote a malformed URL, or a part of it, in the exception or in one of its causes. */
+        private SQLException withoutPassword(SQLException failure) {
+            for (Throwable each = failure; each != null; each = each.getCause()) {
+                String message = String.valueOf(each.getMessage());
+                if (!redact(message).equals(message)) {
+                    return new SQLException(
+                            redact(String.valueOf(failure.getMessage())),
+                            failure.getSQLState(),
+                            failure.getErrorCode());
+                }
+            }
+            return failure;
+        }
+
+        private String redact(String message) {
+            Matcher userInfo = USER_INFO.matcher(url);
+            String rest = userInfo.find() ? message.replace(userInfo.group(1), "***@") : message;
+            return PASSWORD_PARAMETER.matcher(rest).replaceAll("$1***");
         }
 
         @Override

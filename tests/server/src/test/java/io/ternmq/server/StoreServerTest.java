@@ -21,6 +21,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -188,6 +190,94 @@ class StoreServerTest {
         assertThat(take(adminOfFirst, "count=1").findValuesAsText("attempt")).containsExactly("1");
         assertThat(adminOfFirst.get("audit?text=shop").findValuesAsText("action"))
                 .contains("user put", "token create", "group delete");
+    }
+
+    private void startOne() throws IOException {
+        servers = new DatabaseServers(DatabaseServer.shared(DatabaseKind.POSTGRESQL), folder);
+        first = servers.start();
+        a = DatabaseServers.api(first, "");
+    }
+
+    private static void assertRejected(HttpResponse<String> response, int status, String detail) {
+        assertThat(response.body()).contains(detail);
+        assertThat(response.statusCode()).isEqualTo(status);
+    }
+
+    @Test
+    void rejectsOversizedPropertiesAndGrowthBeyondTheCatalogLimits() throws Exception {
+        startOne();
+        assertRejected(a.send("POST", "topics/orders/messages", withProperties(50_000)), 413, "at most 32767");
+        a.text("POST", "topics/orders/messages", withProperties(2_000));
+        assertThat(take(a, "count=1").findValuesAsText("p1999")).containsExactly("v");
+
+        DatabaseServer.executeAt(
+                servers.url(),
+                "INSERT INTO tern_grp (name, attempts) SELECT 'g' || n, 1 FROM generate_series(1, 9998) n");
+        a.text("PUT", "groups/last", "{}");
+        assertRejected(a.send("PUT", "groups/more", "{}"), 400, "at most 10000;");
+        assertRejected(a.send("POST", "groups/more/take?topic=orders", ""), 400, "at most 10000;");
+        a.text("PUT", "groups/billing", "{\"retriesMax\":1}");
+
+        DatabaseServer.executeAt(servers.url(), "INSERT INTO tern_topic (name, partitions) VALUES ('wide', 1)");
+        DatabaseServer.executeAt(
+                servers.url(),
+                "INSERT INTO tern_part (topic, no, log, first, earlier) SELECT id, n, 0, 0, ''"
+                        + " FROM tern_topic, generate_series(0, 99999) n WHERE name = 'wide'");
+        assertRejected(a.send("PUT", "topics/more", "{}"), 400, "at most 100000;");
+        assertRejected(a.send("PUT", "topics/orders", "{\"partitions\":99}"), 400, "at most 100000;");
+        assertRejected(a.send("POST", "topics/more/messages", "{}"), 400, "at most 100000;");
+        a.text("PUT", "topics/orders", "{}");
+        a.text("POST", "topics/orders/messages", "{}");
+        try (TernMQ application = TernMQ.open(servers.url())) {
+            application.send(Message.to("more").body("from an application"));
+        }
+        assertThat(a.get("topics/more/messages").findValuesAsText("body")).containsExactly("from an application");
+    }
+
+    private static String withProperties(int count) {
+        return IntStream.range(0, count)
+                .mapToObj(n -> "\"p" + n + "\":\"v\"")
+                .collect(Collectors.joining(",", "{\"properties\":{", "}}"));
+    }
+
+    @Test
+    void rejectsWritesToInternalTopicsAndAccessToRepliesByWildcard() throws Exception {
+        startOne();
+        String replies = "topics/%25REPLY%25";
+        DatabaseServer.executeAt(servers.url(), "INSERT INTO tern_topic (name, partitions) VALUES ('%REPLY%', 1)");
+        DatabaseServer.executeAt(
+                servers.url(),
+                "INSERT INTO tern_part (topic, no, log, first, earlier) SELECT id, 0, 0, 0, ''"
+                        + " FROM tern_topic WHERE name = '%REPLY%'");
+        a.text("PUT", "groups/billing", "{\"retriesMax\":0}");
+        String id = a.json("POST", "topics/orders/messages", "{}")
+                .findValuesAsText("id")
+                .get(0);
+        a.text("POST", lease(take(a, "count=1"), 0) + "/give-back", "");
+        for (String topic : List.of("TERN_AUDIT", "%REPLY%")) {
+            String target = "{\"topic\":\"" + topic + "\"";
+            for (String path : List.of(
+                    "topics/orders/messages/" + id + "/resend", "groups/billing/dead-letters/" + id + "/redrive")) {
+                assertRejected(a.send("POST", path, target + "}"), 403, "not internal");
+            }
+            assertRejected(a.send("PUT", "schedules/tick", target + ",\"every\":\"1h\"}"), 403, "not internal");
+        }
+        assertRejected(a.send("POST", replies + "/messages", "{}"), 403, "not internal");
+        assertRejected(a.send("POST", "groups/billing/take?topic=%25REPLY%25", ""), 403, "not internal");
+
+        a.text("PUT", "users/ada", "{\"role\":\"admin\",\"password\":\"a good one\"}");
+        HttpApi admin = DatabaseServers.api(first, logIn(a));
+        admin.text("PUT", "users/shop", """
+                {"grants": [{"kind": "topic", "pattern": "*", "rights": ["send", "receive", "manage"]}]}""");
+        HttpApi shop = DatabaseServers.api(
+                first,
+                admin.json("POST", "tokens", "{\"user\":\"shop\",\"label\":\"t\"}")
+                        .get("token")
+                        .asText());
+        shop.get("topics/orders/messages");
+        assertRejected(shop.send("GET", replies + "/messages", ""), 403, "may not");
+        assertRejected(shop.send("PUT", replies, "{\"partitions\":2}"), 403, "may not");
+        assertRejected(shop.send("DELETE", replies, ""), 403, "may not");
     }
 
     /** Returns a token of the administrator. */

@@ -38,6 +38,9 @@ public final class Names {
     private static final String INTERNAL_PREFIX = "TERN_";
     private static final String AUDIT_TOPIC = INTERNAL_PREFIX + "AUDIT";
 
+    /** Holds the replies to all requests of a queue in a database. */
+    private static final String REPLY_TOPIC = "%REPLY%";
+
     private static final int GROUP_CHARS_MAX = 255;
     private static final Set<String> SYSTEM_GROUPS = Set.of(
             TOOLS_GROUP,
@@ -89,7 +92,7 @@ public final class Names {
 
     /** Returns whether the server created the topic for internal use, including topics that operators may change. */
     public static boolean isInternalTopic(String topic) {
-        return isSystemTopic(topic) || topic.startsWith(INTERNAL_PREFIX);
+        return isSystemTopic(topic) || topic.startsWith(INTERNAL_PREFIX) || topic.equals(REPLY_TOPIC);
     }
 
     /**

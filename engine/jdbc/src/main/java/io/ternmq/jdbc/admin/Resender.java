@@ -12,6 +12,7 @@ import io.ternmq.jdbc.message.MessageRows;
 import io.ternmq.jdbc.sql.NewMessage;
 import io.ternmq.jdbc.sql.Statements;
 import io.ternmq.jdbc.state.ProcessIds;
+import io.ternmq.jdbc.topic.JdbcNames;
 import io.ternmq.jdbc.topic.JdbcPartition;
 import io.ternmq.jdbc.topic.JdbcTopic;
 import io.ternmq.protocol.message.PropertyNames;
@@ -137,6 +138,7 @@ final class Resender {
     }
 
     private JdbcPartition partition(String name, Map<String, String> properties) {
+        JdbcNames.requireNotInternal(name);
         JdbcTopic topic = context.load(name);
         if (topic.isPrioritized() && !properties.containsKey(PropertyNames.SHARDING_KEY)) {
             return topic.ofPriority(properties.getOrDefault(PropertyNames.PRIORITY, ""));

@@ -3,6 +3,7 @@ package io.ternmq.jdbc.consume;
 import io.ternmq.LeaseLostException;
 import io.ternmq.engine.LeasedMessage;
 import io.ternmq.jdbc.topic.Group;
+import io.ternmq.jdbc.topic.JdbcTopics;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -60,12 +61,9 @@ public final class DetachedLeases {
         this.rows = new LateAcks(engine.dialect());
     }
 
-    /** Returns a group's current settings, and creates it if needed. */
-    public CompletableFuture<Group> group(String name) {
-        return engine.topics()
-                .findGroup(name)
-                .thenCompose(found -> found.map(CompletableFuture::completedFuture)
-                        .orElseGet(() -> engine.topics().getOrCreateGroup(name)));
+    /** Returns the topics and groups that the leases belong to. */
+    public JdbcTopics catalog() {
+        return engine.topics();
     }
 
     /** Replaces a lease that a member has just received. The member cannot settle it any more. */

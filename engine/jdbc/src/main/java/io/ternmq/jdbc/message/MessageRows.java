@@ -17,7 +17,8 @@ public final class MessageRows {
     /** The same limit as on a server. */
     private static final int BODY_BYTES_MAX = 4 << 20;
 
-    private static final int PROPERTIES_CHARS_MAX = 32_767;
+    /** The maximum length of a message's properties as JSON. */
+    public static final int PROPERTIES_CHARS_MAX = 32_767;
 
     private MessageRows() {}
 

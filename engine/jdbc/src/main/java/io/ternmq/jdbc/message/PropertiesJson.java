@@ -11,14 +11,14 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /** Properties as one flat JSON object. */
-final class PropertiesJson {
+public final class PropertiesJson {
 
     private static final JsonFactory JSON = new JsonFactory();
     private static final String NONE = "{}";
 
     private PropertiesJson() {}
 
-    static String write(Map<String, String> properties) {
+    public static String write(Map<String, String> properties) {
         if (properties.isEmpty()) {
             return NONE;
         }

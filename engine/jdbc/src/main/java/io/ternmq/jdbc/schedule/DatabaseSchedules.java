@@ -142,6 +142,7 @@ public final class DatabaseSchedules implements ScheduleStore, AutoCloseable {
         translated(() -> {
             dialect.requireVersion3("schedules");
             JdbcNames.checkTopic(topic);
+            JdbcNames.requireNotInternal(topic);
             return true;
         });
     }
@@ -202,7 +203,7 @@ public final class DatabaseSchedules implements ScheduleStore, AutoCloseable {
         PartitionMessage sent = translated(() -> new PartitionMessage(
                 partition(
                                 Awaiting.get(topics.find(message.topic())
-                                        .thenCompose(reloaded -> topics.getOrCreate(message.topic()))),
+                                        .thenCompose(reloaded -> topics.getOrCreateWithinLimit(message.topic()))),
                                 message.properties())
                         .id(),
                 MessageRows.create(message.id(), message.sentMs(), message.properties(), message.body())));

@@ -1,6 +1,8 @@
 package io.ternmq.jdbc.topic;
 
 import io.ternmq.InvalidRequestException;
+import io.ternmq.admin.AdminException;
+import io.ternmq.admin.AuditAdmin;
 import io.ternmq.admin.NameEscaping;
 
 /** The naming rules for topics and groups, the same as on a server, and the reserved names. */
@@ -26,6 +28,16 @@ public final class JdbcNames {
     /** Throws {@link InvalidRequestException} if the name is invalid. */
     public static void checkTopic(String topic) {
         check("topic", topic, isOfGroup(topic) ? DERIVED_CHARS_MAX : TOPIC_CHARS_MAX);
+    }
+
+    /** Throws {@link AdminException} if only the queue itself may write to the topic. */
+    public static void requireNotInternal(String topic) {
+        if (topic.equals(AuditAdmin.TOPIC) || topic.equals(REPLIES)) {
+            throw new AdminException(
+                    AdminException.Kind.FORBIDDEN,
+                    "not-permitted",
+                    "topic: " + topic + " (expected: one that is not internal)");
+        }
     }
 
     /** Returns whether the topic holds a group's retries or dead letters. */

@@ -43,7 +43,7 @@ public final class JdbcTopics {
     private final StoredAttributes groupAttributes;
     private final Map<String, JdbcTopic> known = new ConcurrentHashMap<>();
     private final Map<String, CompletableFuture<List<Partition>>> writable = new ConcurrentHashMap<>();
-    private final Map<String, Group> groups = new ConcurrentHashMap<>();
+    private final GroupCache groups = new GroupCache(2 * CatalogLimit.GROUPS.max());
 
     /** @param partitions the partition count of auto-created topics */
     public JdbcTopics(Session session, Dialect dialect, int partitions) {
@@ -95,6 +95,15 @@ public final class JdbcTopics {
     }
 
     public CompletableFuture<JdbcTopic> getOrCreate(String name) {
+        return getOrCreate(name, false);
+    }
+
+    /** Like {@link #getOrCreate(String)}, but fails rather than exceed the {@link CatalogLimit}. */
+    public CompletableFuture<JdbcTopic> getOrCreateWithinLimit(String name) {
+        return getOrCreate(name, true);
+    }
+
+    private CompletableFuture<JdbcTopic> getOrCreate(String name, boolean isLimited) {
         JdbcTopic cached = known.get(name);
         if (cached != null) {
             return CompletableFuture.completedFuture(cached);
@@ -110,7 +119,7 @@ public final class JdbcTopics {
                 return found;
             }
             int count = JdbcNames.isOfGroup(name) ? 1 : partitions;
-            return put(connection, name, count, Map.of());
+            return put(connection, name, count, Map.of(), isLimited);
         });
     }
 
@@ -138,7 +147,8 @@ public final class JdbcTopics {
         } catch (InvalidRequestException e) {
             return CompletableFuture.failedFuture(e);
         }
-        return session.submit("putting topic '" + name + "'", connection -> put(connection, name, count, attributes));
+        return session.submit(
+                "putting topic '" + name + "'", connection -> put(connection, name, count, attributes, true));
     }
 
     /** @throws InvalidRequestException if a topic's name or partition count is invalid */
@@ -154,7 +164,8 @@ public final class JdbcTopics {
         return partitions;
     }
 
-    private JdbcTopic put(Connection connection, String name, int count, Map<String, String> attributes)
+    private JdbcTopic put(
+            Connection connection, String name, int count, Map<String, String> attributes, boolean isLimited)
             throws SQLException {
         JdbcTopic existing = load(connection, name);
         Map<String, String> changes =
@@ -162,6 +173,10 @@ public final class JdbcTopics {
         if (existing == null
                 // insert only if needed: even an ignored INSERT uses up ids, and they have only 31 bits
                 || existing.parts().size() < count) {
+            if (isLimited) {
+                int added = existing == null ? count : count - existing.parts().size();
+                CatalogLimit.PARTITIONS.requireRoom(connection, dialect, added);
+            }
             insert(connection, name, count);
         }
         update(connection, dialect.sql("UPDATE tern_topic SET partitions = ? WHERE name = ?"), count, name);
@@ -306,6 +321,15 @@ public final class JdbcTopics {
     }
 
     public CompletableFuture<Group> getOrCreateGroup(String name) {
+        return getOrCreateGroup(name, false);
+    }
+
+    /** Like {@link #getOrCreateGroup(String)}, but fails rather than exceed the {@link CatalogLimit}. */
+    public CompletableFuture<Group> getOrCreateGroupWithinLimit(String name) {
+        return getOrCreateGroup(name, true);
+    }
+
+    private CompletableFuture<Group> getOrCreateGroup(String name, boolean isLimited) {
         Group cached = groups.get(name);
         if (cached != null) {
             return CompletableFuture.completedFuture(cached);
@@ -318,6 +342,9 @@ public final class JdbcTopics {
         return session.submit("creating group '" + name + "'", connection -> {
             Group found = loadGroup(connection, name);
             if (found == null) {
+                if (isLimited) {
+                    CatalogLimit.GROUPS.requireRoom(connection, dialect, 1);
+                }
                 String insertion = dialect.insertIgnore("INSERT INTO tern_grp (name, attempts) VALUES (?, ?)");
                 update(connection, insertion, name, 1 + RETRIES);
                 found = loadGroup(connection, name);
@@ -365,7 +392,7 @@ public final class JdbcTopics {
                     return groupAttributes.checked(
                             connection, stored == null ? Map.of() : stored.attributes(), attributes);
                 })
-                .thenCompose(changes -> getOrCreateGroup(name)
+                .thenCompose(changes -> getOrCreateGroupWithinLimit(name)
                         .thenCompose(group -> session.submit(operation, connection -> {
                             if (attempts > 0) {
                                 update(
@@ -399,7 +426,12 @@ public final class JdbcTopics {
                 dialect.sql(select),
                 row -> new Group(row.getInt(1), name, row.getInt(2), StoredAttributes.read(row, 3)),
                 name);
-        return groups.compute(name, (same, cached) -> found.isEmpty() ? null : found.get(0));
+        if (found.isEmpty()) {
+            groups.remove(name);
+            return null;
+        }
+        groups.put(found.get(0));
+        return found.get(0);
     }
 
     /** Lists the group names in order. */

@@ -3,7 +3,6 @@ package io.ternmq.web.database;
 import io.ternmq.Filter;
 import io.ternmq.LeaseLostException;
 import io.ternmq.Partition;
-import io.ternmq.admin.AuditAdmin;
 import io.ternmq.admin.MessageView;
 import io.ternmq.broker.account.Authorizer;
 import io.ternmq.broker.account.Principal;
@@ -57,8 +56,8 @@ final class DatabaseMessaging implements HttpMessaging, AutoCloseable {
     DatabaseMessaging(
             Engine engine, SignedLeases texts, HttpMembers members, DatabaseSettings settings, Authorizer authorizer) {
         this.engine = engine;
-        this.sends = new DatabaseSends(engine);
         this.leases = JdbcProvider.detachedLeases(engine);
+        this.sends = new DatabaseSends(engine, leases.catalog());
         this.texts = texts;
         this.members = members;
         this.settings = settings;
@@ -79,10 +78,6 @@ final class DatabaseMessaging implements HttpMessaging, AutoCloseable {
     @Override
     public void send(Caller caller, Send send, Callback<Sent> callback) {
         caller.principal().requireSend(send.topic());
-        if (send.topic().equals(AuditAdmin.TOPIC) || send.topic().equals(JdbcNames.REPLIES)) {
-            throw new RejectedException(
-                    ErrorCode.NOT_PERMITTED, "topic: " + send.topic() + " (expected: one that is not internal)");
-        }
         EngineFailures.respond(CompletableFuture.completedFuture(send).thenCompose(sends::send), caller, callback);
     }
 
@@ -90,6 +85,10 @@ final class DatabaseMessaging implements HttpMessaging, AutoCloseable {
     public Runnable receive(Caller caller, Take take, Callback<Taken> callback) {
         Principal login = caller.principal();
         login.requireReceive(take.subscription().topic(), take.group());
+        if (take.subscription().topic().equals(JdbcNames.REPLIES)) {
+            throw new RejectedException(
+                    ErrorCode.NOT_PERMITTED, "topic: " + JdbcNames.REPLIES + " (expected: one that is not internal)");
+        }
         CompletableFuture<Boolean> cancelled = new CompletableFuture<>();
         CompletableFuture<Taken> taken = group(take)
                 .thenCompose(group -> members.with(
@@ -108,8 +107,13 @@ final class DatabaseMessaging implements HttpMessaging, AutoCloseable {
                         throw new RejectedException(
                                 ErrorCode.UNKNOWN_TOPIC, "topic: " + topic + " (expected: one that exists)");
                     }
-                    return leases.group(take.group());
+                    return leases.catalog().findGroup(take.group());
                 })
+                .thenCompose(found -> found.map(CompletableFuture::completedFuture)
+                        .orElseGet(() -> {
+                            members.requireRoom();
+                            return leases.catalog().getOrCreateGroupWithinLimit(take.group());
+                        }))
                 .thenApply(group -> {
                     if (group.isPaused()) {
                         throw new RejectedException(

@@ -8,6 +8,10 @@ import io.ternmq.SendReceipt;
 import io.ternmq.admin.MessageKeys;
 import io.ternmq.engine.Engine;
 import io.ternmq.engine.OutgoingMessage;
+import io.ternmq.jdbc.message.MessageRows;
+import io.ternmq.jdbc.message.PropertiesJson;
+import io.ternmq.jdbc.topic.JdbcNames;
+import io.ternmq.jdbc.topic.JdbcTopics;
 import io.ternmq.node.messaging.Outgoing;
 import io.ternmq.node.messaging.Send;
 import io.ternmq.node.messaging.Sent;
@@ -18,6 +22,7 @@ import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -30,15 +35,18 @@ final class DatabaseSends {
     private static final int TURNS_MAX = 4_096;
 
     private final Engine engine;
+    private final JdbcTopics catalog;
     private final MessageIds ids;
     private final Map<String, QueueSelector> selectors = new ConcurrentHashMap<>();
 
-    DatabaseSends(Engine engine) {
+    DatabaseSends(Engine engine, JdbcTopics catalog) {
         this.engine = engine;
+        this.catalog = catalog;
         this.ids = new MessageIds(engine.clock());
     }
 
     CompletableFuture<Sent> send(Send send) {
+        JdbcNames.requireNotInternal(send.topic());
         List<OutgoingMessage> messages = send.messages().stream()
                 .map(message -> convert(send.topic(), message))
                 .toList();
@@ -47,21 +55,23 @@ final class DatabaseSends {
             throw new RejectedException(
                     ErrorCode.ILLEGAL, "delay: in a batch (expected: one request for each delayed message)");
         }
-        return engine.writable(send.topic()).thenCompose(partitions -> {
-            Partition partition = choose(send, messages.get(0).message(), partitions);
-            CompletableFuture<List<SendReceipt>> stored = messages.size() == 1
-                    ? engine.send(partition, messages.get(0)).thenApply(List::of)
-                    : engine.send(partition, messages);
-            return stored.thenApply(receipts -> new Sent(
-                    partition.broker(),
-                    receipts.stream()
-                            .map(receipt -> new Sent.Receipt(
-                                    receipt.id(),
-                                    receipt.partition().id(),
-                                    receipt.offset(),
-                                    receipt.recallHandle().orElse(null)))
-                            .toList()));
-        });
+        return catalog.getOrCreateWithinLimit(send.topic())
+                .thenCompose(topic -> engine.writable(topic.name()))
+                .thenCompose(partitions -> {
+                    Partition partition = choose(send, messages.get(0).message(), partitions);
+                    CompletableFuture<List<SendReceipt>> stored = messages.size() == 1
+                            ? engine.send(partition, messages.get(0)).thenApply(List::of)
+                            : engine.send(partition, messages);
+                    return stored.thenApply(receipts -> new Sent(
+                            partition.broker(),
+                            receipts.stream()
+                                    .map(receipt -> new Sent.Receipt(
+                                            receipt.id(),
+                                            receipt.partition().id(),
+                                            receipt.offset(),
+                                            receipt.recallHandle().orElse(null)))
+                                    .toList()));
+                });
     }
 
     /** Chooses as the Java API does, so that a key keeps its partition whoever sends it. */
@@ -89,14 +99,24 @@ final class DatabaseSends {
                     "body: " + outgoing.body().length + " bytes (expected: at most "
                             + MessageRecordLayout.BODY_BYTES_MAX + ")");
         }
-        Message message = Message.to(topic).body(outgoing.body());
-        for (Map.Entry<String, String> property : outgoing.properties().entrySet()) {
-            message = with(message, property.getKey(), property.getValue());
+        int chars = PropertiesJson.write(outgoing.properties()).length();
+        if (chars > MessageRows.PROPERTIES_CHARS_MAX) {
+            throw new RejectedException(
+                    ErrorCode.TOO_LARGE,
+                    "properties: " + chars + " characters as JSON (expected: at most "
+                            + MessageRows.PROPERTIES_CHARS_MAX + ")");
         }
+        Message message = Message.to(topic).body(outgoing.body());
+        Map<String, String> userProperties = new LinkedHashMap<>();
+        for (Map.Entry<String, String> property : outgoing.properties().entrySet()) {
+            message = with(message, property.getKey(), property.getValue(), userProperties);
+        }
+        message = message.withProperties(userProperties);
         return new OutgoingMessage(message.id().orElseGet(ids::next), message, outgoing.body());
     }
 
-    private static Message with(Message message, String name, String value) {
+    /** Sets a system property, or adds any other to {@code userProperties}. */
+    private static Message with(Message message, String name, String value, Map<String, String> userProperties) {
         return switch (name) {
             case PropertyNames.UNIQUE_KEY -> value.isEmpty() ? message : message.id(value);
             case PropertyNames.KEYS -> message.keys(MessageKeys.split(value));
@@ -106,7 +126,10 @@ final class DatabaseSends {
             case PropertyNames.PRIORITY -> message.priority(Integer.parseInt(value));
             case PropertyNames.TIMER_DELAY_MS -> message.delay(Duration.ofMillis(Long.parseLong(value)));
             case PropertyNames.TIMER_DELIVER_MS -> message.deliverAt(Instant.ofEpochMilli(Long.parseLong(value)));
-            default -> message.property(name, value);
+            default -> {
+                userProperties.put(name, value);
+                yield message;
+            }
         };
     }
 }

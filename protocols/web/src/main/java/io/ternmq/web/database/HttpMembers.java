@@ -70,6 +70,18 @@ final class HttpMembers implements AutoCloseable {
         return membership.member.thenCompose(receive).whenComplete((result, failure) -> exit(terms, membership));
     }
 
+    /** Throws {@link RejectedException} if this server cannot join another group now. */
+    synchronized void requireRoom() {
+        if (joined.size() >= COUNT_MAX) {
+            throw new RejectedException(
+                    ErrorCode.BUSY,
+                    "groups and topics being consumed: " + joined.size() + " (expected: fewer than " + COUNT_MAX + ")");
+        }
+        if (!memory.hasCapacity(MemoryUse.DELIVERIES, MEMBER_BYTES)) {
+            throw RejectedException.overBudget(memory, MemoryUse.DELIVERIES);
+        }
+    }
+
     private synchronized Membership enter(Terms terms) {
         Membership membership = joined.get(terms);
         if (membership == null) {
@@ -86,11 +98,7 @@ final class HttpMembers implements AutoCloseable {
                 leave(other, membership);
             }
         });
-        if (joined.size() >= COUNT_MAX) {
-            throw new RejectedException(
-                    ErrorCode.BUSY,
-                    "groups and topics being consumed: " + joined.size() + " (expected: fewer than " + COUNT_MAX + ")");
-        }
+        requireRoom();
         Membership membership = new Membership(memory.newCharge(MemoryUse.DELIVERIES));
         if (!membership.charge.tryAdd(MEMBER_BYTES)) {
             throw RejectedException.overBudget(memory, MemoryUse.DELIVERIES);

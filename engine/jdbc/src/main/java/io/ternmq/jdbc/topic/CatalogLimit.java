@@ -1,0 +1,40 @@
+package io.ternmq.jdbc.topic;
+
+import io.ternmq.InvalidRequestException;
+import io.ternmq.jdbc.sql.Dialect;
+import io.ternmq.jdbc.sql.Statements;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Locale;
+
+/**
+ * Limits what the admin interface and HTTP create; an application's sends and consumers are exempt. The limits are far
+ * below what one admin request can read, which leaves room for dead-letter topics and for concurrent creations.
+ */
+enum CatalogLimit {
+    PARTITIONS("tern_part", 100_000),
+    GROUPS("tern_grp", 10_000);
+
+    private final String table;
+    private final int max;
+
+    CatalogLimit(String table, int max) {
+        this.table = table;
+        this.max = max;
+    }
+
+    int max() {
+        return max;
+    }
+
+    /** @throws InvalidRequestException if adding so many would exceed the limit */
+    void requireRoom(Connection connection, Dialect dialect, int added) throws SQLException {
+        String count = dialect.sql("SELECT count(*) FROM " + table);
+        long total = added
+                + Statements.query(connection, count, row -> row.getLong(1)).get(0);
+        if (total > max) {
+            throw new InvalidRequestException(name().toLowerCase(Locale.ROOT) + ": " + total
+                    + " in all (expected: at most " + max + "; delete unused ones first)");
+        }
+    }
+}
