@@ -9,6 +9,7 @@ import io.ternmq.engine.StoredMessage;
 import io.ternmq.protocol.message.PropertyNames;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,9 @@ final class DelayedCopy {
     private final List<CompletableFuture<SendReceipt>> inFlight = new ArrayList<>();
     private long inFlightBytes;
 
+    /** A second timer for a copy, with the offset message ids of both. */
+    private record Duplicate(String handle, String offsetId, String firstOffsetId) {}
+
     /** @param topics returns the copy of a topic, or null if the topic is not copied */
     DelayedCopy(TopicCopy.Sides sides, Function<String, @Nullable TopicCopy> topics) {
         this.sides = sides;
@@ -47,16 +51,19 @@ final class DelayedCopy {
         sides.to().awaitSends();
         inFlight.clear();
         inFlightBytes = 0;
-        Set<String> duplicates = list();
+        Set<Duplicate> duplicates = list();
         if (!duplicates.isEmpty()) {
-            duplicates.forEach(this::cancel);
-            Set<String> unused = list(); // relies only on timers that are there after the cancellations
+            duplicates.retainAll(list()); // a timer that moves during a listing only looks like two
+            duplicates.forEach(duplicate -> cancel(duplicate.handle()));
+            // a server's timers share their handle, so both are gone, and the round sends one again
+            Set<Duplicate> unused = list();
         }
     }
 
-    /** Returns the handles of all timers but the first for each copy. */
-    private Set<String> list() {
-        Set<String> duplicates = new HashSet<>();
+    /** Returns all timers but the first for each copy. */
+    private Set<Duplicate> list() {
+        Set<Duplicate> duplicates = new HashSet<>();
+        Map<WaitingCopies.Copy, String> firstIds = new HashMap<>();
         sides.waiting().all().forEach(copy -> {
             copy.isListed = false;
             copy.isSent = false;
@@ -69,10 +76,14 @@ final class DelayedCopy {
                     && mark.isWaiting()
                     && topics.apply(message.partition().topic()) != null) {
                 WaitingCopies.Copy copy = sides.waiting().get(mark.source(), mark.position(), message);
+                String offsetId = timer.message().offsetId();
+                String firstId = firstIds.computeIfAbsent(copy, first -> offsetId);
                 if (copy.handle == null) {
                     copy.handle = timer.handle();
-                } else if (!copy.handle.equals(timer.handle())) {
-                    duplicates.add(timer.handle());
+                } else if (!copy.handle.equals(timer.handle())
+                        // one that the source has delivered could not be sent again
+                        || (!firstId.equals(offsetId) && copy.deliveredInSource == null)) {
+                    duplicates.add(new Duplicate(timer.handle(), offsetId, firstId));
                 }
             }
         });

@@ -20,6 +20,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code tern copy} when it fails, retries or is run again. */
 class CopyFailureTest {
@@ -93,10 +95,10 @@ class CopyFailureTest {
         }
     }
 
-    /** Only a database stores a second timer with the same id and due time. */
-    @Test
-    void aSecondTimerForTheSameCopyIsCancelled() {
-        String to = postgres("timers");
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSecondTimerForTheSameCopyIsCancelled(boolean isDatabase) {
+        String to = isDatabase ? postgres("timers") : file("to");
         Message later =
                 Message.to("a").id("later").body("x").deliverAt(Instant.now().plus(Duration.ofHours(1)));
         try (TernMQ mq = TernMQ.open(file("from"))) {
@@ -106,13 +108,13 @@ class CopyFailureTest {
         try (TernMQ mq = TernMQ.open(to)) {
             var timer = admin(mq).timers().next("", "", 10).messages().get(0);
             mq.send(later.property("COPIED_FROM", timer.message().properties().get("COPIED_FROM")));
-            assertThat(admin(mq).timers().next("", "", 10).messages()).hasSize(2);
+            assertThat(mq.admin().topic("a").orElseThrow().waiting()).isEqualTo(2);
         }
 
         copy(ExitStatus.OK, file("from"), to);
 
         try (TernMQ mq = TernMQ.open(to)) {
-            assertThat(admin(mq).timers().next("", "", 10).messages()).hasSize(1);
+            assertThat(mq.admin().topic("a").orElseThrow().waiting()).isOne();
         }
     }
 
