@@ -44,13 +44,11 @@ record Deployment(
         // Both are rejected until a cluster has its leaders, and its nodes have shared the key for secrets.
         retry(() -> assertThat(session.call("GET", "topics").names()).doesNotContain("missing"));
         retry(() -> session.call("PUT", "users/root", "{'role': 'admin', 'password': 'password-of-root'}"));
-        // A session belongs to one node, and a node that is still catching up relays the login to the leader.
-        retry(() -> {
+        // Repeated, because a follower may not know the new user yet.
+        String token = Awaitility.await().atMost(START_TIMEOUT).ignoreExceptions().until(() -> {
             session.call("POST", "login", "{'user': 'root', 'password': 'password-of-root'}");
-            session.call("GET", "users");
-        });
-        String token = session.call("POST", "tokens", "{'user': 'root', 'label': 'contract'}")
-                .text("token", "");
+            return session.call("POST", "tokens", "{'user': 'root', 'label': 'contract'}").text("token", "");
+        }, created -> !created.isEmpty());
         retry(() -> session.call("PUT", "users/root", "{'secret': 'secret-of-root'}"));
         Endpoints entry = entry(servers.endpoints(), new Rest(first, token));
         Rest operator = new Rest(entry.http(), token);
