@@ -59,6 +59,8 @@
   </modules>
 
   <properties>
+    <!-- The long forms of tests; -DexcludedGroups= runs them. -->
+    <excludedGroups>soak</excludedGroups>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>

@@ -33,8 +33,6 @@
     <!-- How often the crash test kills the server. -->
     <ternmq.crash.rounds>3</ternmq.crash.rounds>
     <ternmq.cluster.rounds>1</ternmq.cluster.rounds>
-    <!-- What takes more processor time than a build has for it: bench/soak runs it. -->
-    <excludedGroups>soak</excludedGroups>
   </properties>
 
   <dependencyManagement>

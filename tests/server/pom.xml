@@ -19,8 +19,6 @@
     <!-- Nobody depends on tests. -->
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <!-- Long forms; -DexcludedGroups= runs them. -->
-    <excludedGroups>soak</excludedGroups>
   </properties>
 
   <dependencies>

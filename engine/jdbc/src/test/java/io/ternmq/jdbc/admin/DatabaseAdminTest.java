@@ -83,6 +83,8 @@ class DatabaseAdminTest {
         open(kind, "scan_", 3);
         Random random = new Random(33);
         List<Row> rows = fillThreeLogTables(kind, random);
+        mq.close(); // it remembers where the last hour began, and the rows are backdated
+        open(kind, "scan_", 3);
         for (int round = 0; round < 40; round++) {
             boolean newestFirst = random.nextBoolean();
             Integer partition = random.nextBoolean() ? null : random.nextInt(3);

@@ -45,10 +45,16 @@ record Deployment(
         retry(() -> assertThat(session.call("GET", "topics").names()).doesNotContain("missing"));
         retry(() -> session.call("PUT", "users/root", "{'role': 'admin', 'password': 'password-of-root'}"));
         // Repeated, because a follower may not know the new user yet.
-        String token = Awaitility.await().atMost(START_TIMEOUT).ignoreExceptions().until(() -> {
-            session.call("POST", "login", "{'user': 'root', 'password': 'password-of-root'}");
-            return session.call("POST", "tokens", "{'user': 'root', 'label': 'contract'}").text("token", "");
-        }, created -> !created.isEmpty());
+        String token = Awaitility.await()
+                .atMost(START_TIMEOUT)
+                .ignoreExceptions()
+                .until(
+                        () -> {
+                            session.call("POST", "login", "{'user': 'root', 'password': 'password-of-root'}");
+                            return session.call("POST", "tokens", "{'user': 'root', 'label': 'contract'}")
+                                    .text("token", "");
+                        },
+                        created -> !created.isEmpty());
         retry(() -> session.call("PUT", "users/root", "{'secret': 'secret-of-root'}"));
         Endpoints entry = entry(servers.endpoints(), new Rest(first, token));
         Rest operator = new Rest(entry.http(), token);
