@@ -9,7 +9,6 @@ import io.ternmq.QueueSelectors;
 import io.ternmq.SendReceipt;
 import io.ternmq.TernMQ;
 import io.ternmq.admin.ServerAdmin;
-import io.ternmq.broker.member.Member;
 import io.ternmq.cli.client.CliConsumer;
 import io.ternmq.cli.client.CliMessage;
 import io.ternmq.cli.client.MessageDetails;
