@@ -94,7 +94,7 @@ public interface DeadLetterAdmin {
     /**
      * Redrives one shard's dead letters at these offsets, in this order. The call may stop early, but always attempts
      * at least the first offset. A dead letter that has no topic to go to is not redriven, and its outcome reports the
-     * problem.
+     * problem. A database does the same for one that is marked already, so that concurrent runs send each only once.
      *
      * @return an outcome for each offset that was attempted
      */

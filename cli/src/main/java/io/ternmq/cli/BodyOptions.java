@@ -53,6 +53,10 @@ final class BodyOptions {
         return MessageBodies.repeated(body(sizeBytes), count);
     }
 
+    boolean isSingle() {
+        return !areLines() && count <= 1;
+    }
+
     /** Whether each line of standard input is a message. */
     boolean areLines() {
         return text == null && file == null && (size.isEmpty() || size.equals("0"));

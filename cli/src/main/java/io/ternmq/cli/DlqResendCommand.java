@@ -59,7 +59,7 @@ abstract class DlqResendCommand implements Callable<Integer> {
             offsets.forEach(offset -> chosen.add(DeadLetterShard.at(shards, offset)));
             ids.forEach(id -> chosen.add(DeadLetterShard.withId(shards, id)));
             var run = new RedriveRun(context, admin, action, group, rate);
-            chosen.forEach(one -> run.redrive(one.shard(), List.of(one.letter())));
+            chosen.forEach(one -> run.redriveChosen(one.shard(), one.letter()));
             for (DeadLetterShard shard : all ? shards : List.<DeadLetterShard>of()) {
                 shard.read(0, true, 0, letters -> {
                     run.redrive(shard, letters);

@@ -8,7 +8,7 @@ import picocli.CommandLine.Command;
         description = {
             "Delivers a group's dead letters again to that group only: the selected ones, or all that are left. "
                     + "The originals are kept and marked as redriven. An interrupted run resumes where it stopped. "
-                    + "A selected dead letter is sent even if it is marked, except in a database, where each is sent once.",
+                    + "A selected dead letter is sent even if it is marked.",
             "With --json it prints an object: group, retried, topics (counts by topic), failed (objects: offset, id,"
                     + " reason), left."
         },

@@ -1,5 +1,6 @@
 package io.ternmq.cli;
 
+import io.ternmq.Message;
 import io.ternmq.admin.MessageKeys;
 import io.ternmq.cli.terminal.UsageException;
 import java.util.Map;
@@ -15,6 +16,16 @@ final class MessageTexts {
     static void checkKey(String option, String key) {
         if (!MessageKeys.isValid(key) || !isStorable(key)) {
             throw new UsageException(option + ": '" + key + "' (expected: " + MessageKeys.EXPECTED + ")");
+        }
+    }
+
+    /** @throws UsageException if the Java API would reject the id */
+    static void checkId(String option, String id) {
+        try {
+            Message unused = Message.to("any").id(id);
+        } catch (IllegalArgumentException invalid) {
+            throw new UsageException(
+                    option + String.valueOf(invalid.getMessage()).replaceFirst("^id", ""));
         }
     }
 

@@ -76,6 +76,15 @@ final class PubCommand implements Callable<Integer> {
     @Option(names = "--tag", paramLabel = "TAG", description = "a tag that consumers can filter by")
     private String tag = "";
 
+    @Option(names = "--id", paramLabel = "ID", description = "the id of a single message, which deduplication compares")
+    private @Nullable String id;
+
+    @Option(
+            names = "--priority",
+            paramLabel = "N",
+            description = "0 or more; a priority topic delivers higher priorities first")
+    private @Nullable Integer priority;
+
     @Option(names = "--property", paramLabel = "NAME=VALUE", description = "a property; may be repeated")
     private Map<String, String> properties = Map.of();
 
@@ -178,6 +187,18 @@ final class PubCommand implements Callable<Integer> {
         }
         if (!tag.isEmpty()) {
             allProperties.put(PropertyNames.TAGS, tag);
+        }
+        if (id != null) {
+            MessageTexts.checkId("--id", id);
+            if (!bodies.isSingle()) {
+                throw new UsageException(
+                        "--id: '" + id + "' (expected: for one message, with --body, --file or --size)");
+            }
+            allProperties.put(PropertyNames.UNIQUE_KEY, id);
+        }
+        if (priority != null) {
+            Ranges.check("--priority", priority, 0, Integer.MAX_VALUE);
+            allProperties.put(PropertyNames.PRIORITY, priority.toString());
         }
         if (delayLevel > 0) {
             allProperties.put(PropertyNames.DELAY_LEVEL, Integer.toString(delayLevel));

@@ -6,6 +6,7 @@ import io.ternmq.admin.AdminException;
 import io.ternmq.admin.DeadLetterAdmin;
 import io.ternmq.admin.DeadLetterAdmin.DeadLetter;
 import io.ternmq.admin.JobAdmin;
+import io.ternmq.admin.MessageAdmin;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.ProgressLine;
@@ -56,13 +57,7 @@ final class RedriveRun {
     }
 
     void redrive(DeadLetterShard shard, List<DeadLetter> letters) {
-        if (action == Action.REDRIVE) {
-            progress.clear();
-            letters.stream()
-                    .map(DeadLetter::originTopic)
-                    .filter(Objects::nonNull)
-                    .forEach(otherGroups::warnAbout);
-        }
+        warnAboutOtherGroups(letters);
         int next = 0;
         while (next < letters.size()) {
             limiter.await();
@@ -76,6 +71,46 @@ final class RedriveRun {
         }
     }
 
+    /** Sends a dead letter that the operator has named, even if it is resolved, which a batch may skip. */
+    void redriveChosen(DeadLetterShard shard, DeadLetter letter) {
+        if (!letter.isRedriven()) {
+            redrive(shard, List.of(letter));
+            return;
+        }
+        warnAboutOtherGroups(List.of(letter));
+        limiter.await();
+        String id = letter.message().offsetId();
+        try {
+            DeadLetter unused = action == Action.RETRY
+                    ? shard.admin().retry(group, id, MessageAdmin.Edit.NONE)
+                    : shard.admin().redrive(group, id, MessageAdmin.Edit.NONE);
+            record(letter, null);
+        } catch (AdminException failed) {
+            if (failed.kind() != AdminException.Kind.INVALID && failed.kind() != AdminException.Kind.NOT_FOUND) {
+                throw interrupted(failed);
+            }
+            record(letter, failed.detail());
+        } catch (TernMQException failed) {
+            throw interrupted(failed);
+        }
+    }
+
+    private void warnAboutOtherGroups(List<DeadLetter> letters) {
+        if (action == Action.REDRIVE) {
+            progress.clear();
+            letters.stream()
+                    .map(DeadLetter::originTopic)
+                    .filter(Objects::nonNull)
+                    .forEach(otherGroups::warnAbout);
+        }
+    }
+
+    private UnavailableException interrupted(RuntimeException failed) {
+        progress.clear();
+        return new UnavailableException(
+                failed.getMessage() + " (after " + count + " that were " + action.participle + ")", failed);
+    }
+
     private List<JobAdmin.StepOutcome> send(DeadLetterShard shard, List<DeadLetter> batch) {
         try {
             List<Long> offsets =
@@ -85,9 +120,7 @@ final class RedriveRun {
                     ? shard.admin().retryAt(group, chosen)
                     : shard.admin().redriveAt(group, chosen);
         } catch (AdminException | TernMQException failed) {
-            progress.clear();
-            throw new UnavailableException(
-                    failed.getMessage() + " (after " + count + " that were " + action.participle + ")", failed);
+            throw interrupted(failed);
         }
     }
 

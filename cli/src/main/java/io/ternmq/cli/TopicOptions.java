@@ -41,8 +41,8 @@ final class TopicOptions {
     @Option(
             names = "--type",
             paramLabel = "TYPE",
-            description = "the only message type accepted: normal, fifo, delay, transaction or priority; any for "
-                    + "all. Enforced only for gRPC clients")
+            description = "normal, fifo, delay, transaction, priority or any. priority makes each queue one "
+                    + "priority, for all clients. Only gRPC clients are limited to messages of the type")
     private @Nullable String type;
 
     @Option(names = "--permission", paramLabel = "P", description = "read-write, read-only or write-only")

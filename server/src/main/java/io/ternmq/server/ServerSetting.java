@@ -165,7 +165,7 @@ public final class ServerSetting {
             "access.key-file",
             new Text(text -> true, "the path of a file, or empty"),
             "",
-            "File with the key that encrypts user secrets; created with the first user. All nodes of "
+            "File with the key that encrypts user secrets; created with the first secret. All nodes of "
                     + "a cluster need the same key. If empty: access.key in data.dir.");
 
     public static final Setting<String> TLS_CERTIFICATE = new Setting<>(

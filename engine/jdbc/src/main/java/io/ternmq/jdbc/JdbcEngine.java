@@ -4,6 +4,7 @@ import io.ternmq.ClosedException;
 import io.ternmq.Health;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Lag;
+import io.ternmq.Message;
 import io.ternmq.Partition;
 import io.ternmq.RecallResult;
 import io.ternmq.SendReceipt;
@@ -436,6 +437,10 @@ final class JdbcEngine implements Engine {
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
+    }
+
+    Partition target(Partition selected, Message message) {
+        return sends.target(selected, message).partition();
     }
 
     /** Completes pending sends first; pending receives complete with no messages. */

@@ -1,5 +1,7 @@
 package io.ternmq.jdbc;
 
+import io.ternmq.Message;
+import io.ternmq.Partition;
 import io.ternmq.TernMQ;
 import io.ternmq.engine.Engine;
 import io.ternmq.jdbc.consume.DetachedLeases;
@@ -62,6 +64,15 @@ public final class JdbcProvider implements EngineProvider {
     /** @param engine one that this provider has opened */
     public static DetachedLeases detachedLeases(Engine engine) {
         return ((JdbcEngine) engine).detachedLeases();
+    }
+
+    /**
+     * Returns the partition that a send to the selected one would go to, which differs in a priority topic.
+     *
+     * @param engine one that this provider has opened
+     */
+    public static Partition target(Engine engine, Partition selected, Message message) {
+        return ((JdbcEngine) engine).target(selected, message);
     }
 
     static JdbcEngine engine(Address address, OpenOptions options, JdbcSettings settings) {

@@ -9,6 +9,7 @@ import io.ternmq.node.messaging.Messaging;
 import io.ternmq.shard.memory.MemoryAccount;
 import java.util.concurrent.Executor;
 import org.agrona.concurrent.EpochClock;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Everything that the HTTP server needs from a queue.
@@ -16,6 +17,7 @@ import org.agrona.concurrent.EpochClock;
  * @param clock the wall clock, which stamps messages
  * @param time the queue's time, against which relative times are resolved
  * @param offload runs work that is too slow for an event loop
+ * @param sessionSecret signs logins, if the queue gives all its servers the same secret; otherwise null
  */
 public record HttpBackend(
         HttpMessaging messaging,
@@ -24,7 +26,8 @@ public record HttpBackend(
         MemoryAccount memory,
         EpochClock clock,
         EpochClock time,
-        Executor offload) {
+        Executor offload,
+        @Nullable String sessionSecret) {
 
     public static HttpBackend of(Node node, Messaging messaging, AdminEntry admin) {
         return new HttpBackend(
@@ -34,6 +37,13 @@ public record HttpBackend(
                 node.memory(),
                 node.clock(),
                 node::timeMs,
-                node::offload);
+                node::offload,
+                null);
+    }
+
+    /** Omits the secret. */
+    @Override
+    public String toString() {
+        return "HttpBackend";
     }
 }

@@ -172,7 +172,8 @@ public final class HttpServer implements AutoCloseable {
 
     private Router router(HttpSettings settings, @Nullable ServerToken serverToken) {
         SessionCookies sessionCookies = new SessionCookies(
-                serverToken == null ? ServerToken.random() : serverToken.secret(),
+                serverToken,
+                backend.sessionSecret(),
                 backend.time()::time,
                 backend.authentication()::credentialFingerprint);
         CrossSiteFilter crossSiteFilter = new CrossSiteFilter(settings.hostNames());

@@ -31,6 +31,8 @@ final class HttpContract {
     private static final List<List<String>> REJECTED = List.of(
             List.of("POST", "topics/known/messages?key=1&key=2", "{}", "key"),
             List.of("POST", "topics/known/messages?key=1", "{\"key\":\"2\"}", "key"),
+            List.of("POST", "topics/known/messages?priority=-1", "{}", "priority"),
+            List.of("POST", "topics/known/messages", "{\"priority\":-1}", "priority"),
             List.of("POST", "topics/known/messages?delay=soon", "{}", "delay"),
             List.of("POST", "topics/known/messages?delay=1h&deliver-at=2030-01-01T00:00:00Z", "{}", "delay"),
             List.of("POST", "topics/known/messages", "{\"properties\":{\"a\":null}}", "properties.a"),
@@ -79,6 +81,7 @@ final class HttpContract {
                         dynamicTest("JSON in edits and schedules is kept byte for byte", this::editsKeepJson),
                         dynamicTest("events keep JSON, and their framing", this::eventsKeepJson),
                         dynamicTest("the query of a JSON send is honoured", this::queryOfJsonSend),
+                        dynamicTest("the priority selects the partition of a priority topic", this::priorities),
                         dynamicTest("a key combines with other filters, and is exported", this::keyWithFilters),
                         dynamicTest("a flag without a value is honoured", this::bareFlag),
                         dynamicTest("an ordered group gets one key's messages in order", this::orderedGroup),
@@ -180,6 +183,23 @@ final class HttpContract {
         assertThat(api.get("topics/later/messages").get("items")).isEmpty();
         assertThat(api.get("timed-messages?topic=later").findValue("message").toString())
                 .contains("\"key\":\"42\"", "\"tag\":\"paid\"", "\"id\":\"mine\"");
+    }
+
+    private void priorities() throws Exception {
+        api.text("PUT", "topics/urgent", "{\"partitions\":4,\"type\":\"priority\"}");
+        String path = "topics/urgent/messages";
+        assertThat(List.of(
+                        api.json("POST", path, "{}"),
+                        api.json("POST", path + "?priority=1", "{}"),
+                        api.json("POST", path, "{\"priority\":2}"),
+                        api.json("POST", path + "/batch", "{\"messages\":[{\"priority\":9}]}"),
+                        api.json("POST", path + "?priority=2&partition=2", "{}"),
+                        api.json("POST", path + "?ordering-key=k&partition=1", "{}")))
+                .extracting(receipt -> receipt.findValue("partition").asInt())
+                .containsExactly(0, 1, 2, 3, 2, 1);
+        HttpResponse<String> overridden = api.send("POST", path + "?partition=3", "{}");
+        assertThat(overridden.statusCode()).isEqualTo(400);
+        assertThat(overridden.body()).contains("partition: 3 (expected: none or 0");
     }
 
     private void keyWithFilters() throws Exception {

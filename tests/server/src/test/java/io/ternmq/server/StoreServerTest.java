@@ -8,8 +8,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpServer;
 import io.ternmq.Message;
 import io.ternmq.TernMQ;
+import io.ternmq.admin.TimerAdmin;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
+import io.ternmq.runtime.EngineMQ;
+import io.ternmq.web.WebOptions;
+import io.ternmq.web.WebServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -18,9 +22,13 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -34,6 +42,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class StoreServerTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final String ADA = "{\"user\":\"ada\",\"password\":\"a good one\"}";
 
     @TempDir
     private Path folder;
@@ -280,13 +289,73 @@ class StoreServerTest {
         assertRejected(shop.send("DELETE", replies, ""), 403, "may not");
     }
 
-    /** Returns a token of the administrator. */
-    private static String logIn(HttpApi api) throws Exception {
-        String cookie = api.send("POST", "login", "{\"user\":\"ada\",\"password\":\"a good one\"}")
+    @Test
+    void aUsersLoginHoldsOnEveryServerButOnlyATokenMakesAnOwner() throws Exception {
+        start(DatabaseServer.shared(DatabaseKind.POSTGRESQL));
+        String token = "the token of this console";
+        try (TernMQ application = TernMQ.open(servers.url());
+                WebServer console = WebServer.start(
+                        new WebOptions("127.0.0.1", 0, folder, Set.of(), "test", token),
+                        EngineMQ.engineOf(application))) {
+            HttpApi guarded = new HttpApi(console.port(), "");
+            assertThat(status(guarded, cookie(a, "{\"name\":\"anybody\"}"))).isEqualTo(401);
+            assertThat(status(guarded, cookie(guarded, "{\"token\":\"" + token + "\"}")))
+                    .isEqualTo(200);
+
+            a.text("PUT", "users/ada", "{\"role\":\"admin\",\"password\":\"a good one\"}");
+            await().atMost(PATIENCE).until(() -> b.send("GET", "topics", "").statusCode() == 401);
+            String ada = cookie(a, ADA);
+            assertThat(status(b, ada)).isEqualTo(200);
+            await().atMost(PATIENCE).until(() -> status(guarded, ada) == 200);
+
+            new HttpApi(console.port(), token).text("PUT", "users/ada", "{\"password\":\"a better one\"}");
+            await().atMost(PATIENCE).until(() -> status(b, ada) == 401);
+        }
+    }
+
+    @Test
+    void joinedSendsAreNeverListedAsDelayed() throws Exception {
+        servers = new DatabaseServers(DatabaseServer.shared(DatabaseKind.POSTGRESQL), folder);
+        try (TernMQ application = TernMQ.open(servers.url());
+                Connection connection = DriverManager.getConnection(servers.url())) {
+            application.send(Message.to("orders").body("later").delay(Duration.ofHours(1)));
+            connection.setAutoCommit(false);
+            FutureTask<Boolean> sending = new FutureTask<>(() -> {
+                for (int i = 0; i < 500; i++) {
+                    application.joining(connection).send(Message.to("orders").body("now"));
+                    connection.commit();
+                }
+                return true;
+            });
+            new Thread(sending).start();
+            TimerAdmin timers = EngineMQ.engineOf(application).serverAdmin().timers();
+            do {
+                assertThat(timers.next("", "", 10).messages()).hasSize(1);
+                assertThat(timers.counts()).containsEntry("orders", 1L);
+            } while (!sending.isDone());
+            assertThat(sending.get()).isTrue();
+        }
+    }
+
+    private static String cookie(HttpApi api, String login) throws Exception {
+        return api.send("POST", "login", login)
                 .headers()
                 .firstValue("Set-Cookie")
                 .orElseThrow()
                 .split(";", 2)[0];
+    }
+
+    private static int status(HttpApi api, String cookie) throws Exception {
+        HttpRequest request =
+                api.request("GET", "topics", "").header("Cookie", cookie).build();
+        return api.client()
+                .send(request, HttpResponse.BodyHandlers.discarding())
+                .statusCode();
+    }
+
+    /** Returns a token of the administrator. */
+    private static String logIn(HttpApi api) throws Exception {
+        String cookie = cookie(api, ADA);
         HttpRequest create = api.request("POST", "tokens", "{\"user\":\"ada\",\"label\":\"t\"}")
                 .header("Cookie", cookie)
                 .build();

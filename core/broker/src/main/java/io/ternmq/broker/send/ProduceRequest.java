@@ -17,6 +17,11 @@ public interface ProduceRequest {
     /** Returns the queue id, or {@link #ANY_QUEUE}. */
     int queueId();
 
+    /** Returns whether to reject the request rather than let a priority override its queue. */
+    default boolean requiresQueue() {
+        return false;
+    }
+
     /** Returns the number of messages, which is known before any is decoded. */
     int count();
 

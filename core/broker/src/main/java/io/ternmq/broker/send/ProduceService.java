@@ -315,8 +315,12 @@ public final class ProduceService {
                             + topic.name() + "' has)");
         }
         if (topic.isPrioritized() && !writer.properties().isOrdered()) {
-            return Priority.queueId(
+            int selected = Priority.queueId(
                     writer.property(PropertyNames.PRIORITY), topic.config().writeQueues());
+            if (selected != queueId && produceRequest.requiresQueue()) {
+                throw new RejectedException(ErrorCode.ILLEGAL, Priority.partitionMismatch(queueId, selected));
+            }
+            return selected;
         }
         if (queueId >= 0) {
             return queueId;

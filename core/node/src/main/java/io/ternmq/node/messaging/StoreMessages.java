@@ -59,6 +59,11 @@ record StoreMessages(Send send, boolean mayCreate) implements ShardRequest<Sent>
         }
 
         @Override
+        public boolean requiresQueue() {
+            return send.partition() != Send.ANY_PARTITION;
+        }
+
+        @Override
         public int count() {
             return send.messages().size();
         }

@@ -43,6 +43,12 @@ public final class Priority {
         return (int) Math.min(value, queues - 1);
     }
 
+    /** Returns the error message for a send that names another partition than the one that its priority selects. */
+    public static String partitionMismatch(int named, int selected) {
+        return "partition: " + named + " (expected: none or " + selected
+                + ", as the priority selects the partition in a priority topic)";
+    }
+
     /** Returns the percentage of requests served highest priority first; 100 by default. */
     public static int factor(Map<String, String> groupAttributes) {
         String text = groupAttributes.get(FACTOR);

@@ -29,6 +29,9 @@ final class WaitingRows {
     private static final String TABLES =
             " FROM tern_waiting w JOIN tern_part p ON p.id = w.part JOIN tern_topic t ON t.id = p.topic";
 
+    /** A joined send is due when it is inserted, which may be after this process's estimate of the database's time. */
+    private static final String DELAYED = "w.half IS NULL AND w.due > (SELECT $now)";
+
     private final AdminContext context;
 
     /**
@@ -139,7 +142,7 @@ final class WaitingRows {
      * @param id empty for all
      */
     Delayed delayed(String topic, String id, int countMax) {
-        String condition = "w.half IS NULL AND w.due > ? AND w.due <= ?" + (topic.isEmpty() ? "" : " AND t.name = ?")
+        String condition = DELAYED + " AND w.due > ? AND w.due <= ?" + (topic.isEmpty() ? "" : " AND t.name = ?")
                 + (id.isEmpty() ? "" : " AND w.id = ?");
         List<Waiting> found = new ArrayList<>();
         long fromMs = context.nowMs();
@@ -163,9 +166,9 @@ final class WaitingRows {
         Map<String, Long> counts = new TreeMap<>();
         context.sql()
                 .list(
-                        "SELECT t.name, count(*)" + TABLES + " WHERE w.half IS NULL AND w.due > ? GROUP BY t.name",
+                        "SELECT t.name, count(*)" + TABLES + " WHERE " + DELAYED + " GROUP BY t.name",
                         row -> Map.entry(row.getString(1), row.getLong(2)),
-                        List.of(context.nowMs()))
+                        List.of())
                 .forEach(count -> counts.put(count.getKey(), count.getValue()));
         return counts;
     }

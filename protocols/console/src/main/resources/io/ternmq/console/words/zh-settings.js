@@ -14,7 +14,7 @@ export default {
   'grpc.tls-certificate': '对 gRPC 客户端覆盖 tls.certificate。',
   'grpc.tls-key': 'grpc.tls-certificate 的私钥文件，PEM（PKCS#8）格式，不带密码。',
   'access': '客户端何时必须认证。auto：存在用户后即需要。required：始终需要。off：从不需要，用于丢失最后一个管理员的密钥后恢复。',
-  'access.key-file': '用于加密用户密钥的密钥文件，随第一个用户创建。集群的所有节点必须使用同一密钥。留空则为 data.dir 中的 access.key。',
+  'access.key-file': '用于加密用户密钥的密钥文件，在首次保存用户密钥或告警渠道时创建。集群的所有节点必须使用同一密钥。留空则为 data.dir 中的 access.key。',
   'tls.certificate': '服务器 TLS 证书及其证书链的 PEM 文件，变更后自动重新加载。留空则每次启动时生成自签名证书。',
   'tls.key': 'tls.certificate 的私钥文件，PEM（PKCS#8）格式，不带密码。',
   'tls.required': '是否要求 RocketMQ 客户端和其他机器上的 HTTP 客户端使用 TLS。否则 TLS 和明文都接受。',

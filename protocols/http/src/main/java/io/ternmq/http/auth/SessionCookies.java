@@ -17,9 +17,8 @@ import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stateless login sessions in signed cookies, which contain no secret. The key is derived from the server token, and
- * the signature also covers the user's credentials, so changing the token or a password invalidates the sessions.
- * Thread-safe.
+ * Stateless login sessions in signed cookies, which contain no secret. The signature of a user's session also covers
+ * the user's credentials, so changing a password invalidates the sessions. Thread-safe.
  * <pre>
  *   expiry in epoch seconds . Base64("u" for a user or "t" for a token login, then the name) . Base64(HMAC-SHA256 of both)
  * </pre>
@@ -33,7 +32,8 @@ public final class SessionCookies {
     private static final char USER = 'u';
     private static final char TOKEN = 't';
 
-    private final SecretKeySpec key;
+    private final SecretKeySpec userKey;
+    private final SecretKeySpec tokenKey;
     private final LongSupplier clockMs;
     private final UnaryOperator<String> credentialFingerprints;
 
@@ -46,12 +46,20 @@ public final class SessionCookies {
     public record Session(boolean isUser, String name) {}
 
     /**
-     * @param secret the signing key
+     * @param serverToken signs the logins with it, which must not outlive it; null if only local clients can connect
+     * @param sharedSecret signs all other logins; null to use the server token, or else a random secret
      * @param clockMs epoch milliseconds
      * @param credentialFingerprints maps a user name to a value that changes with the user's password
      */
-    public SessionCookies(byte[] secret, LongSupplier clockMs, UnaryOperator<String> credentialFingerprints) {
-        this.key = new SecretKeySpec(secret, ALGORITHM);
+    public SessionCookies(
+            @Nullable ServerToken serverToken,
+            @Nullable String sharedSecret,
+            LongSupplier clockMs,
+            UnaryOperator<String> credentialFingerprints) {
+        byte[] own = serverToken == null ? ServerToken.random() : serverToken.secret();
+        this.userKey = new SecretKeySpec(
+                sharedSecret == null ? own : sharedSecret.getBytes(StandardCharsets.UTF_8), ALGORITHM);
+        this.tokenKey = serverToken == null ? userKey : new SecretKeySpec(own, ALGORITHM);
         this.clockMs = clockMs;
         this.credentialFingerprints = credentialFingerprints;
     }
@@ -110,7 +118,7 @@ public final class SessionCookies {
         String signed = session.isUser ? text + "." + credentialFingerprints.apply(session.name) : text;
         try {
             Mac mac = Mac.getInstance(ALGORITHM);
-            mac.init(key);
+            mac.init(session.isUser ? userKey : tokenKey);
             return mac.doFinal(signed.getBytes(StandardCharsets.UTF_8));
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException(ALGORITHM + " must be available in every JVM", e);

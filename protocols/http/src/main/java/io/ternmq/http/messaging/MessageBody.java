@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param keys keys that may contain spaces
  * @param delay the delivery delay, such as 90s
  * @param lane the canary lane whose consumers should receive the message
+ * @param priority 0 or more; a priority topic delivers higher priorities first
  */
 record MessageBody(
         @Nullable RawJson body,
@@ -37,8 +38,10 @@ record MessageBody(
         @Nullable String delay,
         @Nullable Instant deliverAt,
         @Nullable String orderingKey,
-        @Nullable String lane) {
-    static final MessageBody EMPTY = new MessageBody(null, null, null, null, null, null, null, null, null, null, null);
+        @Nullable String lane,
+        @Nullable Integer priority) {
+    static final MessageBody EMPTY =
+            new MessageBody(null, null, null, null, null, null, null, null, null, null, null, null);
 
     /** Converts this to a message; rejects conflicting properties. */
     Outgoing message(long nowMs) {
@@ -55,6 +58,12 @@ record MessageBody(
         put(all, PropertyNames.TAGS, tag);
         put(all, PropertyNames.SHARDING_KEY, orderingKey);
         put(all, PropertyNames.LANE, lane);
+        if (priority != null) {
+            if (priority < 0) {
+                throw new ProblemException(Problem.invalidValue("priority", priority.toString(), "0 or more"));
+            }
+            all.put(PropertyNames.PRIORITY, priority.toString());
+        }
         if (delay != null) {
             Duration wait = TimeText.duration(delay);
             if (wait == null) {

@@ -40,8 +40,13 @@ public final class SendResource {
     private static final Parameter<Instant> AT = Parameter.time("deliver-at", "When the message is delivered.");
     private static final Parameter<String> ORDERING_KEY =
             Parameter.text("ordering-key", "Messages with the same ordering key are delivered in order.");
-    private static final Parameter<Integer> PARTITION =
-            Parameter.number("partition", 0, PARTITIONS_MAX, "The partition; any by default.");
+    private static final Parameter<Integer> PARTITION = Parameter.number(
+            "partition",
+            0,
+            PARTITIONS_MAX,
+            "The partition; any by default. In a priority topic the priority selects it.");
+    private static final Parameter<Integer> PRIORITY = Parameter.number(
+            "priority", 0, Integer.MAX_VALUE, "A priority topic delivers higher priorities first; 0 by default.");
 
     private final HttpMessaging messaging;
     private final ShardNames shards;
@@ -85,7 +90,7 @@ public final class SendResource {
                                 "Sends a message. The request body is the message body, unless its type is "
                                         + "application/json, in which case it describes the message. Responds once the message is "
                                         + "stored.")
-                        .with(ID, KEY, TAG, DELAY, AT, ORDERING_KEY, PARTITION, SINGLE_KEY)
+                        .with(ID, KEY, TAG, DELAY, AT, ORDERING_KEY, PARTITION, SINGLE_KEY, PRIORITY)
                         .accepts(MessageBody.class)
                         .orRawBody()
                         .requires(RequiredRole.LOGIN)
@@ -120,7 +125,8 @@ public final class SendResource {
                         either(httpCall, DELAY, envelope.delay()),
                         either(httpCall, AT, envelope.deliverAt()),
                         either(httpCall, ORDERING_KEY, envelope.orderingKey()),
-                        envelope.lane())
+                        envelope.lane(),
+                        either(httpCall, PRIORITY, envelope.priority()))
                 .message(clock.time());
         if (!isEnvelope) {
             message = new Outgoing(httpCall.bodyBytes(), message.properties(), 0, message.bornMs());

@@ -52,6 +52,7 @@ public final class DatabaseBackend implements AdminEntry, AutoCloseable {
     private final Engine engine;
     private final SharedState state;
     private final EpochClock clock;
+    private final String sessionSecret;
     private final DatabaseCallerAdmin.Services services;
     private final DatabaseMessaging messaging;
     private final HttpMembers members;
@@ -88,9 +89,8 @@ public final class DatabaseBackend implements AdminEntry, AutoCloseable {
         this.engine = engine;
         this.state = JdbcProvider.state(engine);
         this.clock = engine.clock()::millis;
-        var leaseTexts =
-                new SignedLeases(state.update("http", "lease-key", key -> key.or(() -> Optional.of(Secrets.random())))
-                        .orElseThrow());
+        var leaseTexts = new SignedLeases(sharedSecret(state, "lease-key"));
+        this.sessionSecret = sharedSecret(state, "session-key");
         var settings = new DatabaseSettings(state, clock);
         settings.refresh();
         this.refreshedMs = clock.time();
@@ -116,6 +116,12 @@ public final class DatabaseBackend implements AdminEntry, AutoCloseable {
         every(
                 AdminGuard.LOGIN_REPORT_MS,
                 () -> AdminGuard.failedLogins(authentication).forEach(services.audit()::append));
+    }
+
+    /** Returns a random secret that the first server stores for all. */
+    private static String sharedSecret(SharedState state, String name) {
+        return state.update("http", name, key -> key.or(() -> Optional.of(Secrets.random())))
+                .orElseThrow();
     }
 
     private void every(long pauseMs, Runnable task) {
@@ -159,7 +165,7 @@ public final class DatabaseBackend implements AdminEntry, AutoCloseable {
     }
 
     public HttpBackend http() {
-        return new HttpBackend(messaging, this, services.authentication(), memory, clock, clock, timer);
+        return new HttpBackend(messaging, this, services.authentication(), memory, clock, clock, timer, sessionSecret);
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.ternmq.SendReceipt;
 import io.ternmq.admin.MessageKeys;
 import io.ternmq.engine.Engine;
 import io.ternmq.engine.OutgoingMessage;
+import io.ternmq.jdbc.JdbcProvider;
 import io.ternmq.jdbc.message.MessageRows;
 import io.ternmq.jdbc.message.PropertiesJson;
 import io.ternmq.jdbc.topic.JdbcNames;
@@ -15,6 +16,7 @@ import io.ternmq.jdbc.topic.JdbcTopics;
 import io.ternmq.node.messaging.Outgoing;
 import io.ternmq.node.messaging.Send;
 import io.ternmq.node.messaging.Sent;
+import io.ternmq.protocol.attribute.Priority;
 import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.runtime.message.MessageIds;
@@ -89,7 +91,11 @@ final class DatabaseSends {
                     ErrorCode.ILLEGAL,
                     "partition: " + send.partition() + " (expected: 0.." + (partitions.size() - 1) + ")");
         }
-        return partitions.get(send.partition());
+        Partition target = JdbcProvider.target(engine, partitions.get(send.partition()), first);
+        if (target.id() != send.partition()) {
+            throw new RejectedException(ErrorCode.ILLEGAL, Priority.partitionMismatch(send.partition(), target.id()));
+        }
+        return target;
     }
 
     private OutgoingMessage convert(String topic, Outgoing outgoing) {

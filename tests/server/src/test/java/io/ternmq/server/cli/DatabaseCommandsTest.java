@@ -46,9 +46,21 @@ class DatabaseCommandsTest {
         redrivesADeadLetterOnce(tern, url);
         movesAndCancelsWhatWaits(tern);
         changesSettingsAndSchedules(tern);
+        sendsWithAPriorityAndAnId(tern);
         tern.succeed("topic delete orders");
         tern.fail("topic delete orders");
         assertThat(tern.err()).contains("topic 'orders' does not exist");
+    }
+
+    static void sendsWithAPriorityAndAnId(ServerCommands tern) {
+        tern.succeed("topic create urgent --queues 4 --type priority --deduplicate 10m");
+        for (int i = 0; i < 2; i++) {
+            tern.succeed("pub urgent --priority 2 --id order-42 --body hello");
+            assertThat(tern.out()).matches("sent order-42 to urgent/.*/2 at offset 0\n");
+        }
+        tern.misuse("pub urgent --priority -1 --body hello");
+        tern.misuse("pub urgent --id order-42 --body hello --count 2");
+        tern.misuse("pub urgent --id order-42");
     }
 
     private static void changesSettingsAndSchedules(ServerCommands tern) {
@@ -93,6 +105,8 @@ class DatabaseCommandsTest {
         tern.succeed("sub orders --group after --from earliest --count 2 --wait 30 --json");
         assertThat(tern.out()).contains("REDRIVEN_FROM");
         sendsADeadLetterWithChanges(tern);
+        tern.succeed("dlq retry failing --offset 0");
+        assertThat(tern.out()).isEqualTo("retried 1 dead letters of group failing, 0 left\n");
         tern.succeed("dlq purge failing --yes");
         tern.succeed("dlq list --json");
         assertThat(tern.out()).isEqualTo("[]\n");

@@ -224,6 +224,25 @@ class DlqCommandsTest {
     }
 
     @Test
+    void aChosenOneIsSentAgainWhenItIsResolved() {
+        makeDeadLetters("twice", "g-twice", 1);
+        for (int i = 0; i < 2; i++) {
+            tern.succeed("dlq redrive g-twice --offset 0");
+            assertThat(tern.out()).isEqualTo("redrove 1 dead letters of group g-twice (twice 1), 0 left\n");
+        }
+        tern.succeed("list twice --json");
+        assertThat(tern.bodies()).containsExactly("m0", "m0", "m0");
+        tern.succeed("topic delete twice");
+        tern.fail("dlq retry g-twice --offset 0");
+        assertThat(tern.err()).contains("not retried: topic 'twice' does not exist");
+    }
+
+    @Test
+    void pubSetsAPriorityAndAnId() {
+        DatabaseCommandsTest.sendsWithAPriorityAndAnId(tern);
+    }
+
+    @Test
     void whatHasNoTopicToGoToIsNamedAndLeft() {
         makeDeadLetters("gone", "g-gone", 2);
         makeDeadLetters("stays", "g-gone", 1);
