@@ -163,6 +163,8 @@ final class DefinitionCopy {
     CopyCount put(List<ScheduleAdmin.Schedule> schedules, boolean mayStart) {
         if (mayStart) {
             schedules.forEach(schedule -> to.admin(admin -> admin.schedules().put(schedule)));
+            notices.accept("schedules start with their next run; send one that fell due during the cut-over with"
+                    + " 'tern schedule run NAME'");
         }
         Set<String> names = new HashSet<>();
         schedules.forEach(schedule -> names.add(schedule.name()));

@@ -158,8 +158,9 @@ final class DatabaseGroupAdmin implements GroupAdmin {
     static Map<String, String> checked(Change change) {
         Rejections.requireDefault("broadcastEnabled", change.broadcastEnabled(), true);
         Backoff delays = change.retryDelays();
-        if (delays != null && !List.of().equals(delays.delaysMs())) {
-            Rejections.requireDefault("retryDelays", delays, Backoff.CLASSIC);
+        if (delays != null && !List.of().equals(delays.delaysMs()) && !delays.equals(Backoff.CLASSIC)) {
+            throw AdminException.unsupported(
+                    "retryDelays: set (expected: none, since in a database each consumer chooses its own delays)");
         }
         Integer retries = change.retriesMax();
         if (retries != null && (retries < 0 || retries > RETRIES_MAX)) {

@@ -270,7 +270,7 @@ class DatabaseAdminTest {
                 () -> admin.topics().put("other", new TopicAdmin.Change(1, null, true, null, null, null)));
         assertRejected(
                 "unsupported",
-                "retryDelays",
+                "retryDelays: set (expected: none",
                 () -> admin.groups()
                         .put(
                                 "other",

@@ -226,6 +226,7 @@ class CopyCommandTest {
                         "dead letters mailer 1 1",
                         "retries mailer 1 1",
                         "schedules  1 1");
+        assertThat(tern.err()).contains("fell due during the cut-over");
         assertThat(copy(ExitStatus.OK, from, to)).as("a second run").isEqualTo(counts);
 
         try (TernMQ mq = TernMQ.open(to)) {
