@@ -25,6 +25,8 @@ import java.util.stream.Stream;
  */
 public final class StoreServer implements AutoCloseable {
 
+    private static final int HEAP_PER_READ_AHEAD = 4;
+
     private final Engine engine;
     private final DatabaseBackend backend;
     private final HttpServer http;
@@ -57,6 +59,7 @@ public final class StoreServer implements AutoCloseable {
         Engine engine = open(config);
         DatabaseBackend backend = null;
         try {
+            JdbcProvider.limitReadAhead(engine, Runtime.getRuntime().maxMemory() / HEAP_PER_READ_AHEAD);
             backend = new DatabaseBackend(engine, options);
             ServerAdmin owner = backend.as(AdminCaller.OWNER);
             if (options.access() == AccessMode.REQUIRED) {

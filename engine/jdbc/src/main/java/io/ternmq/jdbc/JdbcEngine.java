@@ -233,6 +233,10 @@ final class JdbcEngine implements Engine {
         return state;
     }
 
+    void limitReadAhead(long bytesMax) {
+        tail.limitReadAhead(bytesMax);
+    }
+
     DetachedLeases detachedLeases() {
         return jdbcConsumers.detachedLeases();
     }

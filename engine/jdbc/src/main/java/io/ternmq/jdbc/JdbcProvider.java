@@ -75,6 +75,15 @@ public final class JdbcProvider implements EngineProvider {
         return ((JdbcEngine) engine).target(selected, message);
     }
 
+    /**
+     * Limits the heap that prefetched and unacknowledged messages take; one group's topic gets a quarter of it.
+     *
+     * @param engine one that this provider has opened, and that consumes nothing yet
+     */
+    public static void limitReadAhead(Engine engine, long bytesMax) {
+        ((JdbcEngine) engine).limitReadAhead(bytesMax);
+    }
+
     static JdbcEngine engine(Address address, OpenOptions options, JdbcSettings settings) {
         return engine(address, options, settings, database -> {});
     }

@@ -49,7 +49,7 @@ public final class DetachedLeases {
     /**
      * This process's state for a group and topic.
      *
-     * @param bytes the size of the message bodies in memory
+     * @param bytes the heap that the messages take
      * @param hasOpenLeases whether another process may still settle a message
      */
     public record Held(long bytes, boolean hasOpenLeases) {}

@@ -147,6 +147,13 @@ final class GroupTopic {
         return !pendingReceives.isEmpty() && pendingReceives.element().byPriority();
     }
 
+    /** Returns the heap that prefetched and unacknowledged messages take. */
+    synchronized long heldBytes() {
+        return owned.values().stream()
+                .mapToLong(each -> each.partitionCursor.heldBytes())
+                .sum();
+    }
+
     synchronized long aheadBytes() {
         long bytes = 0;
         for (OwnedPartition each : owned.values()) {

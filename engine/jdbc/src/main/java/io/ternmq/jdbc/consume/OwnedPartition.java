@@ -63,10 +63,18 @@ final class OwnedPartition implements LogPoller.Subscriber {
         }
     }
 
+    @Override
+    public long heldBytes() {
+        synchronized (topic) {
+            return partitionCursor.heldBytes();
+        }
+    }
+
     /** Returns -1 if nothing more should be prefetched. */
     private long fetchOffset() {
         boolean isEnough = topic.aheadBytes() > PREFETCH_BYTES_MAX && partitionCursor.prefetchedBytes() > 0;
-        return isRevoked || isEnough ? -1 : partitionCursor.prefetchOffset(PREFETCH_COUNT_MAX);
+        boolean isAllowed = context.tail().limit().allows(topic::heldBytes);
+        return isRevoked || isEnough || !isAllowed ? -1 : partitionCursor.prefetchOffset(PREFETCH_COUNT_MAX);
     }
 
     /** Returns whether messages may be unread that were stored before a receive began. */

@@ -163,7 +163,7 @@ final class PartitionCursor {
         }
         for (MessageRow row : rows) {
             prefetched.add(row);
-            prefetchedBytes += row.body().length;
+            prefetchedBytes += row.heapBytes();
         }
         isChanged = true;
     }
@@ -301,7 +301,7 @@ final class PartitionCursor {
     /** Consumes the next prefetched row; returns null if it is filtered out. */
     private @Nullable UnackedMessage advance(Predicate<MessageRow> wanted) {
         MessageRow row = prefetched.remove();
-        prefetchedBytes -= row.body().length;
+        prefetchedBytes -= row.heapBytes();
         next = row.pos() + 1;
         isChanged = true;
         if (row.lane().isEmpty() && !wanted.test(row)) { // a lane has its own filter
@@ -488,11 +488,11 @@ final class PartitionCursor {
         }
     }
 
-    /** Returns the size of the message bodies in memory. */
+    /** Returns the heap that its messages take. */
     long heldBytes() {
         return prefetchedBytes
                 + unacked.values().stream()
-                        .mapToLong(each -> each.row == null ? 0 : each.row.body().length)
+                        .mapToLong(each -> each.row == null ? 0 : each.row.heapBytes())
                         .sum();
     }
 

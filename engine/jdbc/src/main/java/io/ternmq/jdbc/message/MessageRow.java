@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("ArrayRecordComponent") // read once, never compared
 public record MessageRow(long pos, String id, long sentMs, long storedMs, Map<String, String> all, byte[] body) {
+    private static final int ENTRY_BYTES = 130;
 
     /**
      * Creates a row from column values.
@@ -36,6 +37,17 @@ public record MessageRow(long pos, String id, long sentMs, long storedMs, Map<St
         String longId = all.get(PropertyNames.UNIQUE_KEY);
         String whole = longId != null && NewMessage.idColumn(longId).equals(id) ? longId : id;
         return new MessageRow(pos, whole, sentMs, storedMs, all, body);
+    }
+
+    /** Returns about how much heap it takes. */
+    public long heapBytes() {
+        long bytes = ENTRY_BYTES + (long) body.length;
+        for (Map.Entry<String, String> property : all.entrySet()) {
+            bytes += ENTRY_BYTES
+                    + (long) Character.BYTES
+                            * (property.getKey().length() + property.getValue().length());
+        }
+        return bytes;
     }
 
     /** Returns the lane, or an empty string. */

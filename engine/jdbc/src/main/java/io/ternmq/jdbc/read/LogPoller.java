@@ -8,7 +8,9 @@ import io.ternmq.jdbc.topic.JdbcPartition;
 import io.ternmq.jdbc.topic.JdbcTopics;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -43,6 +45,8 @@ public final class LogPoller {
     private final Duration pauseMax;
     private final Set<Subscriber> subscribers = ConcurrentHashMap.newKeySet();
     private final Map<Subscriber, Long> missingSince = new HashMap<>();
+    private volatile ReadAheadLimit limit = ReadAheadLimit.NONE;
+    private int turn;
     private Duration pause = FIRST_PAUSE;
     private @Nullable Scheduled next;
     private boolean isSubmitted;
@@ -68,6 +72,11 @@ public final class LogPoller {
          * @param hasMore whether the range was full
          */
         default void onFetched(boolean hasMore) {}
+
+        /** Returns the heap that the rows take which it still holds. */
+        default long heldBytes() {
+            return 0;
+        }
 
         /** Called when a poll fails; polling continues. */
         default void onFailure(TernMQException cause) {}
@@ -95,6 +104,15 @@ public final class LogPoller {
     /** Returns the maximum interval between empty polls. */
     public Duration pauseMax() {
         return pauseMax;
+    }
+
+    public ReadAheadLimit limit() {
+        return limit;
+    }
+
+    /** Call before the first group is joined. */
+    public void limitReadAhead(long bytesMax) {
+        limit = new ReadAheadLimit(bytesMax);
     }
 
     public void add(Subscriber subscriber) {
@@ -141,7 +159,11 @@ public final class LogPoller {
             isSubmitted = false; // a wake-up from now on submits another poll
         }
         try {
-            pollAll();
+            if (limit.isSet()) {
+                pollWithinLimit();
+            } else {
+                pollAll();
+            }
         } catch (RuntimeException | Error e) { // keep polling; the session reports the rethrown exception
             later(FAILURE_PAUSE);
             throw e;
@@ -174,10 +196,51 @@ public final class LogPoller {
         }
     }
 
-    private boolean poll(List<Subscriber> active, List<FetchRange> ranges) {
-        LogTableReader.FetchResult result = session.call("reading", connection -> log.fetch(connection, ranges));
+    /**
+     * Checks the limit before each statement. The subscribers take turns to be first, and polling goes on while none
+     * may read, because room can come from any group.
+     */
+    private void pollWithinLimit() {
+        List<Subscriber> all = new ArrayList<>(subscribers);
+        Collections.rotate(all, turn--);
         boolean found = false;
-        for (int i = 0; i < ranges.size(); i++) {
+        boolean hasChanged = true;
+        for (Iterator<Subscriber> rest = all.iterator(); rest.hasNext(); ) {
+            if (hasChanged) {
+                limit.update(all.stream().mapToLong(Subscriber::heldBytes).sum());
+            }
+            List<Subscriber> active = new ArrayList<>();
+            List<FetchRange> ranges = new ArrayList<>();
+            while (rest.hasNext() && ranges.size() < RANGES_MAX) {
+                Subscriber each = rest.next();
+                FetchRange range = each.nextRange();
+                if (range != null) {
+                    active.add(each);
+                    ranges.add(range);
+                }
+            }
+            int rowsEach = ReadAheadLimit.STATEMENT_ROWS_MAX / Math.max(1, ranges.size());
+            ranges.replaceAll(range -> new FetchRange(range.part(), range.from(), Math.min(range.count(), rowsEach)));
+            try {
+                hasChanged = !ranges.isEmpty() && poll(active, ranges);
+                found |= hasChanged;
+            } catch (TernMQException e) {
+                active.forEach(each -> each.onFailure(e));
+                later(FAILURE_PAUSE);
+                return;
+            }
+        }
+        if (!all.isEmpty()) {
+            scheduleNext(found);
+        }
+    }
+
+    private boolean poll(List<Subscriber> active, List<FetchRange> ranges) {
+        long bytesMax = limit.isSet() ? ReadAheadLimit.STATEMENT_BYTES_MAX : Long.MAX_VALUE;
+        LogTableReader.FetchResult result =
+                session.call("reading", connection -> log.fetch(connection, ranges, bytesMax));
+        boolean found = false;
+        for (int i = 0; i < result.rows().size(); i++) {
             found |= deliver(active.get(i), ranges.get(i), result.rows().get(i));
             active.get(i).onFetched(result.rows().get(i).size() == ranges.get(i).count());
         }

@@ -40,8 +40,16 @@ public final class LogTableReader {
      */
     record FetchResult(long log, List<List<MessageRow>> rows) {}
 
-    /** Fetches several ranges with one statement. Each range is read from a single log table. */
-    FetchResult fetch(Connection connection, List<FetchRange> ranges) throws SQLException {
+    private FetchResult fetch(Connection connection, List<FetchRange> ranges) throws SQLException {
+        return fetch(connection, ranges, Long.MAX_VALUE);
+    }
+
+    /**
+     * Fetches several ranges with one statement. Each range is read from a single log table.
+     *
+     * @param bytesMax the result ends with the row that exceeds this much heap, and has no entry for later ranges
+     */
+    FetchResult fetch(Connection connection, List<FetchRange> ranges, long bytesMax) throws SQLException {
         List<Span> spans = new ArrayList<>();
         StringBuilder text = new StringBuilder(
                 "SELECT -1 AS want, max(number) AS pos, NULL AS id, 0 AS sent_at, 0 AS stored_at, NULL AS props, 0 AS size,"
@@ -79,8 +87,10 @@ public final class LogTableReader {
             }
         }
         List<List<MessageRow>> rows = new ArrayList<>();
-        for (int i = 0; i < ranges.size(); i++) {
-            rows.add(contiguous(connection, ranges.get(i).part(), spans.get(i), found.get(i)));
+        long bytesLeft = bytesMax;
+        for (int i = 0; i < ranges.size() && bytesLeft > 0; i++) {
+            rows.add(contiguous(connection, ranges.get(i).part(), spans.get(i), found.get(i), bytesLeft));
+            bytesLeft -= rows.get(i).stream().mapToLong(MessageRow::heapBytes).sum();
         }
         return new FetchResult(log, rows);
     }
@@ -104,15 +114,17 @@ public final class LogTableReader {
 
     /** Stops at the first gap, because MariaDB may make commits visible out of order. */
     private List<MessageRow> contiguous(
-            Connection connection, JdbcPartition jdbcPartition, Span span, List<Found> found) throws SQLException {
+            Connection connection, JdbcPartition jdbcPartition, Span span, List<Found> found, long heapBytesMax)
+            throws SQLException {
         found.sort(Comparator.comparingLong(Found::pos));
         List<MessageRow> rows = new ArrayList<>(found.size());
         long bytes = 0;
+        long heapBytes = 0;
         for (Found each : found) {
             boolean isNext =
                     rows.isEmpty() || each.pos() == rows.get(rows.size() - 1).pos() + 1;
             bytes += each.size();
-            if (!isNext || (bytes > BODIES_BYTES_MAX && !rows.isEmpty())) {
+            if (!isNext || heapBytes >= heapBytesMax || (bytes > BODIES_BYTES_MAX && !rows.isEmpty())) {
                 break;
             }
             byte[] body = each.body();
@@ -123,6 +135,7 @@ public final class LogTableReader {
                 break;
             }
             rows.add(MessageRow.of(each.pos(), each.id(), each.sentMs(), each.storedMs(), each.props(), body));
+            heapBytes += rows.get(rows.size() - 1).heapBytes();
         }
         return rows;
     }

@@ -3,6 +3,10 @@ package io.ternmq.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ternmq.Message;
+import io.ternmq.TernMQ;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.client.json.JsonObject;
 import io.ternmq.jdbc.server.DatabaseKind;
@@ -11,12 +15,19 @@ import io.ternmq.server.ServerFixture;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -101,6 +112,65 @@ class ProgramTest {
             assertThat(tern.run("server", "--store", unusable)).isEqualTo(ExitStatus.USAGE);
             assertThat(tern.err()).contains("(expected: ").doesNotContain("secret");
         }
+    }
+
+    @Test
+    void aServerOverADatabaseDeliversMoreThanItsHeapFromManyPartitions() throws Exception {
+        String url = DatabaseServer.shared(DatabaseKind.POSTGRESQL).createDatabase("large");
+        int count = 48;
+        try (TernMQ application = TernMQ.open(url)) {
+            application.admin().putTopic("scans", count);
+            String body = "x".repeat(3 << 20);
+            for (int i = 0; i < count; i++) {
+                application.send(Message.to("scans").body(body));
+            }
+        }
+        List<String> command = new ArrayList<>(program(
+                "server",
+                "--store",
+                url,
+                "--port",
+                "0",
+                "--data",
+                folder.resolve("data").toString()));
+        command.add(1, "-XX:+ExitOnOutOfMemoryError");
+        Process server = start(command);
+        await().atMost(PATIENCE).until(() -> out().contains("retention"));
+        String api = Pattern.compile("http://127\\.0\\.0\\.1:\\d+")
+                        .matcher(out())
+                        .results()
+                        .findFirst()
+                        .orElseThrow()
+                        .group()
+                + "/api/v1/";
+
+        HttpClient client =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+        Set<String> ids = new HashSet<>();
+        await().pollInSameThread()
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(1))
+                .atMost(PATIENCE.multipliedBy(3))
+                .until(() -> {
+                    for (JsonNode message : post(client, api + "groups/archive/take?topic=scans&lease=1h&wait=1s")
+                            .path("items")) {
+                        ids.add(message.findValue("id").asText());
+                        var unused = post(
+                                client, api + "leases/" + message.get("lease").asText() + "/acknowledge");
+                    }
+                    return ids.size() == count;
+                });
+
+        assertThat(server.isAlive()).isTrue();
+    }
+
+    private static JsonNode post(HttpClient client, String url) throws IOException, InterruptedException {
+        HttpRequest request = HttpRequest.newBuilder(URI.create(url))
+                .POST(HttpRequest.BodyPublishers.noBody())
+                .build();
+        return new ObjectMapper()
+                .readTree(client.send(request, HttpResponse.BodyHandlers.ofString())
+                        .body());
     }
 
     @Test

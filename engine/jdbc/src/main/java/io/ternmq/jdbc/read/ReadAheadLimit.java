@@ -1,0 +1,52 @@
+package io.ternmq.jdbc.read;
+
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Limits the heap that the fetched messages of all groups take. An application chooses what it consumes and has no
+ * limit; a server, whose clients choose, has one. It is exceeded by at most one statement's result. Thread-safe.
+ */
+public final class ReadAheadLimit {
+    static final ReadAheadLimit NONE = new ReadAheadLimit(Long.MAX_VALUE);
+
+    /** The rows of one statement. With the largest properties and inline bodies, they are about 6 MiB of text. */
+    static final int STATEMENT_ROWS_MAX = 128;
+
+    /** A statement's result ends with the message that exceeds this. */
+    static final long STATEMENT_BYTES_MAX = 2 << 20;
+
+    private static final Logger LOG = LoggerFactory.getLogger(ReadAheadLimit.class);
+
+    /** One group's topic may take this fraction of the limit. */
+    private static final int SHARES = 4;
+
+    private final long bytesMax;
+    private volatile boolean isReached;
+    private volatile boolean hasLogged;
+
+    ReadAheadLimit(long bytesMax) {
+        this.bytesMax = bytesMax;
+    }
+
+    boolean isSet() {
+        return bytesMax != Long.MAX_VALUE;
+    }
+
+    /** @param heldBytes what one group holds of one topic */
+    public boolean allows(LongSupplier heldBytes) {
+        return !isSet() || (!isReached && heldBytes.getAsLong() < bytesMax / SHARES);
+    }
+
+    /** @param heldBytes what all groups hold */
+    void update(long heldBytes) {
+        isReached = heldBytes >= bytesMax;
+        if (isReached && !hasLogged) {
+            hasLogged = true;
+            LOG.warn(
+                    "Prefetched and unacknowledged messages take {} bytes; reading pauses whenever they take this much. Raise TERN_HEAP if consumers wait",
+                    heldBytes);
+        }
+    }
+}
