@@ -52,7 +52,7 @@ class HttpCommandsTest {
     void onTheConsoleOfAnApplication(String engine) {
         TernMQBuilder queue = engine.equals("file")
                 ? TernMQ.at("file:" + folder)
-                : TernMQ.at(DatabaseServer.shared(DatabaseKind.POSTGRESQL).url());
+                : TernMQ.at(DatabaseServer.shared(DatabaseKind.POSTGRESQL).createDatabase("over_http"));
         try (TernMQ mq = queue.open();
                 TernConsole console =
                         TernConsole.of(mq).port(0).directory(folder).start()) {
