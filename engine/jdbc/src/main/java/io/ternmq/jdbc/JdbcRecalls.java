@@ -217,7 +217,7 @@ final class JdbcRecalls {
     }
 
     /**
-     * Determines what became of a message whose row is gone. Uses one of the engine's connections, because the
+     * Finds the outcome of a message whose row is gone. Uses one of the engine's connections, because the
      * snapshot of the caller's transaction may be too old to show the delivery.
      */
     private CompletableFuture<RecallResult> outcome(String topic, JdbcRecallHandle handle) {

@@ -171,7 +171,7 @@ final class DatabaseTopicAdmin implements TopicAdmin {
                         .orElse(context.parts().topics().defaultPartitions()));
         JdbcTopic unused = context.await(context.parts().topics().put(name, partitions, attributes));
         TopicView view = get(name);
-        // Surplus partitions stay readable, but the caller is told the number that now accepts sends.
+        // Surplus partitions stay readable, but the result has the number that now accepts sends.
         return new TopicView(
                 name,
                 view.purpose(),

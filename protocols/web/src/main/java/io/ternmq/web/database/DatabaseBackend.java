@@ -155,7 +155,7 @@ public final class DatabaseBackend implements AdminEntry, AutoCloseable {
             services.alerts().reload(holdsLease && !notifies);
             notifies = holdsLease;
         } catch (RejectedException | TernMQException unreachable) {
-            // Whoever held the lease last goes on, so that an outage of the database is notified too.
+            // The last lease holder continues, so that an outage of the database is notified too.
             LOG.warn("Failed to renew the lease for alerts: {}", unreachable.getMessage());
         }
         services.alerts().evaluate(as(AdminCaller.OWNER), shard -> false);

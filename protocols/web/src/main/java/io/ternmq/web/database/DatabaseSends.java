@@ -76,7 +76,7 @@ final class DatabaseSends {
                 });
     }
 
-    /** Chooses as the Java API does, so that a key keeps its partition whoever sends it. */
+    /** Chooses as the Java API does, so that a key has one partition for all clients. */
     private Partition choose(Send send, Message first, List<Partition> partitions) {
         if (send.partition() == Send.ANY_PARTITION) {
             if (selectors.size() >= TURNS_MAX) {
