@@ -143,6 +143,8 @@ class DlqCommandsTest {
             assertThat(billed).containsExactly(way + " [42] 1 first", way + " [42] 1 edited");
             assertThat(mq.admin().topic(way).orElseThrow().messages()).isEqualTo(1);
 
+            // a topic lists a new group after a moment
+            await().atMost(TIMEOUT).until(() -> mq.admin().lags(way).containsKey("mailer-" + way));
             tern.succeed("dlq redrive " + group + " --offset 0 --json");
             assertThat(tern.err()).contains("also reaches the other groups of topic " + way + ": mailer-" + way);
             assertThat(tern.out()).contains("\"otherGroups\":[\"mailer-" + way + "\"]");
