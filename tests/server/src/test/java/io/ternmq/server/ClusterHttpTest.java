@@ -392,6 +392,7 @@ class ClusterHttpTest {
         }
         assertThat(others)
                 .containsExactlyInAnyOrder(
+                        "post /api/v1/admin/calls", // the body names the shard
                         "get /api/v1/broker/info",
                         "delete /api/v1/cluster/nodes/{node}", // in all shards
                         "post /api/v1/cluster/nodes/{node}/lead",
