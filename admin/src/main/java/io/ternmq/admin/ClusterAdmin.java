@@ -1,6 +1,7 @@
 package io.ternmq.admin;
 
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Manages the nodes of a cluster, and drains a server of producer traffic. */
@@ -15,6 +16,23 @@ public interface ClusterAdmin {
     /** Removes a permanently lost node. */
     @Audited("cluster remove")
     void removeNode(String address);
+
+    /**
+     * Measures a node's disk, clock, resources and certificates. Takes up to a few seconds.
+     *
+     * @param address as in {@link #nodes}; empty for a standalone server
+     */
+    @Requires(Role.OPERATOR)
+    NodeReport inspect(String address);
+
+    /**
+     * Returns a node's recent log, settings and thread dump by file name, without secrets or message bodies.
+     *
+     * @param address as in {@link #nodes}; empty for a standalone server
+     */
+    @Requires(Role.ADMIN)
+    @Audited("server bundle")
+    Map<String, String> supportFiles(String address);
 
     /** Returns whether topics are advertised to RocketMQ producers. */
     boolean offersWrites();

@@ -72,6 +72,7 @@ final class CommandTree {
         commands.put("token", () -> new CommandLine(new TokenCommands(context)));
         commands.put("audit", () -> new CommandLine(new AuditCommand(context)));
         commands.put("health", () -> new CommandLine(new HealthCommand(context)));
+        commands.put("doctor", () -> new CommandLine(new DoctorCommand(context)));
         commands.put("schema", () -> new CommandLine(new SchemaCommand(context)));
         commands.put(
                 "log",

@@ -1,7 +1,9 @@
 package io.ternmq.cli;
 
+import io.ternmq.admin.NodeReport;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -22,6 +24,9 @@ public interface ServerParts {
 
     /** Returns {@code tern version}. */
     CommandLine version(CommandContext context);
+
+    /** Inspects a data directory on this machine, and the certificates that a server's configuration file names. */
+    NodeReport inspect(CommandContext context, Path dataDirectory, Optional<Path> configFile);
 
     /** Reads the registry settings from a server's configuration file, keyed as the client library expects. */
     Map<String, String> registrySettings(Path configFile);

@@ -3,6 +3,7 @@ package io.ternmq.server;
 import io.ternmq.cluster.ClusterNode;
 import io.ternmq.cluster.config.ClusterLayout;
 import io.ternmq.cluster.config.ShardSpec;
+import io.ternmq.log.DataFormat;
 import io.ternmq.node.Node;
 import io.ternmq.node.ShardHandle;
 import io.ternmq.node.ShardRouter;
@@ -97,6 +98,7 @@ public final class ClusteredServer implements AutoCloseable {
                     + " (expected: 1 in a cluster, whose shards are set by " + ServerSetting.CLUSTER_SHARDS.key()
                     + ")");
         }
+        DataFormat.check(Path.of(serverConfig.get(ServerSetting.DATA_DIR)));
         AdvertisedHostResolver.await(serverConfig, stopped);
         int configuredShards = serverConfig.get(ServerSetting.CLUSTER_SHARDS);
         var configuredLayout = new ClusterLayout(configuredShards, serverConfig.get(ServerSetting.CLUSTER_REPLICAS));

@@ -1,15 +1,18 @@
 package io.ternmq.server;
 
 import io.ternmq.admin.ClusterAdmin;
+import io.ternmq.admin.NodeReport;
 import io.ternmq.broker.core.Cluster;
 import io.ternmq.cluster.config.ClusterSettings;
 import io.ternmq.cluster.config.NodeAddress;
+import io.ternmq.cluster.config.ShardSpec;
 import io.ternmq.cluster.control.ClusterControl;
 import io.ternmq.cluster.control.ShardsControl;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
@@ -85,6 +88,23 @@ final class LeaderClusterAdmin implements Cluster {
                     return true;
                 })
                 .thenAccept(done -> {});
+    }
+
+    @Override
+    public CompletableFuture<NodeReport> inspect(String address) {
+        NodeAddress target = parse(address);
+        return submit(cluster -> PeerInspection.report(metadataAddress(), target, settings.identity()));
+    }
+
+    @Override
+    public CompletableFuture<Map<String, String>> supportFiles(String address) {
+        NodeAddress target = parse(address);
+        return submit(cluster -> PeerInspection.files(metadataAddress(), target, settings.identity()));
+    }
+
+    private NodeAddress metadataAddress() {
+        NodeAddress own = settings.own();
+        return new NodeAddress(own.host(), own.port() - settings.shard().number() * ShardSpec.PORTS_APART);
     }
 
     private static NodeAddress parse(String address) {

@@ -1,6 +1,7 @@
 package io.ternmq.server;
 
 import io.ternmq.cluster.control.ClusterRescue;
+import io.ternmq.log.DataFormat;
 import io.ternmq.log.storage.DiskDirectory;
 import io.ternmq.shard.ShardListener;
 import io.ternmq.shard.ShardLog;
@@ -29,6 +30,7 @@ public record NodeRescue(
     }
 
     static NodeRescue run(ServerConfig serverConfig, Path data, boolean detach, EpochClock clock) throws IOException {
+        DataFormat.check(data);
         Path cluster = DataDirectory.cluster(data);
         if (!ClusterRescue.hasShard(cluster)) {
             return new NodeRescue(NO_REPLICA, 0, null, ClusterRescue.replicas(cluster));

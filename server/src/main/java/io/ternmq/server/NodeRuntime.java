@@ -40,10 +40,12 @@ final class NodeRuntime implements AutoCloseable {
     private final NodeServices services;
     private final List<CallerLoop> rpcLoops;
     private final RpcServer rpc;
+    private final NodeInspector inspector;
 
     NodeRuntime(ServerConfig config, ShardRouter router, SecretKeys keys, EpochClock clock, NanoClock nanoClock) {
         this.clock = clock;
         this.nanoClock = nanoClock;
+        this.inspector = new NodeInspector(config, clock, nanoClock);
         this.budget = EngineSettings.memory(config);
         var authentication = new Authentication(() -> router.metadata().catalog(), clock);
         authentication.configure(config.get(ServerSetting.ACCESS), keys, new Bcrypt());
@@ -97,6 +99,10 @@ final class NodeRuntime implements AutoCloseable {
     /** Returns the event loop that maintains this node's connection to the leader of the given shard. */
     CallerLoop linkLoop(int shard) {
         return rpcLoops.get(shard % rpcLoops.size());
+    }
+
+    NodeInspector inspector() {
+        return inspector;
     }
 
     MemoryBudget budget() {

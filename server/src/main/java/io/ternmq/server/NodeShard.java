@@ -336,6 +336,11 @@ final class NodeShard implements ShardHost, MetadataShardView, AutoCloseable {
     }
 
     @Override
+    public String respondToInspection(String request) {
+        return PeerInspection.respond(runtime.inspector(), request);
+    }
+
+    @Override
     public String respondToKeyRequest(String request) {
         return keys.respond(request);
     }

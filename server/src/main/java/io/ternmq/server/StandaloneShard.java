@@ -1,7 +1,6 @@
 package io.ternmq.server;
 
 import io.ternmq.broker.admin.MetadataShardView;
-import io.ternmq.broker.core.Cluster;
 import io.ternmq.broker.core.PeerShard;
 import io.ternmq.broker.core.PeerShardReader;
 import io.ternmq.broker.core.Replicas;
@@ -60,7 +59,7 @@ final class StandaloneShard implements MetadataShardView, PeerShardReader {
                 () -> peers,
                 List.copyOf(others),
                 number() == 0 ? null : all.get(0),
-                Cluster.NONE,
+                new StandaloneCluster(runtime.inspector()),
                 () -> {});
         return ShardServer.start(runtime, plan, shard, replies, view);
     }

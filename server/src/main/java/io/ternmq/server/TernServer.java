@@ -2,12 +2,14 @@ package io.ternmq.server;
 
 import io.ternmq.http.HttpGate;
 import io.ternmq.http.HttpServer;
+import io.ternmq.log.DataFormat;
 import io.ternmq.log.RecoveryReport;
 import io.ternmq.node.ShardHandle;
 import io.ternmq.node.ShardRouter;
 import io.ternmq.registry.RegistryRegistration;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -56,6 +58,7 @@ public final class TernServer implements AutoCloseable {
 
     /** Starts a server with the given clocks. */
     static TernServer start(ServerConfig serverConfig, EpochClock clock, NanoClock elapsed) throws IOException {
+        DataFormat.check(Path.of(serverConfig.get(ServerSetting.DATA_DIR)));
         List<ShardServer.Plan> plans = new ArrayList<>();
         for (ServerConfig shardConfig : SettingsByShard.standalone(serverConfig)) {
             plans.add(ShardServer.Plan.of(plans.size(), shardConfig));

@@ -4,6 +4,7 @@ import io.ternmq.TernMQ;
 import io.ternmq.UnavailableException;
 import io.ternmq.broker.request.CommittedReplies;
 import io.ternmq.embedded.memory.MemoryDirectory;
+import io.ternmq.log.DataFormat;
 import io.ternmq.log.LogOpenException;
 import io.ternmq.log.storage.DirectoryLockedException;
 import io.ternmq.log.storage.DiskDirectory;
@@ -127,8 +128,11 @@ public final class EmbeddedProvider implements EngineProvider {
     }
 
     private static LogDirectory directory(Address address, EmbeddedSettings settings) throws IOException {
-        return address.scheme().equals(MEMORY)
-                ? MemoryDirectory.of(settings.memoryBytes() + INDEX_BYTES)
-                : DiskDirectory.open(Path.of(address.rest()).resolve(SHARD));
+        if (address.scheme().equals(MEMORY)) {
+            return MemoryDirectory.of(settings.memoryBytes() + INDEX_BYTES);
+        }
+        Path data = Path.of(address.rest());
+        DataFormat.check(data);
+        return DiskDirectory.open(data.resolve(SHARD));
     }
 }

@@ -12,6 +12,7 @@ import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.filter.Filter;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import ch.qos.logback.core.spi.FilterReply;
+import io.ternmq.server.diagnostics.RecentLog;
 import java.time.Instant;
 import org.slf4j.Logger;
 
@@ -76,7 +77,9 @@ public final class LogLines extends ContextAwareBase implements Configurator {
             if (event.getThrowableProxy() != null) {
                 line.append(ThrowableProxyUtil.asString(event.getThrowableProxy()));
             }
-            return line.toString();
+            String text = line.toString();
+            RecentLog.OF_PROCESS.add(text);
+            return text;
         }
     }
 }

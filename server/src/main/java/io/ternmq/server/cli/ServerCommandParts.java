@@ -1,12 +1,16 @@
 package io.ternmq.server.cli;
 
+import io.ternmq.admin.NodeReport;
 import io.ternmq.cli.CommandContext;
 import io.ternmq.cli.ServerParts;
+import io.ternmq.server.NodeInspector;
+import io.ternmq.server.ServerSetting;
 import io.ternmq.server.ServiceRegistration;
 import io.ternmq.server.SettingsReader;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -50,6 +54,14 @@ final class ServerCommandParts implements ServerParts {
     @Override
     public CommandLine version(CommandContext context) {
         return new CommandLine(new VersionCommand(context));
+    }
+
+    @Override
+    public NodeReport inspect(CommandContext context, Path dataDirectory, Optional<Path> configFile) {
+        var settings = new SettingsReader();
+        configFile.ifPresent(settings::file);
+        settings.value(ServerSetting.DATA_DIR, dataDirectory.toString(), "--data");
+        return new NodeInspector(settings.settings(), context.clock(), context.nanoClock()).report(false);
     }
 
     @Override

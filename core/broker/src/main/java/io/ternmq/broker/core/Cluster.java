@@ -1,9 +1,11 @@
 package io.ternmq.broker.core;
 
 import io.ternmq.admin.ClusterAdmin;
+import io.ternmq.admin.NodeReport;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** Admin operations on the cluster that this server leads. Thread-safe and non-blocking. */
@@ -25,7 +27,17 @@ public interface Cluster {
             return refused();
         }
 
-        private static CompletableFuture<Void> refused() {
+        @Override
+        public CompletableFuture<NodeReport> inspect(String address) {
+            return refused();
+        }
+
+        @Override
+        public CompletableFuture<Map<String, String>> supportFiles(String address) {
+            return refused();
+        }
+
+        private static <T> CompletableFuture<T> refused() {
             return CompletableFuture.failedFuture(new RejectedException(
                     ErrorCode.ILLEGAL, "cluster: none (expected: a server that is a cluster node)"));
         }
@@ -45,4 +57,10 @@ public interface Cluster {
      * {@link RejectedException}.
      */
     CompletableFuture<Void> remove(String address);
+
+    /** See {@link ClusterAdmin#inspect}. A standalone server inspects itself on the calling thread. */
+    CompletableFuture<NodeReport> inspect(String address);
+
+    /** See {@link ClusterAdmin#supportFiles}. */
+    CompletableFuture<Map<String, String>> supportFiles(String address);
 }

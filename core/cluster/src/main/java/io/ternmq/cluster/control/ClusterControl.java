@@ -7,6 +7,7 @@ import io.ternmq.cluster.config.NodeMembership;
 import io.ternmq.cluster.membership.Reconfiguration;
 import io.ternmq.cluster.membership.ShardNodes;
 import io.ternmq.cluster.peer.NodeStatus;
+import io.ternmq.cluster.peer.PeerRpc;
 import io.ternmq.cluster.peer.Peers;
 import io.ternmq.cluster.storage.AppliedIndex;
 import java.io.IOException;
@@ -216,6 +217,14 @@ public final class ClusterControl implements AutoCloseable {
                 pause(ELECTION_ROUND_MS);
             }
         }
+    }
+
+    String inspect(NodeAddress node, String request) throws IOException {
+        String response = PeerRpc.INSPECT.call(node, identity, request, RESPONSE_TIMEOUT_MS);
+        if (response == null) {
+            throw new IOException(node + " runs an earlier version, which cannot be inspected; finish the upgrade");
+        }
+        return response;
     }
 
     private boolean hasQuorum() {

@@ -102,6 +102,21 @@ public final class ShardsControl implements AutoCloseable {
         }
     }
 
+    /**
+     * Sends an inspection request to a member of any shard, and to no other address.
+     *
+     * @param node its address for the metadata shard
+     * @throws IOException if the node is unknown, unreachable, or runs an earlier version
+     */
+    public String inspect(NodeAddress node, String request) throws IOException {
+        for (int number = 0; number < shards.size(); number++) {
+            if (shards.get(number).isNode(ShardSpec.address(node, number))) {
+                return shards.get(number).inspect(ShardSpec.address(node, number), request);
+            }
+        }
+        throw new IOException(node + " is not a member of the cluster (expected: a node that has finished joining)");
+    }
+
     private boolean isReachable(NodeAddress node) {
         for (int number = 0; number < shards.size(); number++) {
             NodeAddress there = ShardSpec.address(node, number);

@@ -42,6 +42,9 @@ public enum PeerRpc {
     /** Compares or shares the encryption key for user secrets: {@code ShardHost.respondToKeyRequest}. */
     KEY("io.ternmq.Key", "Exchange"),
 
+    /** Inspects the node for an operator: {@code ShardHost.respondToInspection}. */
+    INSPECT("io.ternmq.Inspection", "Inspect"),
+
     /** Announces that the leader is about to transfer leadership. The request text is the leader's id. */
     TRANSFER("io.ternmq.Transfer", "Announce");
 

@@ -65,6 +65,11 @@ public interface ShardHost {
         throw new UnsupportedOperationException("this host serves no forwarded requests");
     }
 
+    /** Responds to {@code ShardsControl.inspect}; empty if the host does not know the request. Any thread; may block. */
+    default String respondToInspection(String request) {
+        return "";
+    }
+
     /**
      * Responds to another node's {@code ClusterNode.requestKeyExchange}. Any thread.
      *

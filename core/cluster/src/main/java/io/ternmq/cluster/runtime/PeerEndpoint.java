@@ -80,6 +80,7 @@ public final class PeerEndpoint {
         responses.put(PeerRpc.MEMBERS, none -> remoteMembers());
         responses.put(PeerRpc.TAKE, none -> startup.addReplica());
         responses.put(PeerRpc.KEY, local.host()::respondToKeyRequest);
+        responses.put(PeerRpc.INSPECT, local.host()::respondToInspection);
         responses.put(PeerRpc.DATA, none -> startup.bootstrapData());
         responses.put(PeerRpc.TRANSFER, leader -> {
             leaderLog.transferAnnounced(RaftPeerId.valueOf(leader));

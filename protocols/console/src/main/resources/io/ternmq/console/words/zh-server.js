@@ -88,6 +88,7 @@ export default {
   'schedule resume': '恢复计划任务',
   'schedule run': '执行计划任务',
   'schedule set': '设置计划任务',
+  'server bundle': '导出诊断包',
   'server writes': '开关写入',
   'timer cancel': '取消定时消息',
   'timer move': '修改投递时间',

@@ -25,6 +25,11 @@ class DatabaseCommandsTest {
         assertThat(tern.out()).isEqualTo("{\"topic\":\"orders\",\"queues\":2,\"created\":true}\n");
         tern.succeed("health");
         assertThat(tern.out()).isEqualTo("up\n");
+        tern.succeed("doctor");
+        assertThat(tern.out())
+                .containsPattern("ok +health")
+                .containsPattern("skip +node")
+                .containsPattern("ok +groups");
 
         tern.succeed("pub orders --tag paid --key 42 --property colour=red --body hello");
         assertThat(tern.out()).matches("sent [0-9A-F]{32} to orders/database/\\d at offset 0\n");

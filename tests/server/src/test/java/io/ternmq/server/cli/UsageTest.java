@@ -48,6 +48,7 @@ class UsageTest {
                 "alert list",
                 "audit",
                 "health",
+                "doctor",
                 "bench"
             })
     void everyCommandExplainsItselfWithExamples(String command) {

@@ -2,10 +2,12 @@ package io.ternmq.node.admin.local;
 
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.ClusterAdmin;
+import io.ternmq.admin.NodeReport;
 import io.ternmq.broker.admin.ShardAccess;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.node.LocalShard;
 import java.util.List;
+import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,6 +59,16 @@ final class ShardCluster implements ClusterAdmin {
     @Override
     public void removeNode(String address) {
         boolean unused = ShardAccess.await(broker.cluster().remove(address).thenApply(done -> true));
+    }
+
+    @Override
+    public NodeReport inspect(String address) {
+        return ShardAccess.await(broker.cluster().inspect(address));
+    }
+
+    @Override
+    public Map<String, String> supportFiles(String address) {
+        return ShardAccess.await(broker.cluster().supportFiles(address));
     }
 
     @Override

@@ -2,8 +2,10 @@ package io.ternmq.node.admin.merge;
 
 import io.ternmq.admin.ClusterAdmin;
 import io.ternmq.admin.Merges;
+import io.ternmq.admin.NodeReport;
 import io.ternmq.node.ShardHandle;
 import java.util.List;
+import java.util.Map;
 
 /** The nodes of all shards. Each is listed once, with the shards that it replicates and leads. */
 record AllNodes(ShardCalls calls, int portsApart) implements ClusterAdmin {
@@ -24,6 +26,16 @@ record AllNodes(ShardCalls calls, int portsApart) implements ClusterAdmin {
     @Override
     public void removeNode(String address) {
         calls.metadata().cluster().removeNode(address);
+    }
+
+    @Override
+    public NodeReport inspect(String address) {
+        return calls.metadata().cluster().inspect(address);
+    }
+
+    @Override
+    public Map<String, String> supportFiles(String address) {
+        return calls.metadata().cluster().supportFiles(address);
     }
 
     @Override

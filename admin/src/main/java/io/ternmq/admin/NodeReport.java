@@ -1,0 +1,64 @@
+package io.ternmq.admin;
+
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Measurements of one server process and its machine.
+ *
+ * @param started when the inspection began, by the node's clock
+ * @param ended when it ended, by the node's clock
+ * @param process null if the server is not running
+ */
+public record NodeReport(
+        String version,
+        Instant started,
+        Instant ended,
+        Disk disk,
+        @Nullable ProcessUse process,
+        Listener listener,
+        List<CertificateExpiry> certificates) {
+
+    /**
+     * The disk of the data directory.
+     *
+     * @param type the file system, such as ext4
+     * @param reserveBytes sends are rejected below this free space
+     * @param problem why the directory cannot be used; null if it can. The measurements are then 0
+     */
+    public record Disk(
+            String directory,
+            String type,
+            long freeBytes,
+            long totalBytes,
+            long reserveBytes,
+            long fsyncMedianMicros,
+            long fsyncMaxMicros,
+            @Nullable String problem) {}
+
+    /**
+     * The resources of the process.
+     *
+     * @param openFilesMax 0 if the operating system does not report it
+     * @param heapLiveBytes the heap in use after the last garbage collection
+     */
+    public record ProcessUse(
+            long openFiles, long openFilesMax, int connectionsMax, long heapLiveBytes, long heapMaxBytes) {}
+
+    /**
+     * The broker's address.
+     *
+     * @param isRemotelyReachable whether the server listens on an address that other machines can reach
+     */
+    public record Listener(String advertisedHost, int port, boolean isRemotelyReachable) {}
+
+    /**
+     * The certificate of a setting's file that expires first.
+     *
+     * @param notAfter null if the file cannot be read
+     * @param description the certificate's subject, or why the file cannot be read
+     */
+    public record CertificateExpiry(
+            String setting, @Nullable Instant notAfter, String description) {}
+}

@@ -1,0 +1,150 @@
+package io.ternmq.cli;
+
+import io.ternmq.TernMQException;
+import io.ternmq.admin.AdminException;
+import io.ternmq.cli.client.CliConnection;
+import io.ternmq.cli.doctor.AddressCheck;
+import io.ternmq.cli.doctor.Examination;
+import io.ternmq.cli.doctor.Finding;
+import io.ternmq.cli.doctor.NodeChecks;
+import io.ternmq.cli.doctor.SupportBundle;
+import io.ternmq.cli.terminal.CommonOptions;
+import io.ternmq.cli.terminal.ExitStatus;
+import io.ternmq.cli.terminal.UsageException;
+import io.ternmq.client.json.JsonText;
+import io.ternmq.protocol.remoting.HostPort;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code tern doctor}. */
+@Command(
+        name = "doctor",
+        description = {
+            "Checks a server, or every node of a cluster, and says what to do about each problem: disk space, fsync"
+                    + " latency, clocks, file limits, heap, advertised addresses, certificates, lagging groups and the"
+                    + " last backup. Exits with 1 if a check fails.",
+            "With --json it prints an array of objects: level (OK, SKIP, WARN, FAIL), check, node, detail, remedy."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  tern doctor",
+            "  tern doctor --bundle support.zip",
+            "  tern doctor --data /var/lib/ternmq --config /etc/ternmq/ternmq.properties"
+        })
+final class DoctorCommand implements Callable<Integer> {
+    /** An inspection may be forwarded twice, and waits for a disk that may be the problem. */
+    private static final Duration INSPECTION_TIME = Duration.ofSeconds(25);
+
+    private final CommandContext context;
+    private final List<Finding> findings = new ArrayList<>();
+
+    @Option(
+            names = "--bundle",
+            paramLabel = "FILE",
+            description = "also write a zip file with the findings, metrics, and each node's recent log, settings and"
+                    + " thread dump; it has no secrets and no message bodies. Needs the admin role")
+    private @Nullable Path bundleFile;
+
+    @Option(
+            names = "--data",
+            paramLabel = "DIR",
+            description = "check this data directory, and the certificates named in --config, without a running server")
+    private @Nullable Path data;
+
+    @Mixin
+    private final ServerOptions server = new ServerOptions();
+
+    @Mixin
+    private final CommonOptions common = new CommonOptions();
+
+    DoctorCommand(CommandContext context) {
+        this.context = context;
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        if (bundleFile != null && Files.exists(bundleFile)) {
+            throw new UsageException("--bundle: " + bundleFile + " exists (expected: a new file)");
+        }
+        if (data != null && server.isConnectGiven()) {
+            throw new UsageException("--data with --connect (expected: one of them)");
+        }
+        var bundle = new SupportBundle();
+        if (data == null) {
+            examine(bundle);
+        } else {
+            NodeChecks.of(context.serverParts().inspect(context, data, server.configFile()))
+                    .forEach(this::report);
+        }
+        if (common.json()) {
+            context.console()
+                    .out()
+                    .println(JsonText.line(
+                            findings.stream().map(DoctorCommand::fields).toList()));
+        }
+        if (bundleFile != null) {
+            bundle.write(bundleFile, findings);
+            context.console().err().println("Wrote " + bundleFile);
+        }
+        return findings.stream().anyMatch(finding -> finding.level() == Finding.Level.FAIL)
+                ? ExitStatus.FAILED
+                : ExitStatus.OK;
+    }
+
+    private void examine(SupportBundle bundle) throws IOException {
+        try {
+            if (!server.isHttp() && !server.isDatabase() && !isRouteReachable()) {
+                return;
+            }
+            int unused = server.administer(context, false, server.timeout().plus(INSPECTION_TIME), admin -> {
+                new Examination(admin, context.clock(), this::report).run();
+                if (bundleFile != null) {
+                    bundle.collect(admin, this::report);
+                }
+                return ExitStatus.OK;
+            });
+        } catch (TernMQException | AdminException failure) {
+            report(Examination.unreachable(String.valueOf(failure.getMessage())));
+        }
+    }
+
+    /** Comes first, because all further requests go to the advertised address. */
+    private boolean isRouteReachable() {
+        try (CliConnection connection = server.open(context)) {
+            HostPort broker = connection.metadataBroker();
+            Finding finding = AddressCheck.ofRoute(broker.host(), broker.port(), server.timeout());
+            report(finding);
+            return finding.level() == Finding.Level.OK;
+        }
+    }
+
+    private void report(Finding finding) {
+        findings.add(finding);
+        if (!common.json()) {
+            context.console().out().println(finding.text());
+            context.console().out().flush();
+        }
+    }
+
+    private static Map<String, Object> fields(Finding finding) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("level", finding.level());
+        fields.put("check", finding.check());
+        fields.put("node", finding.node());
+        fields.put("detail", finding.detail());
+        fields.put("remedy", finding.remedy());
+        return fields;
+    }
+}

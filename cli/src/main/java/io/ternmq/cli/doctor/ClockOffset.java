@@ -1,0 +1,46 @@
+package io.ternmq.cli.doctor;
+
+import io.ternmq.admin.NodeReport;
+import java.util.Collection;
+import java.util.Comparator;
+
+/** The range in which the offset of a node's clock from this machine's must lie, in milliseconds. */
+record ClockOffset(String node, long minMs, long maxMs) {
+    /** The skew from which a cluster avoids a node as its leader. */
+    private static final long SKEW_MS_MAX = 1_000;
+
+    private static final String REMEDY =
+            "synchronize the clocks by NTP: delays, schedules and retention follow the leader's clock";
+
+    /** The node's inspection lies between the request and the response. */
+    static ClockOffset of(String node, long requestMs, NodeReport report, long responseMs) {
+        return new ClockOffset(
+                node,
+                report.ended().toEpochMilli() - responseMs,
+                report.started().toEpochMilli() - requestMs);
+    }
+
+    /** Reports only a skew that the time in transit cannot explain. */
+    static Finding check(Collection<ClockOffset> offsets) {
+        ClockOffset ahead = offsets.stream()
+                .max(Comparator.comparingLong(ClockOffset::minMs))
+                .orElseThrow();
+        ClockOffset behind = offsets.stream()
+                .min(Comparator.comparingLong(ClockOffset::maxMs))
+                .orElseThrow();
+        if (ahead.minMs - behind.maxMs > SKEW_MS_MAX) {
+            return Finding.fail(
+                    "clock",
+                    ahead.node + " is " + (ahead.minMs - behind.maxMs) + " ms ahead of " + behind.node,
+                    REMEDY);
+        }
+        if (ahead.minMs > SKEW_MS_MAX) {
+            return Finding.warn("clock", ahead.minMs + " ms ahead of this machine", REMEDY)
+                    .on(ahead.node);
+        }
+        return behind.maxMs < -SKEW_MS_MAX
+                ? Finding.warn("clock", -behind.maxMs + " ms behind this machine", REMEDY)
+                        .on(behind.node)
+                : Finding.ok("clock", "no skew of more than a second");
+    }
+}

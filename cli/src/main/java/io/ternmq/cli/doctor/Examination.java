@@ -1,0 +1,123 @@
+package io.ternmq.cli.doctor;
+
+import io.ternmq.admin.AdminException;
+import io.ternmq.admin.Capability;
+import io.ternmq.admin.ClusterAdmin.NodeStatus;
+import io.ternmq.admin.MonitorAdmin;
+import io.ternmq.admin.NodeReport;
+import io.ternmq.admin.ServerAdmin;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.agrona.concurrent.EpochClock;
+
+/** Runs the checks against a running installation. A check that fails does not keep the others from running. */
+public final class Examination {
+    private final ServerAdmin admin;
+    private final EpochClock clock;
+    private final Consumer<Finding> findings;
+    private final List<ClockOffset> offsets = new ArrayList<>();
+    private final Set<String> versions = new TreeSet<>();
+
+    public Examination(ServerAdmin admin, EpochClock clock, Consumer<Finding> findings) {
+        this.admin = admin;
+        this.clock = clock;
+        this.findings = findings;
+    }
+
+    /** Returns the finding for a server that does not respond. */
+    public static Finding unreachable(String reason) {
+        return Finding.fail(
+                "connection",
+                reason,
+                "start the server, or name it with --connect; 'tern cluster status' works without a leader, and"
+                        + " 'tern doctor --data DIR' checks a stopped server's machine");
+    }
+
+    /** Returns the addresses to inspect: a single server has only the empty one. */
+    static List<String> nodes(ServerAdmin admin) {
+        List<String> addresses =
+                admin.cluster().nodes().stream().map(NodeStatus::address).toList();
+        return addresses.isEmpty() ? List.of("") : addresses;
+    }
+
+    public void run() {
+        attempt("health", "", this::health);
+        if (admin.capabilities().contains(Capability.CLUSTER)) {
+            attempt("nodes", "", () -> nodes(admin).forEach(node -> attempt("node", node, () -> inspect(node))));
+        } else {
+            findings.accept(Finding.skip("node", "disks, clocks and backups are checked only for a TernMQ server"));
+        }
+        if (!offsets.isEmpty()) {
+            findings.accept(ClockOffset.check(offsets));
+        }
+        if (versions.size() > 1) {
+            findings.accept(Finding.warn("version", "the nodes run " + versions, "finish the rolling upgrade"));
+        }
+        attempt("groups", "", this::groups);
+    }
+
+    private void attempt(String check, String node, Runnable work) {
+        try {
+            work.run();
+        } catch (AdminException rejected) {
+            findings.accept(Finding.fail(check, rejected.detail(), "").on(node));
+        }
+    }
+
+    private void health() {
+        MonitorAdmin.Health health = admin.monitor().health();
+        if (health.status() == MonitorAdmin.Status.UP) {
+            findings.accept(Finding.ok("health", "up"));
+        }
+        // Each reason includes its remedy.
+        health.reasons()
+                .forEach(reason -> findings.accept(
+                        health.status() == MonitorAdmin.Status.DOWN
+                                ? Finding.fail("health", reason, "")
+                                : Finding.warn("health", reason, "")));
+    }
+
+    private void inspect(String node) {
+        long requestMs = clock.time();
+        NodeReport report = admin.cluster().inspect(node);
+        offsets.add(ClockOffset.of(node, requestMs, report, clock.time()));
+        versions.add(report.version());
+        NodeChecks.of(report).forEach(finding -> findings.accept(finding.on(node)));
+        findings.accept(AddressCheck.ofListener(report.listener()).on(node));
+    }
+
+    /** The failure reason of a dead letter is left out, because it may quote the message. */
+    private void groups() {
+        List<Finding> issues = new ArrayList<>();
+        for (MonitorAdmin.Attention issue : admin.monitor().attention()) {
+            String lag = "%s lags by %d messages of %s, the oldest for %d s"
+                    .formatted(issue.group(), issue.messages(), issue.topic(), issue.seconds());
+            switch (issue.kind()) {
+                case NOBODY_CONSUMES ->
+                    issues.add(Finding.warn(
+                            "groups",
+                            lag + ", and has no consumer",
+                            "start a consumer, or delete the group if it is unused"));
+                case BEHIND ->
+                    issues.add(Finding.warn(
+                            "groups", lag, "add consumers, or find the slow queue with 'tern group describe'"));
+                case DEAD_LETTERS ->
+                    issues.add(Finding.warn(
+                            "groups",
+                            issue.group() + " has " + issue.messages() + " dead letters",
+                            "read them with 'tern dlq show', then retry or purge them"));
+                case UNDECIDED ->
+                    issues.add(Finding.warn(
+                            "groups",
+                            issue.messages() + " transactions are pending after several checks",
+                            "start a producer of their group, so that it can commit or roll back"));
+                case SERVER -> {} // reported as health
+            }
+        }
+        (issues.isEmpty() ? List.of(Finding.ok("groups", "no group lags or has dead letters")) : issues)
+                .forEach(findings);
+    }
+}

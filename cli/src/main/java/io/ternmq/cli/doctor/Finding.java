@@ -1,0 +1,47 @@
+package io.ternmq.cli.doctor;
+
+import java.util.Locale;
+
+/**
+ * The result of one check.
+ *
+ * @param node the cluster node that it concerns; empty for a single server or the whole cluster
+ * @param remedy what the operator should do; empty if nothing
+ */
+public record Finding(Level level, String check, String node, String detail, String remedy) {
+    /** Ordered by severity. */
+    public enum Level {
+        OK,
+        /** The check could not run. */
+        SKIP,
+        WARN,
+        FAIL
+    }
+
+    static Finding ok(String check, String detail) {
+        return new Finding(Level.OK, check, "", detail, "");
+    }
+
+    static Finding skip(String check, String reason) {
+        return new Finding(Level.SKIP, check, "", reason, "");
+    }
+
+    static Finding warn(String check, String detail, String remedy) {
+        return new Finding(Level.WARN, check, "", detail, remedy);
+    }
+
+    static Finding fail(String check, String detail, String remedy) {
+        return new Finding(Level.FAIL, check, "", detail, remedy);
+    }
+
+    Finding on(String address) {
+        return new Finding(level, check, address, detail, remedy);
+    }
+
+    /** Returns one line, and a second one with the remedy. */
+    public String text() {
+        String line = "%-4s  %-11s  %s%s"
+                .formatted(level.name().toLowerCase(Locale.ROOT), check, node.isEmpty() ? "" : node + ": ", detail);
+        return remedy.isEmpty() ? line : line + System.lineSeparator() + " ".repeat(19) + "-> " + remedy;
+    }
+}

@@ -1,0 +1,45 @@
+package io.ternmq.log;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/**
+ * The file {@code format} of a data directory, which keeps an older version from changing a newer version's data. A
+ * version writes a higher number there before it writes anything that its predecessors would misread.
+ */
+public final class DataFormat {
+    public static final String FILE = "format";
+
+    /** The highest format that this version opens. A directory without the file has format 1. */
+    public static final int CURRENT = 1;
+
+    private static final int BYTES_MAX = 16;
+
+    private DataFormat() {}
+
+    /**
+     * Checks that this version can open the directory, which need not exist. Writes nothing.
+     *
+     * @throws LogOpenException if the format is newer or unreadable
+     */
+    public static void check(Path directory) throws IOException {
+        Path file = directory.resolve(FILE);
+        if (!Files.isRegularFile(file)) {
+            return;
+        }
+        String text = Files.size(file) > BYTES_MAX
+                ? ""
+                : new String(Files.readAllBytes(file), StandardCharsets.US_ASCII).strip();
+        if (!text.matches("[0-9]{1,9}")) {
+            throw new LogOpenException(file + " is corrupt (expected: a number); delete it if no newer TernMQ has"
+                    + " used this directory");
+        }
+        if (Integer.parseInt(text) > CURRENT) {
+            throw new LogOpenException(directory + " has format " + text + " (expected: at most " + CURRENT
+                    + "; it was written by a newer TernMQ). Nothing was changed; start the newer version, or restore a"
+                    + " backup that this version took");
+        }
+    }
+}
