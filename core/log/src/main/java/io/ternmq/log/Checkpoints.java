@@ -25,6 +25,10 @@ final class Checkpoints {
         this.directory = directory;
     }
 
+    static String name(long position) {
+        return PREFIX + FileNames.padded(position, NAME_DIGITS);
+    }
+
     synchronized List<CheckpointSummary> retained() {
         return retained;
     }
@@ -94,7 +98,7 @@ final class Checkpoints {
      * checkpoints.
      */
     CheckpointSummary commit(long position) throws IOException {
-        String name = PREFIX + FileNames.padded(position, NAME_DIGITS);
+        String name = name(position);
         directory.rename(TEMPORARY, name);
         directory.fsync();
         CheckpointSummary summary = read(name, (owner, number, stamp, in) -> {});

@@ -583,6 +583,11 @@ public final class CommitLog implements AutoCloseable {
         return kept.isEmpty() ? null : kept.get(0).name();
     }
 
+    /** Pins the committed log and its checkpoints for a backup. Thread-safe. */
+    public LogPin pin() throws IOException {
+        return LogPin.of(this, files, checkpoints, directory);
+    }
+
     // ---- positions and readers: any thread
 
     /** Returns the position after the last published record. Thread-safe. */

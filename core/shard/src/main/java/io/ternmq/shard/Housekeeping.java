@@ -51,7 +51,8 @@ final class Housekeeping {
     /** Submits commands for the tasks that are due, and returns their count. */
     int decide(long nowMs, Consumer<Command> executor) {
         int count = 0;
-        if (hasProgress() && (nowMs >= progressDueMs || (progress.isFull() && !waitsForSpace))) {
+        boolean isDue = progress.takeFlushRequest() || nowMs >= progressDueMs;
+        if (hasProgress() && (isDue || (progress.isFull() && !waitsForSpace))) {
             progressDueMs = nowMs + PROGRESS_INTERVAL_MS;
             flushProgress(executor);
             count++;

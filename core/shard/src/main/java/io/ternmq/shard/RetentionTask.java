@@ -8,6 +8,7 @@ import io.ternmq.shard.compaction.Compaction;
 import io.ternmq.shard.copy.Relocator;
 import io.ternmq.shard.delay.DelayedDelivery;
 import io.ternmq.shard.record.LogTrimmed;
+import io.ternmq.shard.state.ShardState;
 import io.ternmq.shard.timer.TimedDelivery;
 import java.util.List;
 import java.util.function.Consumer;
@@ -34,6 +35,7 @@ final class RetentionTask {
     private static final long NONE = -1;
 
     private final CommitLog log;
+    private final ShardState state;
     private final ClockJumps clockJumps;
     private final DelayedDelivery delayed;
     private final TimedDelivery timed;
@@ -52,6 +54,7 @@ final class RetentionTask {
 
     RetentionTask(
             CommitLog log,
+            ShardState state,
             ClockJumps clockJumps,
             DelayedDelivery delayed,
             TimedDelivery timed,
@@ -60,6 +63,7 @@ final class RetentionTask {
             ShardListener listener,
             long nowMs) {
         this.log = log;
+        this.state = state;
         this.clockJumps = clockJumps;
         this.delayed = delayed;
         this.timed = timed;
@@ -79,7 +83,7 @@ final class RetentionTask {
         if (nowMs < nextMs) {
             return 0;
         }
-        if (target == NONE && !chooseTarget(nowMs)) {
+        if (target == NONE && (RetentionHold.isActive(state, log, nowMs) || !chooseTarget(nowMs))) {
             nextMs = nowMs + INTERVAL_MS;
             return 0;
         }

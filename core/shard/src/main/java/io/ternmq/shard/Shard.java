@@ -3,6 +3,7 @@ package io.ternmq.shard;
 import io.ternmq.log.CommandLimits;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.DiskSpace;
+import io.ternmq.log.LogPin;
 import io.ternmq.log.LogReader;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.log.RecoveryReport;
@@ -308,6 +309,11 @@ public final class Shard implements AutoCloseable {
     /** Returns the usage of the log's disk. Thread-safe. */
     public DiskSpace diskSpace() {
         return log.diskSpace();
+    }
+
+    /** Pins the committed log for a backup. Callable from any broker thread. */
+    public LogPin pinLog() throws IOException {
+        return log.pin();
     }
 
     public RecoveryReport recoveryReport() {

@@ -123,7 +123,7 @@ final class ShardLoop {
         log.addBackgroundWork(compaction::scan);
         List<Relocator> carriers = List.of(timed, transactions.relocator(), compaction);
         RetentionTask retentionTask =
-                new RetentionTask(log, clockJumps, delayed, timed, compaction, carriers, listener, nowMs);
+                new RetentionTask(log, state, clockJumps, delayed, timed, compaction, carriers, listener, nowMs);
         this.housekeeping = new Housekeeping(settings, log, progress, leases, retentionTask);
         this.memory = new ShardMemory(opened, progress, claims, waiters, leases);
         this.batch = new Batch(log, state, progress, waiters, delayed, timed, leases, memory, listener::commandFailed);

@@ -23,6 +23,9 @@ public record SettingKey(String namespace, String key) {
     /** Records which topics use the unified key mapping of {@link Partitioner}. */
     public static final String PARTITIONER = "TERN_PARTITIONER";
 
+    /** The last backups, and the retention hold of a restored log. */
+    public static final String BACKUP = "TERN_BACKUP";
+
     /** Returns whether the value must never be exposed. */
     public boolean isSecret() {
         return namespace.startsWith(ALERTS) || namespace.startsWith(ACCOUNTS);
@@ -36,6 +39,7 @@ public record SettingKey(String namespace, String key) {
                 || namespace.startsWith(ALERTS)
                 || namespace.startsWith(ACCOUNTS)
                 || namespace.startsWith(MQTT)
+                || namespace.equals(BACKUP)
                 || namespace.equals(PARTITIONER);
     }
 }

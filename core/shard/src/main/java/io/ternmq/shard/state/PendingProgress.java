@@ -33,6 +33,7 @@ public final class PendingProgress {
 
     private final Progress committed;
     private final Map<Key, Long> pending = new HashMap<>();
+    private boolean isFlushRequested;
     private final Map<Key, LeasedQueue> leased = new HashMap<>();
     private final Map<Key, Long> growthByTopic = new HashMap<>();
     private final QueueClaims claims;
@@ -193,6 +194,18 @@ public final class PendingProgress {
     /** Returns whether the buffer must be written immediately. */
     public boolean isFull() {
         return pending.size() >= COUNT_MAX;
+    }
+
+    /** Asks for offsets and leases to be written in the current batch. */
+    public void requestFlush() {
+        isFlushRequested = true;
+    }
+
+    /** Returns whether {@link #requestFlush} was called since the last call. */
+    public boolean takeFlushRequest() {
+        boolean requested = isFlushRequested;
+        isFlushRequested = false;
+        return requested;
     }
 
     /** Returns the maximum size of the records for the buffered commits. */

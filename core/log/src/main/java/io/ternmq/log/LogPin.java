@@ -1,0 +1,264 @@
+package io.ternmq.log;
+
+import io.ternmq.log.storage.LogDirectory;
+import io.ternmq.log.storage.OpenMode;
+import io.ternmq.log.storage.StorageFile;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The committed log and its checkpoints at one moment, for a backup. The files stay readable while the log continues,
+ * and retention does not free their space until they are read or the pin is closed. Thread-safe; blocks on the disk.
+ */
+public final class LogPin implements AutoCloseable {
+    /** Stands for an entry's checksum where there is no valid entry. */
+    public static final long NO_ENTRY = -1;
+
+    private final CommitLog log;
+    private final EntryScan scan;
+    private final List<Segment> segments = new ArrayList<>();
+    private final List<Extent> extents = new ArrayList<>();
+    private final List<Base> bases = new ArrayList<>();
+    private final Map<Long, StorageFile> checkpointFiles = new HashMap<>();
+    private long endPosition;
+    private ByteBuffer run = ByteBuffer.allocate(0);
+    private boolean isClosed;
+
+    /** The positions of a segment. */
+    public record Extent(long begin, long end) {}
+
+    /**
+     * A state from which the log can be replayed: a checkpoint, or with position 0 the empty state.
+     *
+     * @param position the log must reach this far
+     * @param startPosition the log is needed from here
+     * @param timeMs no entry before {@code position} is later
+     * @param bytes the size of the checkpoint file
+     */
+    public record Base(long position, long startPosition, long timeMs, long bytes) {}
+
+    /**
+     * Whole entries, or a corrupt range.
+     *
+     * @param lastPosition the position of the last valid entry; {@link #NO_ENTRY} if there is none
+     * @param lastChecksum that entry's checksum, which vouches for the whole log before it
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    public record Run(byte[] bytes, boolean isCorrupt, long lastPosition, long lastChecksum) {}
+
+    private interface Read<T> {
+        T run() throws IOException;
+    }
+
+    private LogPin(CommitLog log) {
+        this.log = log;
+        this.scan = new EntryScan(log.logId(), new UnreadablePages(UnreadablePages.COUNT_MAX));
+    }
+
+    static LogPin of(CommitLog log, SegmentFiles files, Checkpoints checkpoints, LogDirectory directory)
+            throws IOException {
+        LogPin pin = new LogPin(log);
+        try {
+            return pin.whileOpen(() -> {
+                // In this order, the end covers the checkpoints, and the segments cover the end.
+                List<CheckpointSummary> retained = checkpoints.retained();
+                pin.acquire(files, log.committedPosition());
+                pin.addBases(retained, checkpoints, directory);
+                return pin;
+            });
+        } catch (IOException | RuntimeException e) {
+            pin.close();
+            throw e;
+        }
+    }
+
+    private void acquire(SegmentFiles files, long end) {
+        endPosition = end;
+        for (Segment segment : files.all()) {
+            if (segment.begin() < end && segment.acquire()) {
+                segments.add(segment);
+                extents.add(new Extent(segment.begin(), Math.min(end, segment.end())));
+            }
+        }
+    }
+
+    private void addBases(List<CheckpointSummary> retained, Checkpoints checkpoints, LogDirectory directory)
+            throws IOException {
+        if (extents.isEmpty() ? endPosition == 0 : extents.get(0).begin() == 0) {
+            bases.add(new Base(0, 0, readEntry(0) ? scan.entry().timeMs() : 0, 0));
+        }
+        for (int i = retained.size() - 1; i >= 0; i--) {
+            CheckpointSummary summary = retained.get(i);
+            try {
+                if (summary.position() > 0
+                        && summary.position() <= endPosition
+                        && checkpoints.read(summary.name(), (owner, number, stamp, in) -> {}) != null) {
+                    checkpointFiles.put(summary.position(), directory.open(summary.name(), OpenMode.READ));
+                    bases.add(new Base(summary.position(), summary.startPosition(), timeMs(summary), summary.bytes()));
+                }
+            } catch (NoSuchFileException replaced) {
+                // a newer checkpoint has just replaced it; the other one will do
+            }
+        }
+        if (bases.isEmpty()) {
+            throw new IOException("log: no valid checkpoint (expected: one, since the log does not begin at 0)");
+        }
+    }
+
+    private long timeMs(CheckpointSummary checkpoint) throws IOException {
+        ChainLink next = checkpoint.replay();
+        while (next.position() < checkpoint.position()) {
+            if (!readEntry(next.position())) {
+                return Long.MAX_VALUE;
+            }
+            next = scan.entry().next();
+        }
+        return next.timeMs();
+    }
+
+    public long logId() {
+        return log.logId();
+    }
+
+    /** Returns the segments, oldest first. A gap between two means that a file is missing. */
+    public List<Extent> extents() {
+        return List.copyOf(extents);
+    }
+
+    /** Returns at least one base, oldest first. */
+    public List<Base> bases() {
+        return List.copyOf(bases);
+    }
+
+    /** Returns the checksum of the entry at the position, or {@link #NO_ENTRY}. */
+    public long checksumAt(long position) throws IOException {
+        return whileOpen(
+                () -> readEntry(position) ? Integer.toUnsignedLong(scan.entry().checksum()) : NO_ENTRY);
+    }
+
+    /**
+     * Reads and verifies entries of one segment, and releases the segments before it.
+     *
+     * @param bytesMax exceeded only by a single larger entry
+     */
+    public Run read(long position, int bytesMax) throws IOException {
+        return whileOpen(() -> {
+            Segment segment = segmentAt(position);
+            if (segment == null) {
+                throw new IllegalArgumentException("position: " + position + " (expected: one that is pinned)");
+            }
+            while (segments.get(0).begin() < segment.begin()) {
+                segments.remove(0).release();
+            }
+            scan.unread().clear();
+            scan.select(segment);
+            long end = Math.min(endPosition, segment.end());
+            return scan.read(position) ? readEntries(position, end, bytesMax) : readCorrupt(position, end, bytesMax);
+        });
+    }
+
+    private Run readEntries(long begin, long end, int bytesMax) throws IOException {
+        int capacity = Math.max(bytesMax, scan.entry().totalBytes());
+        run = run.capacity() < capacity ? ByteBuffer.allocate(capacity) : run.clear();
+        boolean isCorrupt = false;
+        long position = begin;
+        long lastPosition;
+        int lastChecksum;
+        do {
+            EntryView entry = scan.entry();
+            entry.beginRows();
+            while (entry.nextRow()) {
+                isCorrupt |= !entry.isRecordValid();
+            }
+            lastPosition = position;
+            lastChecksum = entry.checksum();
+            entry.buffer().getBytes(entry.index(), run.array(), (int) (position - begin), entry.totalBytes());
+            position += entry.totalBytes();
+        } while (position < end
+                && scan.read(position)
+                && position + scan.entry().totalBytes() - begin <= bytesMax);
+        byte[] bytes = Arrays.copyOf(run.array(), (int) (position - begin));
+        return new Run(bytes, isCorrupt, lastPosition, Integer.toUnsignedLong(lastChecksum));
+    }
+
+    private Run readCorrupt(long begin, long end, int bytesMax) throws IOException {
+        long next = scan.resync(begin + 1);
+        long until = next == EntryScan.NOT_FOUND ? end : Math.min(end, next);
+        byte[] bytes = new byte[(int) Math.min(bytesMax, until - begin)];
+        scan.bytes(begin, bytes.length).get(bytes);
+        return new Run(bytes, true, NO_ENTRY, NO_ENTRY);
+    }
+
+    /** Reads a part of the checkpoint that has this position; fewer bytes at the file's end. */
+    public byte[] readCheckpoint(long position, long offset, int bytesMax) throws IOException {
+        return whileOpen(() -> {
+            StorageFile file = checkpointFiles.get(position);
+            if (file == null || offset < 0 || offset >= file.size()) {
+                throw new IllegalArgumentException(
+                        "checkpoint: " + position + ", offset " + offset + " (expected: within one that is pinned)");
+            }
+            ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(bytesMax, file.size() - offset));
+            int unused = file.read(bytes, offset);
+            return bytes.array();
+        });
+    }
+
+    private boolean readEntry(long position) throws IOException {
+        Segment segment = segmentAt(position);
+        if (segment != null) {
+            scan.select(segment);
+        }
+        return segment != null && scan.read(position);
+    }
+
+    private @Nullable Segment segmentAt(long position) {
+        for (Segment segment : segments) {
+            if (position >= segment.begin() && position < Math.min(endPosition, segment.end())) {
+                return segment;
+            }
+        }
+        return null;
+    }
+
+    /** Keeps the log open during the read. A closed file would pass for unreadable pages. */
+    private synchronized <T> T whileOpen(Read<T> read) throws IOException {
+        List<T> result = new ArrayList<>();
+        try {
+            boolean isOpen = !isClosed
+                    && log.readIfOpen(open -> {
+                        try {
+                            result.add(read.run());
+                        } catch (IOException e) {
+                            throw new UncheckedIOException(e);
+                        }
+                    });
+            if (!isOpen) {
+                throw new IOException("the log is closed");
+            }
+        } catch (UncheckedIOException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+        return result.get(0);
+    }
+
+    @Override
+    public synchronized void close() throws IOException {
+        if (isClosed) {
+            return;
+        }
+        isClosed = true;
+        segments.forEach(Segment::release);
+        scan.close();
+        for (StorageFile file : checkpointFiles.values()) {
+            file.close();
+        }
+    }
+}

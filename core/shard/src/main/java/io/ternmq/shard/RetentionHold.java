@@ -1,0 +1,42 @@
+package io.ternmq.shard;
+
+import io.ternmq.log.CommitLog;
+import io.ternmq.shard.catalog.SettingKey;
+import io.ternmq.shard.record.RecordOutput;
+import io.ternmq.shard.record.SettingPut;
+import io.ternmq.shard.state.ShardState;
+
+/**
+ * Suspends retention in a restored log. Otherwise its messages could expire at the first start, for example because the
+ * new server keeps messages for a shorter time than the old one. The hold is a setting in the log, so it is replicated.
+ */
+public final class RetentionHold {
+    private static final SettingKey KEY = new SettingKey(SettingKey.BACKUP, "retention-hold");
+
+    /** With less space for sends than this, retention resumes, because the server would have to reject them. */
+    private static final long SPACE_BYTES_MIN = 64L * 1024 * 1024;
+
+    private RetentionHold() {}
+
+    /**
+     * Appends the hold to a log that has no writer and is closed next, without a checkpoint. The record has the time of
+     * the entry before it, so that the time since then still counts as downtime.
+     */
+    public static void append(CommitLog log, long untilMs) {
+        SettingPut record = new SettingPut(KEY, Long.toString(untilMs));
+        RecordOutput payload = new RecordOutput();
+        record.encode(payload);
+        log.beginBatch(log.lastTimeMs());
+        log.beginCommand();
+        long unused = log.appendControl(record.kind(), payload.buffer(), 0, payload.length());
+        log.endCommand();
+        log.publish(log.write());
+        log.fsync();
+    }
+
+    /** Returns whether nothing may expire now. Shard thread only. */
+    public static boolean isActive(ShardState state, CommitLog log, long nowMs) {
+        String untilMs = state.settings().get(KEY);
+        return untilMs != null && nowMs < Long.parseLong(untilMs) && log.hasSpace(SPACE_BYTES_MIN, false);
+    }
+}
