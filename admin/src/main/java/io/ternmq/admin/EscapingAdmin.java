@@ -86,7 +86,12 @@ public final class EscapingAdmin extends ForwardingAdmin implements ServerAdmin 
             map.forEach((name, item) -> converted.put(rule.apply((String) name), convert(item, false, rule)));
             return converted;
         }
-        return value instanceof Record components ? convertRecord(components, rule) : value;
+        return value instanceof Record components && !isMqttFilter(value) ? convertRecord(components, rule) : value;
+    }
+
+    private static boolean isMqttFilter(Object value) {
+        return (value instanceof Grant grant && grant.kind() == Grant.Kind.MQTT)
+                || (value instanceof Grant.Resource resource && resource.kind() == Grant.Kind.MQTT);
     }
 
     private static Object convertRecord(Record value, UnaryOperator<String> rule) {

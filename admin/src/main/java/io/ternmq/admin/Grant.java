@@ -6,10 +6,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Permissions on topics or groups.
+ * Permissions on topics, groups or MQTT topic filters.
  *
  * @param kind the resource type
- * @param pattern a name, a prefix followed by {@code *}, or {@code *} alone for all
+ * @param pattern a name, a prefix followed by {@code *}, or {@code *} alone for all; for {@link Kind#MQTT}, a
+ *     topic filter
  * @param rights at least one
  */
 public record Grant(Kind kind, @Name String pattern, Set<Right> rights) {
@@ -18,10 +19,24 @@ public record Grant(Kind kind, @Name String pattern, Set<Right> rights) {
     /** The resource type. */
     public enum Kind {
         TOPIC,
-        GROUP;
+        GROUP,
+        /**
+         * An MQTT topic filter, in which a level may be <code>${user}</code> or <code>${clientid}</code>. Such a grant
+         * applies to MQTT clients only.
+         */
+        MQTT;
 
         public String label() {
             return name().toLowerCase(Locale.ROOT);
+        }
+
+        /** Lists of grants are separated by spaces, which a filter may contain. */
+        private String encode(String pattern) {
+            return this == MQTT ? pattern.replace("%", "%25").replace(" ", "%20") : pattern;
+        }
+
+        private String decode(String text) {
+            return this == MQTT ? text.replace("%20", " ").replace("%25", "%") : text;
         }
     }
 
@@ -29,7 +44,7 @@ public record Grant(Kind kind, @Name String pattern, Set<Right> rights) {
     public record Resource(Kind kind, @Name String pattern) {
         @Override
         public String toString() {
-            return kind.label() + ":" + pattern;
+            return kind.label() + ":" + kind.encode(pattern);
         }
 
         /** Parses text such as {@code topic:orders*}. Throws {@link IllegalArgumentException} if it is malformed. */
@@ -39,7 +54,8 @@ public record Grant(Kind kind, @Name String pattern, Set<Right> rights) {
                 throw new IllegalArgumentException(
                         "rights on: " + text + " (expected: such as topic:orders* or group:billing)");
             }
-            return new Resource(Grant.kind(text.substring(0, colon)), text.substring(colon + 1));
+            Kind kind = Grant.kind(text.substring(0, colon));
+            return new Resource(kind, kind.decode(text.substring(colon + 1)));
         }
     }
 
@@ -51,6 +67,9 @@ public record Grant(Kind kind, @Name String pattern, Set<Right> rights) {
         if (kind == Kind.GROUP && rights.contains(Right.SEND)) {
             throw new IllegalArgumentException(
                     "rights on group " + pattern + ": send (expected: receive or manage; messages are sent to topics)");
+        }
+        if (kind == Kind.MQTT && rights.contains(Right.MANAGE)) {
+            throw new IllegalArgumentException("rights on mqtt " + pattern + ": manage (expected: send or receive)");
         }
         rights = Set.copyOf(rights);
     }
@@ -72,15 +91,15 @@ public record Grant(Kind kind, @Name String pattern, Set<Right> rights) {
     /** Returns the format that {@link #parse} reads, such as {@code topic:orders*=receive,send}. */
     @Override
     public String toString() {
-        return kind.label() + ":" + pattern + "="
+        return new Resource(kind, pattern) + "="
                 + rights.stream().sorted().map(Right::label).collect(Collectors.joining(","));
     }
 
     /** Parses a grant. Throws {@link IllegalArgumentException} if the text is malformed. */
     public static Grant parse(String text) {
         int colon = text.indexOf(':');
-        int equals = text.indexOf('=', colon + 1);
-        if (colon < 0 || equals < 0) {
+        int equals = text.lastIndexOf('=');
+        if (colon < 0 || equals < colon) {
             throw new IllegalArgumentException(
                     "grant: " + text + " (expected: such as topic:orders*=send,receive or group:billing=receive)");
         }
@@ -89,7 +108,7 @@ public record Grant(Kind kind, @Name String pattern, Set<Right> rights) {
         for (String label : text.substring(equals + 1).split(",", -1)) {
             rights.add(Right.parse(label));
         }
-        return new Grant(kind, text.substring(colon + 1, equals), rights);
+        return new Grant(kind, kind.decode(text.substring(colon + 1, equals)), rights);
     }
 
     private static Kind kind(String label) {
@@ -98,6 +117,6 @@ public record Grant(Kind kind, @Name String pattern, Set<Right> rights) {
                 return kind;
             }
         }
-        throw new IllegalArgumentException("grant: on '" + label + "' (expected: topic or group)");
+        throw new IllegalArgumentException("grant: on '" + label + "' (expected: topic, group or mqtt)");
     }
 }

@@ -3,6 +3,7 @@ package io.ternmq.cli;
 import io.ternmq.admin.AccountAdmin;
 import io.ternmq.admin.AccountView;
 import io.ternmq.admin.Grant;
+import io.ternmq.admin.Right;
 import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.UsageException;
@@ -10,9 +11,11 @@ import io.ternmq.client.json.JsonText;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -54,7 +57,8 @@ final class GrantCommands {
                 "Examples:",
                 "  tern grant add shop --send orders",
                 "  tern grant add billing --receive 'orders*' --group billing",
-                "  tern grant add deploy --manage 'orders*' --manage-group 'billing*'"
+                "  tern grant add deploy --manage 'orders*' --manage-group 'billing*'",
+                "  tern grant add sensor7 --publish 'devices/$${user}/#' --subscribe 'commands/$${clientid}'"
             })
     int add(
             @Mixin ServerOptions server,
@@ -90,29 +94,48 @@ final class GrantCommands {
                             split = ",",
                             description = "allow creating, changing, resetting and deleting these groups")
                     @Nullable
-                    List<String> manageGroups)
+                    List<String> manageGroups,
+            @Option(
+                            names = "--publish",
+                            paramLabel = "FILTER",
+                            description =
+                                    "allow MQTT clients to publish to this topic filter, in which a level may be $${user} or $${clientid}; repeatable")
+                    @Nullable
+                    List<String> publish,
+            @Option(
+                            names = "--subscribe",
+                            paramLabel = "FILTER",
+                            description = "allow MQTT clients to receive from this topic filter; repeatable")
+                    @Nullable
+                    List<String> subscribe)
             throws IOException {
-        Map<String, List<String>> rights = new LinkedHashMap<>();
-        put(rights, "topic:", send, "send");
-        put(rights, "topic:", receive, "receive");
-        put(rights, "topic:", manage, "manage");
-        put(rights, "group:", groups, "receive");
-        put(rights, "group:", manageGroups, "manage");
+        Map<Grant.Resource, Set<Right>> rights = new LinkedHashMap<>();
+        put(rights, Grant.Kind.TOPIC, send, Right.SEND);
+        put(rights, Grant.Kind.TOPIC, receive, Right.RECEIVE);
+        put(rights, Grant.Kind.TOPIC, manage, Right.MANAGE);
+        put(rights, Grant.Kind.GROUP, groups, Right.RECEIVE);
+        put(rights, Grant.Kind.GROUP, manageGroups, Right.MANAGE);
+        put(rights, Grant.Kind.MQTT, publish, Right.SEND);
+        put(rights, Grant.Kind.MQTT, subscribe, Right.RECEIVE);
         if (rights.isEmpty()) {
-            throw new UsageException("no rights (expected: --send, --receive, --group, --manage or --manage-group)");
+            throw new UsageException(
+                    "no rights (expected: --send, --receive, --group, --manage, --manage-group, --publish or --subscribe)");
         }
         return change(
                 server,
                 common,
                 name,
                 rights.entrySet(),
-                (accounts, one) ->
-                        accounts.grant(name, Grant.parse(one.getKey() + "=" + String.join(",", one.getValue()))));
+                (accounts, one) -> accounts.grant(
+                        name, new Grant(one.getKey().kind(), one.getKey().pattern(), one.getValue())));
     }
 
-    private static void put(Map<String, List<String>> rights, String kind, @Nullable List<String> names, String right) {
+    private static void put(
+            Map<Grant.Resource, Set<Right>> rights, Grant.Kind kind, @Nullable List<String> names, Right right) {
         if (names != null) {
-            names.forEach(name -> rights.computeIfAbsent(kind + name.strip(), missing -> new ArrayList<>())
+            names.forEach(name -> rights.computeIfAbsent(
+                            new Grant.Resource(kind, kind == Grant.Kind.MQTT ? name : name.strip()),
+                            missing -> EnumSet.noneOf(Right.class))
                     .add(right));
         }
     }
@@ -146,15 +169,23 @@ final class GrantCommands {
                             split = ",",
                             description = "group names or patterns, exactly as granted")
                     @Nullable
-                    List<String> groups)
+                    List<String> groups,
+            @Option(
+                            names = "--mqtt",
+                            paramLabel = "FILTER",
+                            description = "MQTT topic filter, exactly as granted; repeatable")
+                    @Nullable
+                    List<String> filters)
             throws IOException {
         List<Grant.Resource> requests = new ArrayList<>();
+        (filters == null ? List.<String>of() : filters)
+                .forEach(filter -> requests.add(new Grant.Resource(Grant.Kind.MQTT, filter)));
         (topics == null ? List.<String>of() : topics)
                 .forEach(topic -> requests.add(new Grant.Resource(Grant.Kind.TOPIC, topic)));
         (groups == null ? List.<String>of() : groups)
                 .forEach(group -> requests.add(new Grant.Resource(Grant.Kind.GROUP, group)));
         if (requests.isEmpty()) {
-            throw new UsageException("rights on what? (expected: --topic or --group)");
+            throw new UsageException("rights on what? (expected: --topic, --group or --mqtt)");
         }
         return change(server, common, name, requests, (accounts, resource) -> accounts.revoke(name, resource));
     }

@@ -137,12 +137,15 @@ class AccessControlTest {
     @Test
     void anAnonymousClientLosesItsRightsWithTheFirstUserButTheOwnerDoesNot() {
         Principal anonymous = authentication.anonymous();
-        assertThat(broker.authorizer().mayDeliver(anonymous, "orders")).isTrue();
+        assertThat(broker.authorizer().mayDeliverPublished(anonymous, "id", "orders", "orders", null))
+                .isTrue();
 
         put("admin", ADMIN);
 
-        assertThat(broker.authorizer().mayDeliver(anonymous, "orders")).isFalse();
-        assertThat(broker.authorizer().mayDeliver(Principal.OWNER, "orders")).isTrue();
+        assertThat(broker.authorizer().mayDeliverPublished(anonymous, "id", "orders", "orders", null))
+                .isFalse();
+        assertThat(broker.authorizer().mayDeliverPublished(Principal.OWNER, "id", "orders", "orders", null))
+                .isTrue();
     }
 
     @Test

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -77,8 +76,12 @@ public record Account(
         if (sealedSecret != null) {
             fields.put("secret", sealedSecret);
         }
-        if (!grants.isEmpty()) {
-            fields.put("grants", grants.stream().map(Grant::toString).collect(Collectors.joining(" ")));
+        // MQTT grants have their own field, which a node of an earlier version ignores instead of failing to parse it.
+        for (Grant grant : grants) {
+            fields.merge(
+                    grant.kind() == Grant.Kind.MQTT ? "mqtt" : "grants",
+                    grant.toString(),
+                    (all, one) -> all + " " + one);
         }
         return new String(MessageProperties.format(fields), StandardCharsets.UTF_8);
     }
@@ -86,7 +89,7 @@ public record Account(
     public static Account parse(String name, String text) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         Map<String, String> fields = MessageProperties.parse(new UnsafeBuffer(bytes), 0, bytes.length);
-        String grants = fields.getOrDefault("grants", "");
+        String grants = (fields.getOrDefault("grants", "") + " " + fields.getOrDefault("mqtt", "")).trim();
         return new Account(
                 name,
                 Role.parse(Objects.requireNonNull(fields.get("role"))),

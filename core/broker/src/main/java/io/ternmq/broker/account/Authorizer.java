@@ -1,6 +1,7 @@
 package io.ternmq.broker.account;
 
 import io.ternmq.shard.command.RejectedException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Authorizes outgoing messages at delivery time.
@@ -48,15 +49,21 @@ public final class Authorizer {
                         || authentication.currentPrincipal(name).isAuthenticated());
     }
 
-    /** Returns whether a message of the topic may be delivered to a subscriber that has no consumer group. */
-    public boolean mayDeliver(Principal login, String topic) {
-        return current(login).mayReceiveWithoutGroup(topic);
-    }
-
     /** Returns whether a message of the topic may be delivered to a member of the group. */
     public boolean mayDeliver(Principal login, String topic, String group) {
         Principal now = current(login);
         return now.mayReceive(group) && now.mayReceiveWithoutGroup(topic);
+    }
+
+    /**
+     * Returns whether a message may be delivered to an MQTT client.
+     *
+     * @param group the group of a shared subscription; null for other subscriptions
+     */
+    public boolean mayDeliverPublished(
+            Principal login, String clientId, String topic, String mqttName, @Nullable String group) {
+        Principal now = current(login);
+        return (group == null || now.mayReceive(group)) && now.mayReceivePublished(topic, mqttName, clientId);
     }
 
     /**

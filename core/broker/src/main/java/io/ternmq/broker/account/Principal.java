@@ -42,6 +42,7 @@ public final class Principal {
     private final Role role;
     private final boolean mayUseAll;
     private final List<Grant> grants;
+    private final MqttRights mqttRights;
     private final Map<String, Integer> topicRights;
     private final Map<String, Integer> groupRights;
 
@@ -57,6 +58,7 @@ public final class Principal {
         this.role = role;
         this.mayUseAll = role.includes(Role.OPERATOR);
         this.grants = List.copyOf(grants);
+        this.mqttRights = new MqttRights(name, grants);
     }
 
     private Principal(Principal user, TokenLogin token) {
@@ -68,6 +70,7 @@ public final class Principal {
         this.role = user.role;
         this.mayUseAll = user.mayUseAll;
         this.grants = user.grants;
+        this.mqttRights = user.mqttRights;
     }
 
     /** Returns a principal for the same user that is valid only as long as the given token is valid. */
@@ -146,7 +149,8 @@ public final class Principal {
             return true;
         }
         for (int i = 0; i < grants.size(); i++) {
-            if (grants.get(i).rights().contains(Right.SEND)) {
+            if (grants.get(i).kind() == Grant.Kind.TOPIC
+                    && grants.get(i).rights().contains(Right.SEND)) {
                 return true;
             }
         }
@@ -194,6 +198,42 @@ public final class Principal {
         return has(right, topicRights(topic));
     }
 
+    // ---- MQTT: a grant on the broker topic or one on an MQTT topic filter will do
+
+    /** Requires permission to publish to an MQTT topic name that maps to the given broker topic. */
+    public void requirePublish(String topic, String mqttName, String clientId) {
+        if (!mayPublish(topic, mqttName, clientId)) {
+            throw denied("send to the topic '" + topic + "' or publish to", mqttName);
+        }
+    }
+
+    public boolean mayPublish(String topic, String mqttName, String clientId) {
+        return maySend(topic) || (hasMqttRight(Right.SEND, mqttName, clientId) && isOrdinary(topic));
+    }
+
+    /**
+     * Returns whether an MQTT client may receive a message of the broker topic.
+     *
+     * @param mqttName the message's MQTT topic name, or a filter, all of whose names must be permitted
+     */
+    public boolean mayReceivePublished(String topic, String mqttName, String clientId) {
+        return mayReceiveWithoutGroup(topic) || (hasMqttRight(Right.RECEIVE, mqttName, clientId) && isOrdinary(topic));
+    }
+
+    /** Returns whether a grant on an MQTT topic filter covers the name. Ignores the role and all other grants. */
+    public boolean hasMqttRight(Right right, String mqttName, String clientId) {
+        return mqttRights.covers(right, mqttName, clientId);
+    }
+
+    /** Returns whether a grant on an MQTT topic filter permits receiving some of what the given filter matches. */
+    public boolean mayReceiveSome(String filter, String clientId) {
+        return mqttRights.overlaps(Right.RECEIVE, filter, clientId);
+    }
+
+    private static boolean isOrdinary(String topic) {
+        return !Names.isInternalTopic(topic) && !Names.isRetryTopic(topic) && !Names.isDeadLetterTopic(topic);
+    }
+
     // ---- topics and groups
 
     /** Requires any right on the topic, or the reader role. */
@@ -215,11 +255,11 @@ public final class Principal {
     }
 
     /**
-     * Requires any grant, or the reader role. The listing code must still filter its result down to the entries that
+     * Requires any grant on a topic or group, or the reader role. The listing code must still filter its result down to the entries that
      * this principal may view.
      */
     public void requireList() {
-        if (grants.isEmpty()) {
+        if (grants.stream().allMatch(grant -> grant.kind() == Grant.Kind.MQTT)) {
             requireRead();
         }
     }

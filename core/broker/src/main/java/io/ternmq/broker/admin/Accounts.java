@@ -9,6 +9,7 @@ import io.ternmq.broker.account.AccessToken;
 import io.ternmq.broker.account.Account;
 import io.ternmq.broker.account.AccountRecords;
 import io.ternmq.broker.account.Authentication;
+import io.ternmq.broker.account.MqttRights;
 import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.account.Secrets;
 import io.ternmq.broker.account.SettingStore;
@@ -155,7 +156,9 @@ public final class Accounts implements AccountAdmin {
 
     private static void checkPattern(Grant grant) {
         String pattern = grant.pattern();
-        if (!pattern.equals("*")) {
+        if (grant.kind() == Grant.Kind.MQTT) {
+            MqttRights.check(pattern);
+        } else if (!pattern.equals("*")) {
             String name = pattern.endsWith("*") ? pattern.substring(0, pattern.length() - 1) : pattern;
             if (grant.kind() == Grant.Kind.TOPIC) {
                 Names.checkTopic(name);

@@ -79,9 +79,12 @@ public final class MqttAccess {
         return authorizer.isDeleted(identity);
     }
 
-    /** @param group the group of a shared subscription; null for other subscriptions */
-    public boolean mayDeliver(Principal login, String topic, @Nullable String group) {
-        return group == null ? authorizer.mayDeliver(login, topic) : authorizer.mayDeliver(login, topic, group);
+    /**
+     * @param name the message's MQTT topic name, or a filter, all of whose names must be permitted
+     * @param group the group of a shared subscription; null for other subscriptions
+     */
+    public boolean mayDeliver(Principal login, String clientId, String topic, String name, @Nullable String group) {
+        return authorizer.mayDeliverPublished(login, clientId, topic, name, group);
     }
 
     private static RejectedException unauthenticated(String detail) {

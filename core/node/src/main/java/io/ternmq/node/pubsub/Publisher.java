@@ -101,18 +101,20 @@ public final class Publisher {
     /**
      * Stores a publication after all previous publications with the same MQTT topic name.
      *
-     * @param clientId the publisher; if one of its publications has an unknown outcome, its pending publications fail
-     *     so that they cannot overtake that one
+     * @param publisherId the client id; if one of its publications has an unknown outcome, its pending publications
+     *     other than wills fail so that they cannot overtake that one
      * @param isNew evaluated once the receipts of the home shard are known; if it returns false, nothing is stored
      */
     public void publish(
             Principal user,
-            String clientId,
+            String publisherId,
+            boolean isWill,
             Publication publication,
             BooleanSupplier isNew,
             Callback<Published> callback) {
+        String clientId = isWill ? "" : publisherId;
         try {
-            user.requireSend(publication.topic());
+            user.requirePublish(publication.topic(), publication.name(), publisherId);
         } catch (RejectedException denied) {
             callback.onRejected(denied);
             return;

@@ -3,11 +3,12 @@ import { h } from '../lib/vue.js';
 import { phrase, t } from '../core/text.js';
 import { button, mono, tag } from './basics.js';
 
-const KINDS = { topic: phrase('Topic'), group: phrase('Group') };
+const KINDS = { topic: phrase('Topic'), group: phrase('Group'), mqtt: phrase('MQTT filter') };
 const RIGHTS = { send: phrase('Send'), receive: phrase('Receive'), manage: phrase('Manage') };
 
-/** Messages are sent to topics, so a group has no send right. */
-const rightsOf = (kind) => Object.keys(RIGHTS).filter((right) => kind === 'topic' || right !== 'send');
+const EXAMPLES = { topic: 'orders*', group: 'billing', mqtt: 'devices/${user}/#' };
+/** Messages are not sent to a group, and a filter is nothing to manage. */
+const rightsOf = (kind) => Object.keys(RIGHTS).filter((right) => right !== { group: 'send', mqtt: 'manage' }[kind]);
 
 export function grantSummary({ kind, pattern, rights }) {
   const labels = rightsOf(kind).filter((right) => rights.includes(right)).map((right) => t(RIGHTS[right]));
@@ -21,6 +22,8 @@ export function grantForm(grants) {
     grants.map((grant, at) => grantRow(grant, at, () => grants.splice(at, 1))),
     button(t('Add grant'), () => grants.push({ kind: 'topic', pattern: '', rights: ['receive'] }), { isSmall: true }),
     h('small', t('A name ending in * matches a prefix. A consumer needs Receive on both its topic and its group.')),
+    grants.some((grant) => grant.kind === 'mqtt')
+      && h('small', t('An MQTT filter applies to MQTT clients only. A level may be {user} or {client}.', { user: '${user}', client: '${clientid}' })),
   ]);
 }
 
@@ -35,7 +38,7 @@ function grantRow(grant, at, remove) {
     h('label', [t('Resource type'), h('select', { value: grant.kind, onChange: (event) => setKind(event.target.value) },
       Object.entries(KINDS).map(([kind, label]) => h('option', { value: kind }, t(label))))]),
     h('label', [t('Resource name'), h('input', {
-      value: grant.pattern, required: true, placeholder: grant.kind === 'topic' ? 'orders*' : 'billing', autocomplete: 'off', spellcheck: 'false',
+      value: grant.pattern, required: true, placeholder: EXAMPLES[grant.kind], autocomplete: 'off', spellcheck: 'false',
       onVnodeMounted: ({ el }) => grant.pattern === '' && el.focus(), // a row that was just added
       onInput: (event) => (grant.pattern = event.target.value.trim()),
     })]),

@@ -63,6 +63,8 @@ export default {
   'Receive': '接收',
   'Manage': '管理',
   'Grants': '授权',
+  'MQTT filter': 'MQTT 主题过滤器',
+  'An MQTT filter applies to MQTT clients only. A level may be {user} or {client}.': 'MQTT 主题过滤器仅对 MQTT 客户端生效，其中的层级可以是 {user} 或 {client}。',
   'Add grant': '添加授权',
   'A name ending in * matches a prefix. A consumer needs Receive on both its topic and its group.': '以 * 结尾的名称按前缀匹配。消费者需要同时拥有主题和消费组的接收权限。',
   'Grant {n}': '授权 {n}',

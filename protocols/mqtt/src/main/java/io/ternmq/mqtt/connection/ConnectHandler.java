@@ -136,7 +136,8 @@ final class ConnectHandler {
         client.setAuthenticated(clientId, user, keepAliveTimeoutMs);
         if (will != null) {
             String topic = TopicName.of(will.content().topic()).topic();
-            if (!client.principal().maySend(topic) || !MqttRecords.isForApplications(topic)) {
+            if (!client.principal().mayPublish(topic, will.content().topic(), clientId)
+                    || !MqttRecords.isForApplications(topic)) {
                 reject(new RejectedException(
                         ErrorCode.NOT_PERMITTED, "the user may not send to the topic '" + topic + "'"));
                 return;

@@ -72,7 +72,8 @@ final class LastWill implements PendingWill, Callback<Boolean> {
             return;
         }
         Principal user = mqttConnections.pubSub().access().refresh(login);
-        if (user.maySend(TopicName.of(due.content().topic()).topic())) {
+        if (user.mayPublish(
+                TopicName.of(due.content().topic()).topic(), due.content().topic(), mqttSession.clientId())) {
             clear();
             mqttConnections
                     .publishing()

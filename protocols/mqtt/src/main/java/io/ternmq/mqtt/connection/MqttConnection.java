@@ -86,7 +86,8 @@ final class MqttConnection implements SessionConnection {
 
     // Identity
 
-    String id() {
+    @Override
+    public String id() {
         return id;
     }
 

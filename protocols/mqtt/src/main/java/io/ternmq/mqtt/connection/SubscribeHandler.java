@@ -131,7 +131,12 @@ final class SubscribeHandler {
         if (topic == null) {
             return principal.isAuthenticated() ? null : new FilterError(ReasonCode.NOT_AUTHORIZED, "not authenticated");
         }
-        if (!MqttRecords.isForApplications(topic) || !principal.mayReceiveWithoutGroup(topic)) {
+        // A member of a shared subscription takes messages away from the others, so it must be permitted all of them.
+        boolean isPermitted = isShared
+                ? principal.mayReceivePublished(
+                        topic, SharedFilter.of(text).filter().toString(), client.id())
+                : principal.mayReceiveWithoutGroup(topic) || principal.mayReceiveSome(text, client.id());
+        if (!MqttRecords.isForApplications(topic) || !isPermitted) {
             return new FilterError(
                     ReasonCode.NOT_AUTHORIZED, "the user may not receive from the topic '" + topic + "'");
         }

@@ -223,7 +223,12 @@ final class Outbox implements ApplicationMessageCache.Loader {
         }
         if (!context.pubSub()
                 .access()
-                .mayDeliver(sessionConnection.principal(), message.brokerTopic(), mqttDelivery.group())) {
+                .mayDeliver(
+                        sessionConnection.principal(),
+                        sessionConnection.id(),
+                        message.brokerTopic(),
+                        message.topic(),
+                        mqttDelivery.group())) {
             return Outcome.DENIED;
         }
         if (!sessionConnection.publish(mqttDelivery, message, packetId, isDuplicate)) {

@@ -110,7 +110,8 @@ public final class PublishService {
         pubSub.publisher()
                 .publish(
                         from.user(),
-                        from.isWill() ? "" : mqttSession.clientId(),
+                        mqttSession.clientId(),
+                        from.isWill(),
                         publication,
                         () -> !mqttSession.received().containsKey(packetId),
                         callback.after(published -> {

@@ -8,6 +8,9 @@ public interface SessionConnection {
     /** Returns the client's principal with its current permissions. */
     Principal principal();
 
+    /** Returns the client id. */
+    String id();
+
     String remoteAddress();
 
     /** Returns whether the client has closed the connection but its earlier packets are still being processed. */

@@ -110,7 +110,13 @@ final class SharedSubscriptionMember implements Callback<Received> {
     }
 
     private boolean isAuthorized() {
-        return pubSub.access().mayDeliver(sessionConnection.principal(), topic, shared.group());
+        return pubSub.access()
+                .mayDeliver(
+                        sessionConnection.principal(),
+                        sessionConnection.id(),
+                        topic,
+                        shared.filter().toString(),
+                        shared.group());
     }
 
     private void receive() {

@@ -147,7 +147,7 @@ final class SubscriptionRouter implements TailListener<ApplicationMessage> {
         subscriptions.match(message.topic(), subscriber -> {
             MqttSession mqttSession = subscriber.session();
             boolean isEcho = subscriber.options().isNoLocal() && message.isPublishedBy(mqttSession.clientId());
-            if (!isEcho && isPermitted(mqttSession, message.brokerTopic())) {
+            if (!isEcho && isPermitted(mqttSession, message)) {
                 matches.computeIfAbsent(mqttSession, missing -> new Match()).add(subscriber.options());
             }
         });
@@ -159,8 +159,10 @@ final class SubscriptionRouter implements TailListener<ApplicationMessage> {
      * the queues: those that {@link Outbox} would refuse to deliver, and those that were sent before the user was
      * granted permission.
      */
-    private boolean isPermitted(MqttSession mqttSession, String topic) {
-        return mqttSession.principal().mayReceiveWithoutGroup(topic);
+    private boolean isPermitted(MqttSession mqttSession, ApplicationMessage message) {
+        return mqttSession
+                .principal()
+                .mayReceivePublished(message.brokerTopic(), message.topic(), mqttSession.clientId());
     }
 
     /**

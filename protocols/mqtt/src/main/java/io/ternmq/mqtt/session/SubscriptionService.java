@@ -253,7 +253,7 @@ public final class SubscriptionService {
             Principal user = mqttSession.principal();
             List<String> topics = mqttSessions.retained().match(subscriber.filter()).stream()
                     .filter(topic -> user.mayUseAll()
-                            || user.mayReceiveWithoutGroup(TopicName.of(topic).topic()))
+                            || user.mayReceivePublished(TopicName.of(topic).topic(), topic, mqttSession.clientId()))
                     .toList();
             boolean isQueued = isQueued(subscriber.options());
             long bytes = (long) RetainedMatches.MATCH_BYTES * topics.size()

@@ -133,7 +133,8 @@ public final class AclBody {
 
     /** Formats the grant's resource in RocketMQ's notation. */
     public static String resource(Grant grant) {
-        return (grant.kind() == Grant.Kind.TOPIC ? "Topic:" : "Group:") + grant.pattern();
+        String text = new Grant.Resource(grant.kind(), grant.pattern()).toString();
+        return Character.toUpperCase(text.charAt(0)) + text.substring(1);
     }
 
     private static List<String> actions(Right right) {

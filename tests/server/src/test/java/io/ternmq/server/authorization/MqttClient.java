@@ -53,6 +53,16 @@ final class MqttClient implements AutoCloseable {
         assertThat(readUntil(PUBACK)).isTrue();
     }
 
+    /** Returns false if the server closes the connection instead of acknowledging. */
+    boolean tryPublish(String topic, String payload) throws IOException {
+        try {
+            send(0x32, topic, 0, 1, payload.getBytes(UTF_8));
+        } catch (SocketException closed) {
+            return false;
+        }
+        return readUntil(PUBACK);
+    }
+
     void disconnect() throws IOException {
         send(0xE0);
         assertThat(readUntil(PINGRESP)).as("the server closes the connection").isFalse();

@@ -2,10 +2,12 @@ package io.ternmq.server.authorization;
 
 import static io.ternmq.server.authorization.Scene.PAYLOAD;
 import static io.ternmq.server.authorization.SecuredServer.await;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.server.authorization.DeliveryAuthorizationTest.Row;
 import io.ternmq.server.authorization.Scene.Right;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Named;
 
@@ -17,7 +19,7 @@ final class MqttRows {
     private MqttRows() {}
 
     static List<Named<Row>> all() {
-        return List.of(
+        List<Named<Row>> rows = List.of(
                 Named.of("MQTT live", MqttRows::live),
                 Named.of("MQTT retained", MqttRows::retained),
                 Named.of("MQTT queued", MqttRows::queued),
@@ -25,6 +27,13 @@ final class MqttRows {
                 Named.of("MQTT will", MqttRows::will),
                 Named.of("MQTT shared", MqttRows::shared),
                 Named.of("MQTT another user's session", MqttRows::takeover));
+        List<Named<Row>> all = new ArrayList<>(rows);
+        rows.forEach(row -> all.add(Named.of(row.getName() + ", by filter", scene -> {
+            scene.grantsFilter = true;
+            return row.getPayload().run(scene);
+        })));
+        all.add(Named.of("MQTT publisher's will, by filter", MqttRows::ownWill));
+        return all;
     }
 
     private static String live(Scene scene) throws IOException {
@@ -91,6 +100,24 @@ final class MqttRows {
         return outcome(scene, client, witness);
     }
 
+    /** A will needs the right to publish when it is due. A publish to the same name shows the same right. */
+    private static String ownWill(Scene scene) throws IOException {
+        String name = scene.topic + "/" + scene.user.accessKey();
+        scene.grantTested("mqtt", "${clientid}/${user}", "send");
+        MqttClient witness = admin(scene, "witness").subscribe(name);
+        MqttClient device = open(scene).connect(scene.user, scene.topic, false, name, PAYLOAD);
+        scene.withdraw();
+        if (scene.right != Right.NEVER_HAD) {
+            assertThat(device.tryPublish(name, "own")).isEqualTo(scene.isGranted());
+            assertThat(device.tryPublish(topic(scene), "foreign")).isFalse(); // the server closes the connection
+        }
+        if (scene.isGranted()) {
+            return witness.await(PAYLOAD);
+        }
+        witness.publish(name, "end", false);
+        return witness.await("end");
+    }
+
     /** Without the right, the message must go to a member that joins later. */
     private static String shared(Scene scene) throws IOException {
         String filter = "$share/workers/" + topic(scene);
@@ -124,7 +151,12 @@ final class MqttRows {
     }
 
     private static MqttClient user(Scene scene, boolean isPersistent) throws IOException {
-        scene.grantTested("topic", scene.topic, "receive");
+        if (scene.grantsFilter) {
+            scene.grant("mqtt", "${clientid}/${user}", "receive"); // in the same broker topic, but another name
+            scene.grantTested("mqtt", "${clientid}/" + scene.group + "/#", "receive");
+        } else {
+            scene.grantTested("topic", scene.topic, "receive");
+        }
         return open(scene).connect(scene.user, scene.topic, isPersistent);
     }
 

@@ -27,6 +27,9 @@ final class Scene implements AutoCloseable {
     final String group;
     final Credentials user;
 
+    /** Whether an MQTT client's right is one on a topic filter instead of one on the topic. */
+    boolean grantsFilter;
+
     private final Deque<AutoCloseable> clients = new ArrayDeque<>();
     private String revocation = "";
 

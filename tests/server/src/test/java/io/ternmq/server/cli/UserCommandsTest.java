@@ -48,6 +48,25 @@ class UserCommandsTest {
     }
 
     @Test
+    void aGrantOnAnMqttFilterGivesNothingToOtherClients() {
+        tern.succeed("grant add --help");
+        assertThat(tern.out()).contains("--publish 'devices/${user}/#'");
+        tern.succeed("user create admin --role admin --save " + admin);
+        String asAdmin = " --credentials " + admin;
+        Path device = folder.resolve("device.credentials");
+        tern.succeed("user create device --save " + device + asAdmin);
+        tern.succeed("grant add device --publish a.b/${user}/# --subscribe a.b/${user}/# --publish #" + asAdmin);
+        assertThat(tern.out()).isEqualTo("user device has mqtt:a.b/${user}/#=send,receive mqtt:#=send\n");
+
+        tern.fail("pub a.b --tag device/x --body no --credentials " + device);
+        assertThat(tern.err()).contains("may not send");
+        tern.fail("grant add device --publish a/dev-${user}" + asAdmin);
+        assertThat(tern.err()).contains("alone in a level");
+        tern.succeed("grant remove device --mqtt a.b/${user}/#" + asAdmin);
+        assertThat(tern.out()).isEqualTo("user device has mqtt:#=send\n");
+    }
+
+    @Test
     void theFirstUserClosesTheServerAndOthersGetWhatTheyAreGiven() throws Exception {
         tern.succeed("pub orders --body before");
         tern.fail("user create shop");
