@@ -60,7 +60,12 @@ final class SecuredServer implements AutoCloseable {
 
     HttpRequest.Builder request(String method, String path, String body) {
         String base = "http://127.0.0.1:" + fixture.server().httpPorts().get(0) + "/api/v1";
-        return HttpRequest.newBuilder(URI.create(base + path.replace("%", "%25").replace("|", "%7C")))
+        return HttpRequest.newBuilder(URI.create(base
+                        + path.replace("%", "%25")
+                                .replace("{", "%7B")
+                                .replace("}", "%7D")
+                                .replace("#", "%23")
+                                .replace("|", "%7C")))
                 .method(method, HttpRequest.BodyPublishers.ofString(body));
     }
 
