@@ -14,10 +14,10 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 
 /** Calls the REST API of a server on this machine. Paths without a leading slash are below /api/v1. */
-record HttpApi(HttpClient client, int port, String token) {
+public record HttpApi(HttpClient client, int port, String token) {
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    HttpApi(int port, String token) {
+    public HttpApi(int port, String token) {
         this(HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build(), port, token);
     }
 
@@ -32,12 +32,12 @@ record HttpApi(HttpClient client, int port, String token) {
         return token.isEmpty() ? request : request.header("Authorization", "Bearer " + token);
     }
 
-    HttpResponse<String> send(String method, String path, String json) throws IOException, InterruptedException {
+    public HttpResponse<String> send(String method, String path, String json) throws IOException, InterruptedException {
         return client.send(request(method, path, json).build(), BodyHandlers.ofString());
     }
 
     /** @return the body of a response, which must be a success */
-    String text(String method, String path, String json) throws IOException, InterruptedException {
+    public String text(String method, String path, String json) throws IOException, InterruptedException {
         HttpResponse<String> response = send(method, path, json);
         assertThat(response.statusCode())
                 .as(() -> method + " " + path + ": " + response.body())
@@ -45,11 +45,11 @@ record HttpApi(HttpClient client, int port, String token) {
         return response.body();
     }
 
-    JsonNode json(String method, String path, String json) throws IOException, InterruptedException {
+    public JsonNode json(String method, String path, String json) throws IOException, InterruptedException {
         return JSON.readTree(text(method, path, json));
     }
 
-    JsonNode get(String path) throws IOException, InterruptedException {
+    public JsonNode get(String path) throws IOException, InterruptedException {
         return json("GET", path, "");
     }
 }

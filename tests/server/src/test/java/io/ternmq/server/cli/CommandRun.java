@@ -11,12 +11,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** Runs commands in this process and keeps what the last one printed. */
-final class CommandRun {
+public final class CommandRun {
 
     private StringWriter out = new StringWriter();
     private StringWriter err = new StringWriter();
 
-    int run(String... arguments) {
+    public int run(String... arguments) {
         return runWithInput("", arguments);
     }
 
@@ -32,11 +32,11 @@ final class CommandRun {
                 new Console(in, new PrintWriter(out), new PrintWriter(err), false, false, OutputReader.IMMEDIATE));
     }
 
-    String out() {
+    public String out() {
         return out.toString();
     }
 
-    String err() {
+    public String err() {
         return err.toString();
     }
 

@@ -11,16 +11,16 @@ import io.grpc.stub.MetadataUtils;
 import java.util.List;
 
 /** What gRPC clients are told of topics. */
-final class GrpcRoutes {
+public final class GrpcRoutes {
 
     private final int port;
 
-    GrpcRoutes(int port) {
+    public GrpcRoutes(int port) {
         this.port = port;
     }
 
     /** The kinds of messages that they may send to the topic's first queue. */
-    List<MessageType> takenBy(String topic) {
+    public List<MessageType> takenBy(String topic) {
         Metadata headers = new Metadata();
         headers.put(Metadata.Key.of("x-mq-client-id", Metadata.ASCII_STRING_MARSHALLER), "test");
         ManagedChannel channel =
