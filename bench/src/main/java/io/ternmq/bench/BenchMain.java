@@ -24,13 +24,14 @@ import io.ternmq.bench.load.ManyTopics;
 import io.ternmq.bench.load.TimerLoad;
 import io.ternmq.bench.measure.Options;
 import io.ternmq.bench.responder.NullResponder;
+import io.ternmq.bench.throughput.ThroughputLoad;
 import java.util.Arrays;
 import java.util.List;
 
 /** Runs a benchmark tool by name: {@code java -cp … io.ternmq.bench.BenchMain load --threads 64}. */
 public final class BenchMain {
     private static final String TOOLS =
-            "compare, cluster, clients, access, kafka, http, http-load, http-responder, load, first-send, failover-load, topics, null-responder, append, embedded, jdbc, jdbc-soak, cost, queues, restart, many-queues, timers, timer-load";
+            "compare, cluster, clients, access, kafka, throughput, http, http-load, http-responder, load, first-send, failover-load, topics, null-responder, append, embedded, jdbc, jdbc-soak, cost, queues, restart, many-queues, timers, timer-load";
     private static final int FAILED = 4;
     private static final int USAGE = 2;
 
@@ -64,6 +65,7 @@ public final class BenchMain {
             case "clients" -> new ClientsBench(options, System.out).run();
             case "access" -> new AccessBench(options, System.out).run();
             case "kafka" -> new KafkaBench(options, System.out).run();
+            case "throughput" -> new ThroughputLoad(options, System.out).run();
             case "http" -> new HttpBench(options, System.out).run();
             case "http-load" -> new HttpLoad(options, System.out).run();
             case "http-responder" -> new HttpResponder(options, System.out).run();

@@ -1,6 +1,5 @@
 package io.ternmq.bench.compare;
 
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -11,17 +10,15 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.stream.Stream;
 
 /**
- * Runs Apache Kafka as one combined broker and controller, started the way Kafka's own scripts start it. Also runs
- * Kafka's performance tools.
+ * Runs Apache Kafka the way its own scripts start it.
  *
  * @param libraryDirectory the directory with Kafka's jars
  * @param workDirectory for Kafka's log, configuration and output
  */
 record Kafka(Path libraryDirectory, Path workDirectory) implements Contender {
-    static final String ADDRESS = "127.0.0.1:" + Ports.KAFKA;
+    private static final int PORTS_APART = 100;
 
     @Override
     public String name() {
@@ -34,46 +31,58 @@ record Kafka(Path libraryDirectory, Path workDirectory) implements Contender {
             throw new IllegalArgumentException(
                     "flush: " + flush + " (expected: ASYNC, as Kafka does not fsync before acknowledging)");
         }
+        return start(1);
+    }
+
+    /** Starts brokers that replicate every partition on all of them. The first one is also the controller. */
+    Server start(int brokers) throws IOException, InterruptedException {
         Path configuration = Directories.recreate(workDirectory.resolve("kafka-conf"));
-        Path properties = Files.write(
-                configuration.resolve("server.properties"),
-                properties(Directories.recreate(workDirectory.resolve("kafka-data"))));
-        run("kafka.tools.StorageTool", List.of("format", "-t", newId(), "-c", properties.toString()));
+        Path data = Directories.recreate(workDirectory.resolve("kafka-data"));
+        String clusterId = newId();
         ServerProcesses server = new ServerProcesses(workDirectory.resolve("logs"));
-        server.start("kafka", command("1g", "kafka.Kafka", List.of(properties.toString())), Map.of(), Ports.KAFKA);
+        for (int node = 1; node <= brokers; node++) {
+            int port = Ports.KAFKA + (node - 1) * PORTS_APART;
+            Path properties = Files.write(
+                    configuration.resolve(node + ".properties"),
+                    properties(node, port, brokers, data.resolve("n" + node)));
+            format(clusterId, properties);
+            server.start("kafka-" + node, command("1g", "kafka.Kafka", List.of(properties.toString())), Map.of(), port);
+        }
         return server;
     }
 
-    /** Runs a Kafka tool to completion and returns its output lines. */
-    List<String> run(String mainClass, List<String> arguments) throws IOException, InterruptedException {
-        Process process = new ProcessBuilder(command("512m", mainClass, arguments))
+    private void format(String clusterId, Path properties) throws IOException, InterruptedException {
+        List<String> arguments = List.of("format", "-t", clusterId, "-c", properties.toString());
+        Process process = new ProcessBuilder(command("256m", "kafka.tools.StorageTool", arguments))
                 .redirectErrorStream(true)
                 .start();
-        List<String> lines;
-        try (BufferedReader output = process.inputReader(StandardCharsets.UTF_8);
-                Stream<String> all = output.lines()) {
-            lines = all.toList();
-        }
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         if (process.waitFor() != 0) {
-            throw new IOException(mainClass + " failed: " + String.join(System.lineSeparator(), lines));
+            throw new IOException("Kafka's storage could not be formatted: " + output);
         }
-        return lines;
     }
 
-    private static List<String> properties(Path data) {
+    private static List<String> properties(int node, int port, int brokers, Path data) {
+        String listener = "PLAINTEXT://127.0.0.1:" + port;
         return List.of(
-                "process.roles=broker,controller",
-                "node.id=1",
+                "process.roles=broker" + (node == 1 ? ",controller" : ""),
+                "node.id=" + node,
                 "controller.quorum.voters=1@127.0.0.1:" + Ports.KAFKA_CONTROLLER,
-                "listeners=PLAINTEXT://" + ADDRESS + ",CONTROLLER://127.0.0.1:" + Ports.KAFKA_CONTROLLER,
-                "advertised.listeners=PLAINTEXT://" + ADDRESS,
+                "listeners=" + listener + (node == 1 ? ",CONTROLLER://127.0.0.1:" + Ports.KAFKA_CONTROLLER : ""),
+                "advertised.listeners=" + listener,
                 "controller.listener.names=CONTROLLER",
                 "listener.security.protocol.map=CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT",
                 "log.dirs=" + data,
-                "num.partitions=4",
+                "default.replication.factor=" + brokers,
+                "min.insync.replicas=" + (brokers / 2 + 1),
                 "offsets.topic.replication.factor=1",
-                "transaction.state.log.replication.factor=1",
-                "transaction.state.log.min.isr=1",
+                "offsets.topic.num.partitions=1",
+                "share.coordinator.state.topic.replication.factor=1",
+                "share.coordinator.state.topic.min.isr=1",
+                "share.coordinator.state.topic.num.partitions=1",
+                // By default a new share group waits up to 5 s for its partitions, which would count as reading time.
+                "group.share.min.heartbeat.interval.ms=100",
+                "group.share.heartbeat.interval.ms=100",
                 "group.initial.rebalance.delay.ms=0");
     }
 

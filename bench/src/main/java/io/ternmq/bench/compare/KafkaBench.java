@@ -7,148 +7,113 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
-import java.util.function.ToDoubleFunction;
-import java.util.function.UnaryOperator;
-import java.util.regex.Matcher;
+import java.util.Locale;
+import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * Compares Apache Kafka and TernMQ, each with its own client and default settings. Messages are sent asynchronously to
- * four partitions with {@code acks=all}; then a new group reads them. Kafka is measured with its own tools.
+ * Compares Apache Kafka and TernMQ under the {@code throughput} load, and prints a table of medians.
  * <pre>
- *   --tern DIR   --kafka DIR   --work DIR   --messages 2000000   --size 100   --runs 3   --inflight 8192
+ *   --tern DIR   --kafka DIR   --work DIR   --messages 4000000   --runs 3   --only REGEX (of the setups' names)
  * </pre>
  */
 public final class KafkaBench {
-    private static final Pattern SENT = Pattern.compile(".*records sent, ([0-9.]+) records/sec.*");
-    private static final int RATE_COLUMN = 5;
+    private static final String PACED = "--rate 100000";
+    private static final String SENDS = "--steps none";
+    private static final String LARGE = SENDS + " --size 1024";
+
+    private static final List<Row> ROWS = List.of(
+            new Row("sends of 100 B a second", "tern", "send_s", "kafka", "send_s"),
+            new Row("sends of 1 KB a second", "tern-large", "send_s", "kafka-large", "send_s"),
+            new Row("sends of 100 B, fsync on our side only", "tern-fsync", "send_s", "kafka", "send_s"),
+            new Row("sends of 1 KB, fsync on our side only", "tern-fsync-large", "send_s", "kafka-large", "send_s"),
+            new Row("reads by offset a second", "tern", "offset_s", "kafka", "offset_s"),
+            new Row("reads by lease, against the consumer", "tern", "lease_s", "kafka", "offset_s"),
+            new Row("reads by lease, against the share consumer", "tern", "lease_s", "kafka", "lease_s"),
+            new Row("three nodes, against three brokers", "tern-three", "send_s", "kafka-three", "send_s"),
+            new Row("three nodes, against one TernMQ server", "tern-three", "send_s", "tern-fsync", "send_s"),
+            new Row("p99 at 100,000 a second, µs", "tern-fsync-paced", "p99_us", "kafka-paced", "p99_us"));
 
     private final PrintStream out;
     private final Path work;
     private final Path tern;
     private final Kafka kafka;
     private final int messages;
-    private final int size;
     private final int runs;
-    private final String inFlight;
+    private final Pattern only;
+    private final Map<String, List<JsonLine>> results = new HashMap<>();
+
+    private record Row(String figure, String setup, String key, String peerSetup, String peerKey) {}
+
+    private interface Starter {
+        Server start() throws IOException, InterruptedException;
+    }
 
     public KafkaBench(Options options, PrintStream out) {
         this.out = out;
         work = options.directory("work");
         tern = options.directory("tern");
         kafka = new Kafka(options.directory("kafka"), work);
-        messages = options.count("messages", 2_000_000);
-        size = options.count("size", 100);
+        messages = options.count("messages", 4_000_000);
         runs = options.count("runs", 3);
-        inFlight = Integer.toString(options.count("inflight", 8_192));
+        only = Pattern.compile(options.text("only", ""));
         options.rejectUnknown();
     }
 
-    private record Rates(double sent, double sentCpu, double read, double readCpu) {}
-
     public int run() throws IOException, InterruptedException {
         Children.endWithThisProcess();
-        Rates[] ofKafka = new Rates[runs];
-        Rates[] ofTern = new Rates[runs];
+        var single = new TernMq(tern, work);
+        var cluster = new TernMqCluster(tern, work);
+        String nodes = " --address tern://" + cluster.address().replace(';', ',');
         for (int run = 0; run < runs; run++) {
-            try (Server server = kafka.start(Flush.ASYNC)) {
-                sendToKafka(server, "warm-up");
-                readFromKafka(server, "warm-up");
-                JsonLine sent = print("Kafka sends", sendToKafka(server, "measured"));
-                JsonLine read = print("Kafka reads", readFromKafka(server, "measured"));
-                ofKafka[run] = rates(sent, read);
-            }
-            try (Server server = new TernMq(tern, work).start(Flush.ASYNC)) {
-                ternReads(server);
-                JsonLine sent = print("TernMQ sends", ternSends(server));
-                JsonLine read = print("TernMQ reads", ternReads(server));
-                ofTern[run] = rates(sent, read);
+            measure("kafka", () -> kafka.start(Flush.ASYNC), "", messages);
+            measure("tern", () -> single.start(Flush.ASYNC), "", messages);
+            measure("tern-fsync", () -> single.start(Flush.SYNC), SENDS, messages);
+            measure("kafka-large", () -> kafka.start(Flush.ASYNC), LARGE, messages / 4);
+            measure("tern-large", () -> single.start(Flush.ASYNC), LARGE, messages / 4);
+            measure("tern-fsync-large", () -> single.start(Flush.SYNC), LARGE, messages / 4);
+            measure("kafka-three", () -> kafka.start(3), SENDS, messages);
+            measure("tern-three", () -> cluster.start(Flush.SYNC), SENDS + nodes, messages);
+            measure("kafka-paced", () -> kafka.start(Flush.ASYNC), PACED + " --warmup " + messages / 4, messages / 4);
+            measure(
+                    "tern-fsync-paced",
+                    () -> single.start(Flush.SYNC),
+                    PACED + " --warmup " + messages / 4,
+                    messages / 4);
+        }
+        out.println("| figure | TernMQ | peer | ratio |");
+        for (Row row : ROWS) {
+            if (results.containsKey(row.setup()) && results.containsKey(row.peerSetup())) {
+                double ours = median(row.setup(), row.key());
+                double peer = median(row.peerSetup(), row.peerKey());
+                out.printf(Locale.ROOT, "| %s | %,.0f | %,.0f | %.2f × |%n", row.figure(), ours, peer, ours / peer);
             }
         }
-        out.println(new JsonLine()
-                .put("tool", "kafka")
-                .put("size", size)
-                .put("sends_ratio", ratio(ofTern, ofKafka, Rates::sent))
-                .put("sends_cpu_ratio", ratio(ofTern, ofKafka, Rates::sentCpu))
-                .put("reads_ratio", ratio(ofTern, ofKafka, Rates::read))
-                .put("reads_cpu_ratio", ratio(ofTern, ofKafka, Rates::readCpu)));
         out.flush();
         return 0;
     }
 
-    private JsonLine sendToKafka(Server server, String topic) throws IOException, InterruptedException {
-        // A new JVM is slow at first, so Kafka's producer gets a warm-up, as TernMQ's client does.
-        String warmup = Integer.toString(messages / 2);
-        List<String> tool = new ArrayList<>(List.of("--record-size", Integer.toString(size), "--throughput", "-1"));
-        tool.addAll(List.of("--warmup-records", warmup, "--command-property", "acks=all"));
-        return kafka(server, "org.apache.kafka.tools.ProducerPerformance", topic, tool, last -> {
-            Matcher sent = SENT.matcher(last);
-            return sent.matches() ? sent.group(1) : "";
-        });
-    }
-
-    private JsonLine readFromKafka(Server server, String topic) throws IOException, InterruptedException {
-        List<String> tool = List.of("--hide-header", "--timeout", "60000");
-        return kafka(server, "org.apache.kafka.tools.ConsumerPerformance", topic, tool, last -> {
-            String[] columns = last.split(",", -1);
-            return columns.length > RATE_COLUMN ? columns[RATE_COLUMN].strip() : "";
-        });
-    }
-
-    /** Runs a Kafka tool and parses the rate from its last line. */
-    private JsonLine kafka(Server server, String tool, String topic, List<String> more, UnaryOperator<String> rate)
+    private void measure(String setup, Starter starter, String options, int count)
             throws IOException, InterruptedException {
-        List<String> arguments = new ArrayList<>(List.of("--topic", topic, "--bootstrap-server", Kafka.ADDRESS));
-        arguments.addAll(List.of("--num-records", Integer.toString(messages)));
-        arguments.addAll(more);
-        double cpuBefore = server.processes().cpuSeconds();
-        List<String> lines = kafka.run(tool, arguments);
-        double cpuSeconds = server.processes().cpuSeconds() - cpuBefore;
-        String messagesPerSecond = lines.isEmpty() ? "" : rate.apply(lines.get(lines.size() - 1));
-        if (messagesPerSecond.isEmpty()) {
-            throw new IOException(tool + " reported no rate: " + lines);
+        if (!only.matcher(setup).find()) {
+            return;
         }
-        return new JsonLine()
-                .put("msg_s", Double.parseDouble(messagesPerSecond))
-                .put("server_us_msg", cpuSeconds * 1e6 / messages);
+        try (Server server = starter.start()) {
+            List<String> arguments = new ArrayList<>(List.of("--client", setup.startsWith("kafka") ? "kafka" : "tern"));
+            arguments.addAll(List.of("--messages", Integer.toString(count), "--pids", Bench.pids(server.processes())));
+            arguments.addAll(options.isEmpty() ? List.of() : List.of(options.split(" ", -1)));
+            JsonLine line = new Tool(work).with(tern.resolve("lib"), "netty-").run("throughput", arguments);
+            results.computeIfAbsent(setup, absent -> new ArrayList<>()).add(line);
+            out.println(setup + " " + line);
+            out.flush();
+        }
     }
 
-    private JsonLine ternSends(Server server) throws IOException {
-        return tern(server, "--warmup", "3", "--seconds", "10");
-    }
-
-    private JsonLine ternReads(Server server) throws IOException {
-        return tern(server, "--backlog", Integer.toString(messages));
-    }
-
-    private JsonLine tern(Server server, String... what) throws IOException {
-        List<String> arguments =
-                new ArrayList<>(List.of("--client", "tern", "--mode", "async", "--inflight", inFlight));
-        arguments.addAll(List.of("--size", Integer.toString(size), "--pids", Bench.pids(server.processes())));
-        arguments.addAll(List.of(what));
-        return new Tool(work).with(tern.resolve("lib"), "netty-").run("load", arguments);
-    }
-
-    private JsonLine print(String what, JsonLine line) {
-        out.println(what + " " + line);
-        out.flush();
-        return line;
-    }
-
-    private static Rates rates(JsonLine sent, JsonLine read) {
-        return new Rates(
-                number(sent, "msg_s"), number(sent, "server_us_msg"),
-                number(read, "msg_s"), number(read, "server_us_msg"));
-    }
-
-    private static double number(JsonLine line, String key) {
-        return line.number(key).orElse(Double.NaN);
-    }
-
-    private static double ratio(Rates[] ofTern, Rates[] ofKafka, ToDoubleFunction<Rates> metric) {
-        return Median.of(Arrays.stream(ofTern).mapToDouble(metric).toArray())
-                / Median.of(Arrays.stream(ofKafka).mapToDouble(metric).toArray());
+    private double median(String setup, String key) {
+        return Median.of(results.getOrDefault(setup, List.of()).stream()
+                .flatMapToDouble(line -> line.number(key).stream())
+                .toArray());
     }
 }
