@@ -28,6 +28,8 @@ public interface AdminAreas {
 
     KeyValueAdmin keyValues();
 
+    SettingAdmin settings();
+
     ScheduleAdmin schedules();
 
     AlertAdmin alerts();

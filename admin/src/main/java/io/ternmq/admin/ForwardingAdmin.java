@@ -82,6 +82,11 @@ public abstract class ForwardingAdmin implements AdminAreas {
     }
 
     @Override
+    public final SettingAdmin settings() {
+        return area("settings", SettingAdmin.class);
+    }
+
+    @Override
     public final AlertAdmin alerts() {
         return area("alerts", AlertAdmin.class);
     }

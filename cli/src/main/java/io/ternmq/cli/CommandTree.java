@@ -15,7 +15,8 @@ import picocli.CommandLine;
 final class CommandTree {
 
     /** Commands that are unavailable for a queue in a database. */
-    static final Set<String> ONLY_FOR_SERVERS = Set.of("alert", "cluster", "audit", "bench", "user", "grant", "token");
+    static final Set<String> ONLY_FOR_SERVERS =
+            Set.of("alert", "cluster", "audit", "bench", "user", "grant", "token", "settings");
 
     private final CommandContext context;
     private final boolean isDatabase;
@@ -70,6 +71,7 @@ final class CommandTree {
         commands.put("user", () -> new CommandLine(new UserCommands(context)));
         commands.put("grant", () -> new CommandLine(new GrantCommands(context)));
         commands.put("token", () -> new CommandLine(new TokenCommands(context)));
+        commands.put("settings", () -> new CommandLine(new SettingCommands(context)));
         commands.put("audit", () -> new CommandLine(new AuditCommand(context)));
         commands.put("health", () -> new CommandLine(new HealthCommand(context)));
         commands.put("doctor", () -> new CommandLine(new DoctorCommand(context)));

@@ -129,7 +129,12 @@ final class EngineSettings {
      * @param startedMs when the server started serving, in epoch milliseconds
      */
     static HttpSettings http(
-            ServerConfig serverConfig, ServerTls tls, int brokerPort, long startedMs, boolean mayFallBack) {
+            ServerConfig serverConfig,
+            LiveSettings settings,
+            ServerTls tls,
+            int brokerPort,
+            long startedMs,
+            boolean mayFallBack) {
         InetAddress listen = ListenAddress.of(serverConfig.get(ServerSetting.HOST));
         String advertise = serverConfig.get(ServerSetting.ADVERTISE);
         String advertised = advertise.isEmpty() ? ListenAddress.advertised(listen) : advertise;
@@ -157,13 +162,7 @@ final class EngineSettings {
                         serverConfig.get(ServerSetting.BROKER_NAME),
                         brokerPort == 0 ? advertised : advertised + ":" + brokerPort,
                         Instant.ofEpochMilli(startedMs)),
-                ServerSetting.all().stream()
-                        .map(setting -> new ServerResource.SettingView(
-                                setting.key(),
-                                serverConfig.rawValue(setting).text(),
-                                serverConfig.rawValue(setting).source(),
-                                setting.doc()))
-                        .toList());
+                settings::views);
     }
 
     static MqttSettings mqtt(ServerConfig serverConfig, ServerTls tls) {
@@ -247,7 +246,7 @@ final class EngineSettings {
                 serverConfig.get(ServerSetting.CREATE_TOPICS), serverConfig.get(ServerSetting.CREATE_GROUPS));
     }
 
-    private static RemotingLimits limits(ServerConfig serverConfig) {
+    static RemotingLimits limits(ServerConfig serverConfig) {
         RemotingLimits defaults = RemotingLimits.DEFAULT;
         return new RemotingLimits(
                 defaults.wire(),
@@ -264,7 +263,7 @@ final class EngineSettings {
                 sendRate(serverConfig));
     }
 
-    private static Rate sendRate(ServerConfig serverConfig) {
+    static Rate sendRate(ServerConfig serverConfig) {
         return new Rate(serverConfig.get(ServerSetting.SEND_RATE), serverConfig.get(ServerSetting.SEND_BYTE_RATE));
     }
 }

@@ -21,6 +21,8 @@ import io.ternmq.node.ShardRouter;
 import io.ternmq.node.rpc.RpcServer;
 import io.ternmq.protocol.net.EventLoops;
 import io.ternmq.shard.Shard;
+import io.ternmq.shard.ShardLog;
+import io.ternmq.shard.ShardSettings;
 import io.ternmq.shard.memory.MemoryBudget;
 import io.ternmq.web.Bcrypt;
 import java.util.List;
@@ -86,6 +88,21 @@ final class NodeRuntime implements AutoCloseable {
 
     NodeServices services() {
         return services;
+    }
+
+    /**
+     * Returns the settings with which to lead an open shard. They include the stored settings, so that recovery does not
+     * enforce limits that have been raised.
+     */
+    ShardSettings settingsToLead(ShardServer.Plan plan, ShardLog log) {
+        LiveSettings settings = services.settings();
+        if (plan.number() == 0) {
+            settings.load(log::setting);
+        } else {
+            settings.refresh(node().router().metadata());
+        }
+        return EngineSettings.shard(plan.config().withValuesOf(settings.current(), ServerSetting.live()))
+                .withMemory(budget);
     }
 
     EventLoops loops() {

@@ -11,6 +11,7 @@ import io.ternmq.node.LocalShard;
 import io.ternmq.node.Node;
 import io.ternmq.node.admin.NodeAdmin;
 import io.ternmq.node.admin.local.AdminSettings;
+import io.ternmq.node.admin.local.NodeSettings;
 import io.ternmq.node.messaging.Messaging;
 import io.ternmq.node.pubsub.PubSub;
 import io.ternmq.schedule.ScheduleService;
@@ -25,6 +26,7 @@ final class NodeServices implements AutoCloseable {
     private final Node node;
     private final Messaging messaging;
     private final NodeAdmin admin;
+    private final LiveSettings settings;
 
     NodeServices(Node node, ServerConfig config) {
         this.node = node;
@@ -32,6 +34,11 @@ final class NodeServices implements AutoCloseable {
         PubSub.register(node);
         this.admin = new NodeAdmin(node, adminSettings(config));
         NodeAlerts.provide(node);
+        this.settings = new LiveSettings(config, true);
+        node.provide(NodeSettings.class, shard -> store -> new LiveSettingAdmin(settings, store));
+        if (node.router().metadata().isReplicated()) {
+            settings.follow(node);
+        }
     }
 
     private static AdminSettings adminSettings(ServerConfig config) {
@@ -43,6 +50,10 @@ final class NodeServices implements AutoCloseable {
                 config.get(ServerSetting.HTTP_ENABLED),
                 ShardSpec.PORTS_APART,
                 new ProcessMetrics(directory));
+    }
+
+    LiveSettings settings() {
+        return settings;
     }
 
     Messaging messaging() {
@@ -64,9 +75,9 @@ final class NodeServices implements AutoCloseable {
         // Only a standalone server may fall back to a free port. Cluster nodes tell each other their configured ports,
         // so they must listen on exactly those.
         boolean mayFallBack = gate == HttpGate.OPEN;
-        HttpSettings settings =
-                EngineSettings.http(config, tls, brokerPort, node.clock().time(), mayFallBack);
-        return HttpServer.start(settings, HttpBackend.of(node, messaging, admin), gate);
+        HttpSettings http = EngineSettings.http(
+                config, settings, tls, brokerPort, node.clock().time(), mayFallBack);
+        return HttpServer.start(http, HttpBackend.of(node, messaging, admin), gate);
     }
 
     Node node() {

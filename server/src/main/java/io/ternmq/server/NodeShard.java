@@ -265,7 +265,7 @@ final class NodeShard implements ShardHost, MetadataShardView, AutoCloseable {
             log.enableEarlyAck();
         }
         try {
-            shard = Shard.lead(EngineSettings.shard(serverConfig), log, clock, nanoClock, events());
+            shard = Shard.lead(runtime.settingsToLead(plan, log), log, clock, nanoClock, events());
         } catch (RuntimeException | Error e) {
             closeQuietly(log);
             throw e;

@@ -1,6 +1,7 @@
 package io.ternmq.server;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /** The effective server configuration: explicit values plus defaults. Immutable. */
@@ -31,6 +32,22 @@ public final class ServerConfig {
         Map<String, Object> values = new HashMap<>(valueByKey);
         values.put(setting.key(), value);
         return new ServerConfig(values, rawValueByKey);
+    }
+
+    /** Returns a copy in which these settings have the values, texts and sources of another configuration. */
+    ServerConfig withValuesOf(ServerConfig other, List<Setting<?>> settings) {
+        Map<String, Object> values = new HashMap<>(valueByKey);
+        Map<String, RawValue> rawValues = new HashMap<>(rawValueByKey);
+        for (Setting<?> setting : settings) {
+            values.compute(setting.key(), (key, old) -> other.valueByKey.get(key));
+            rawValues.compute(setting.key(), (key, old) -> other.rawValueByKey.get(key));
+        }
+        return new ServerConfig(values, rawValues);
+    }
+
+    /** Returns whether a source has given the setting a value. */
+    boolean isSet(Setting<?> setting) {
+        return rawValueByKey.containsKey(setting.key());
     }
 
     /** Returns the value that was set last, or the default. */

@@ -21,7 +21,7 @@ public final class ServerSetting {
     private static final long MINUTE_MS = 60 * SECOND_MS;
     private static final long HOUR_MS = 60 * MINUTE_MS;
     private static final long DAY_MS = 24 * HOUR_MS;
-    private static final long TEN_YEARS_MS = 3_650 * DAY_MS;
+    static final long TEN_YEARS_MS = 3_650 * DAY_MS;
 
     public static final Setting<String> DATA_DIR = new Setting<>(
             "data.dir", Text.path(), "data", "Directory for all persistent data. Created if it does not exist.");
@@ -313,6 +313,12 @@ public final class ServerSetting {
             "",
             "File with the private key of registry.tls-certificate, in PEM (PKCS#8), without a password.");
 
+    public static final Setting<LogLevel> LOGGING_LEVEL = new Setting<>(
+            "logging.level",
+            new OneOf<>(LogLevel.class),
+            "info",
+            "Lowest level of the lines that the server logs to standard error.");
+
     public static final Setting<String> BROKER_NAME = new Setting<>(
             "broker.name",
             Text.name(),
@@ -549,6 +555,7 @@ public final class ServerSetting {
             REGISTRY_TLS_AUTHORITIES,
             REGISTRY_TLS_CERTIFICATE,
             REGISTRY_TLS_KEY,
+            LOGGING_LEVEL,
             BROKER_NAME,
             FLUSH,
             FLUSH_INTERVAL,
@@ -580,7 +587,29 @@ public final class ServerSetting {
             IN_FLIGHT_SIZE,
             UNPARSED_SIZE);
 
+    /** The settings that can change while the server runs. {@link ShardServer} passes them on. */
+    private static final List<Setting<?>> LIVE = List.of(
+            LOGGING_LEVEL,
+            OPEN_MESSAGES_MAX,
+            RETENTION_TIME,
+            RETENTION_SIZE,
+            TRANSACTION_UNDECIDED_MAX,
+            CONNECTIONS_MAX,
+            REQUESTS_MAX,
+            WAITING_PULLS_MAX,
+            STALL_TIMEOUT,
+            IDLE_TIMEOUT,
+            SEND_RATE,
+            SEND_BYTE_RATE,
+            IN_FLIGHT_SIZE,
+            UNPARSED_SIZE);
+
     private ServerSetting() {}
+
+    /** Returns the settings that can change while the server runs. */
+    public static List<Setting<?>> live() {
+        return LIVE;
+    }
 
     /** Returns all settings, in documentation order. */
     public static List<Setting<?>> all() {

@@ -51,11 +51,7 @@ public final class SettingsReader {
      * @throws SettingException if the key is unknown or the value is invalid
      */
     public SettingsReader text(String key, String text, String source) {
-        Setting<?> setting = ServerSetting.find(key)
-                .orElseThrow(() -> new SettingException("unknown setting '" + key + "' in " + source
-                        + NearestWord.of(key, ServerSetting.keys())
-                                .map(nearest -> " (did you mean '" + nearest + "'?)")
-                                .orElse(" ('tern server --help' lists all)")));
+        Setting<?> setting = find(key, source);
         if (setting.equals(ServerSetting.DATA_DIR)) {
             rejectUrl(text.trim(), source);
         }
@@ -64,6 +60,15 @@ public final class SettingsReader {
         valueByKey.put(key, setting.parse(isValid ? text.trim() : shown, source));
         rawValueByKey.put(key, new ServerConfig.RawValue(shown, source));
         return this;
+    }
+
+    /** @throws SettingException if the key is unknown */
+    static Setting<?> find(String key, String source) {
+        return ServerSetting.find(key)
+                .orElseThrow(() -> new SettingException("unknown setting '" + key + "' in " + source
+                        + NearestWord.of(key, ServerSetting.keys())
+                                .map(nearest -> " (did you mean '" + nearest + "'?)")
+                                .orElse(" ('tern server --help' lists all)")));
     }
 
     /** Returns only the scheme of a URL, because each driver has its own ways to put a password into the rest. */

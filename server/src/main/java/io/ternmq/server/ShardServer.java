@@ -21,6 +21,7 @@ import io.ternmq.remoting.RemotingListeners;
 import io.ternmq.remoting.RemotingServer;
 import io.ternmq.remoting.RemotingSettings;
 import io.ternmq.shard.Shard;
+import io.ternmq.shard.ShardSettings;
 import io.ternmq.tls.ServerTls;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -68,6 +69,8 @@ final class ShardServer implements AutoCloseable {
             if (plan.config().get(ServerSetting.ACCEPT_DAMAGE)) {
                 shard.acceptCorruption();
             }
+            LiveSettings settings = runtime.services().settings();
+            closers.push(settings.subscribe(config -> shard.setLimits(shardLimits(config, settings.isLoaded()))));
             shard.start();
             Broker broker = runtime.newBroker(plan.config(), shard, replies);
             closers.push(broker::close);
@@ -81,6 +84,14 @@ final class ShardServer implements AutoCloseable {
             closers.forEach(Runnable::run);
             throw startFailure;
         }
+    }
+
+    private static ShardSettings shardLimits(ServerConfig config, boolean isRetentionKnown) {
+        return EngineSettings.shard(
+                isRetentionKnown
+                        ? config
+                        : config.with(ServerSetting.RETENTION_TIME, ServerSetting.TEN_YEARS_MS)
+                                .with(ServerSetting.RETENTION_SIZE, 0L));
     }
 
     private ShardServer(NodeRuntime runtime, Plan plan, Broker broker, ClusterView cluster, Deque<Runnable> closers) {
@@ -118,11 +129,22 @@ final class ShardServer implements AutoCloseable {
         if (mqtt != null) {
             closers.push(mqtt::close);
         }
+        closers.push(runtime.services().settings().subscribe(this::setConnectionLimits));
         if (cluster.first() == null) {
             runtime.services().startBackgroundWork(local);
         }
 
         logAccessWarnings(serverConfig, broker);
+    }
+
+    private void setConnectionLimits(ServerConfig config) {
+        remoting.setLimits(EngineSettings.limits(config));
+        if (grpc != null) {
+            grpc.setLimits(config.get(ServerSetting.CONNECTIONS_MAX), EngineSettings.sendRate(config));
+        }
+        if (mqtt != null) {
+            mqtt.setLimits(config.get(ServerSetting.CONNECTIONS_MAX), config.get(ServerSetting.STALL_TIMEOUT));
+        }
     }
 
     /**

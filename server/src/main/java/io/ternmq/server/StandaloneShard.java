@@ -41,7 +41,8 @@ final class StandaloneShard implements MetadataShardView, PeerShardReader {
                 DiskDirectory.open(DataDirectory.shard(Path.of(plan.config().get(ServerSetting.DATA_DIR))));
         this.log = ShardLog.open(settings, directory, runtime.clock(), events);
         try {
-            this.shard = Shard.lead(settings, log, runtime.clock(), runtime.nanoClock(), events);
+            this.shard =
+                    Shard.lead(runtime.settingsToLead(plan, log), log, runtime.clock(), runtime.nanoClock(), events);
         } catch (RuntimeException | Error e) {
             log.close();
             throw e;

@@ -46,6 +46,7 @@ public final class StoreServer implements AutoCloseable {
      */
     public static StoreServer start(ServerConfig config) throws IOException {
         rejectInapplicable(config);
+        var live = new LiveSettings(config, false);
         Path directory = OwnerOnly.createDirectories(Path.of(config.get(ServerSetting.DATA_DIR)));
         var options = new DatabaseBackend.Options(
                 config.get(ServerSetting.BROKER_NAME),
@@ -67,7 +68,7 @@ public final class StoreServer implements AutoCloseable {
             }
             ShardServer.readDefinitions(config.get(ServerSetting.DEFINITIONS), owner);
             HttpSettings settings =
-                    EngineSettings.http(config, tls, 0, engine.clock().millis(), true);
+                    EngineSettings.http(config, live, tls, 0, engine.clock().millis(), true);
             return new StoreServer(engine, backend, HttpServer.start(settings, backend.http(), HttpGate.OPEN));
         } catch (RuntimeException failure) {
             if (backend != null) {
@@ -84,7 +85,7 @@ public final class StoreServer implements AutoCloseable {
             String text = config.rawValue(setting).text();
             boolean applies = setting.key()
                     .matches(
-                            "(store|data|access|tls|memory)\\b.*|.*\\.(port|name)|server\\.(host|advertise)|http\\.(?!enabled).*");
+                            "(store|data|access|tls|memory|logging)\\b.*|.*\\.(port|name)|server\\.(host|advertise)|http\\.(?!enabled).*");
             boolean isOffAnyway = setting.key().matches("(grpc|mqtt)\\.enabled");
             if (!applies
                     && !isOffAnyway

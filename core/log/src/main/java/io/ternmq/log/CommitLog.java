@@ -711,6 +711,16 @@ public final class CommitLog implements AutoCloseable {
         }
     }
 
+    /** Returns the current retention limits. Thread-safe. */
+    public LogSettings.RetentionPolicy retention() {
+        return retention.policy();
+    }
+
+    /** Replaces the retention limits that the log was opened with. Thread-safe. */
+    public void setRetention(LogSettings.RetentionPolicy policy) {
+        retention.setPolicy(policy);
+    }
+
     /**
      * Returns the position to which retention may advance the log start. It is the first position of a segment, and
      * two verified checkpoints lie after it. Returns {@link #startPosition} if there is nothing to delete.

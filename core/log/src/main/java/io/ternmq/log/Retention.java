@@ -13,9 +13,9 @@ final class Retention {
 
     private final SegmentFiles files;
     private final Checkpoints checkpoints;
-    private final LogSettings.RetentionPolicy retentionPolicy;
     private final EntryLocator entryLocator;
     private final ReadScratch scratch = new ReadScratch();
+    private volatile LogSettings.RetentionPolicy retentionPolicy;
 
     Retention(
             SegmentFiles files,
@@ -26,6 +26,16 @@ final class Retention {
         this.checkpoints = checkpoints;
         this.retentionPolicy = retentionPolicy;
         this.entryLocator = entryLocator;
+    }
+
+    /** Thread-safe. */
+    LogSettings.RetentionPolicy policy() {
+        return retentionPolicy;
+    }
+
+    /** Thread-safe. */
+    void setPolicy(LogSettings.RetentionPolicy policy) {
+        retentionPolicy = policy;
     }
 
     /**

@@ -5,6 +5,7 @@ import io.ternmq.shard.command.Decision;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,12 +29,12 @@ final class ClockJumps {
     /** Data written before {@code endMs} is {@code ms} younger than its timestamp suggests. */
     private record Gap(long endMs, long ms) {}
 
-    private final long retentionMs;
+    private final LongSupplier retentionMs;
     private final List<Gap> gaps = new ArrayList<>();
     private boolean changed;
 
     /** @param persisted the persisted setting, or null if there is none */
-    ClockJumps(long retentionMs, @Nullable String persisted) {
+    ClockJumps(LongSupplier retentionMs, @Nullable String persisted) {
         this.retentionMs = retentionMs;
         String[] fields = persisted == null ? new String[0] : persisted.split(SEPARATOR, -1);
         for (int i = 1; i + 1 < fields.length; i += 2) {
@@ -51,7 +52,7 @@ final class ClockJumps {
         if (!isSignificant(ms)) {
             return false;
         }
-        gaps.removeIf(gap -> ageMs(gap.endMs, nowMs) > retentionMs); // data before these gaps has expired anyway
+        gaps.removeIf(gap -> ageMs(gap.endMs, nowMs) > retentionMs.getAsLong()); // their data has expired anyway
         if (gaps.size() == GAPS_MAX) {
             Gap first = gaps.remove(0);
             gaps.set(0, new Gap(gaps.get(0).endMs, gaps.get(0).ms + first.ms));
@@ -96,6 +97,6 @@ final class ClockJumps {
     }
 
     private boolean isSignificant(long ms) {
-        return ms >= Math.max(MIN_GAP_MS, retentionMs / MIN_GAP_DIVISOR);
+        return ms >= Math.max(MIN_GAP_MS, retentionMs.getAsLong() / MIN_GAP_DIVISOR);
     }
 }

@@ -133,6 +133,16 @@ public final class Shard implements AutoCloseable {
         return log.readOnlyReason();
     }
 
+    /**
+     * Adopts the retention limits and the limits of in-flight and pending half messages. All other settings stay as
+     * they were. Thread-safe.
+     */
+    public void setLimits(ShardSettings settings) {
+        log.setRetention(settings.log().retention());
+        leases().setInFlightMax(settings.openMessagesMax());
+        transactions().setUndecidedMax(settings.transactions().undecidedMax());
+    }
+
     public void start() {
         thread.start();
     }

@@ -4,6 +4,7 @@ import io.ternmq.log.CommitLog;
 import io.ternmq.log.EntryCommitter;
 import io.ternmq.log.storage.LogDirectory;
 import io.ternmq.shard.catalog.Catalog;
+import io.ternmq.shard.catalog.SettingKey;
 import io.ternmq.shard.dedup.RecentSends;
 import io.ternmq.shard.dedup.RetriedSends;
 import io.ternmq.shard.memory.Charge;
@@ -101,6 +102,11 @@ public final class ShardLog implements AutoCloseable {
      */
     public Catalog catalog() {
         return catalog;
+    }
+
+    /** Returns a recovered key-value record, or null. Call before a shard is created from this log. */
+    public @Nullable String setting(SettingKey key) {
+        return state.settings().get(key);
     }
 
     /** Publishes the whole state to the catalog. A follower calls this before it starts replicating. */

@@ -117,8 +117,9 @@ final class ShardLoop {
         this.timed = new TimedDelivery(log, state, listener::delayedMessageDropped, undelivered);
         this.transactions = new Transactions(settings.transactions(), log, state, listener::halfMessageLost, nowMs);
         this.leases = new Leases(log, state, progress, claims, settings.openMessagesMax(), retriedSends != null);
-        this.clockJumps = new ClockJumps(
-                settings.log().retention().ageMs(), state.settings().get(ClockJumps.KEY));
+        log.setRetention(settings.log().retention());
+        this.clockJumps =
+                new ClockJumps(() -> log.retention().ageMs(), state.settings().get(ClockJumps.KEY));
         Compaction compaction = new Compaction(log, state);
         log.addBackgroundWork(compaction::scan);
         List<Relocator> carriers = List.of(timed, transactions.relocator(), compaction);

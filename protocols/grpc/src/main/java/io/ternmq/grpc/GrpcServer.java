@@ -21,6 +21,7 @@ import io.ternmq.grpc.tls.TlsContexts;
 import io.ternmq.grpc.tls.TlsOrPlain;
 import io.ternmq.node.messaging.ShardMessaging;
 import io.ternmq.protocol.net.EventLoops;
+import io.ternmq.shard.catalog.Rate;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Map;
@@ -57,7 +58,8 @@ public final class GrpcServer implements AutoCloseable {
     private final Map<GrpcConnection, Boolean> connections = new ConcurrentHashMap<>();
     private final AtomicInteger connectionCount = new AtomicInteger();
     private volatile boolean isClosing;
-    private final GrpcSettings settings;
+    private volatile Rate sendRate;
+    private volatile int connectionsMax;
     private final MemoryLimit memory;
     private final ShardMessaging messaging;
     private final EpochClock clock;
@@ -67,7 +69,8 @@ public final class GrpcServer implements AutoCloseable {
 
     private GrpcServer(GrpcSettings settings, ShardMessaging messaging, EventLoops eventLoops) {
 
-        this.settings = settings;
+        this.sendRate = settings.sendRate();
+        this.connectionsMax = settings.limits().connectionsMax();
         this.memory = new MemoryLimit(
                 settings.limits().outboundBytesMax(), settings.limits().outboundBytesMax(), messaging.memory());
         this.messaging = messaging;
@@ -128,6 +131,13 @@ public final class GrpcServer implements AutoCloseable {
         }
     }
 
+    /** Changes the maximum number of connections, and the send rate of open and future ones. Thread-safe. */
+    public void setLimits(int newConnectionsMax, Rate rate) {
+        connectionsMax = newConnectionsMax;
+        sendRate = rate;
+        connections.keySet().forEach(connection -> connection.throttles().setSendRate(rate, clock.time()));
+    }
+
     public int port() {
         return server.getPort();
     }
@@ -160,14 +170,15 @@ public final class GrpcServer implements AutoCloseable {
     @SuppressWarnings("FutureReturnValueIgnored") // An excess connection is just closed; nothing depends on the result.
     private Attributes onNewConnection(Channel channel) {
         CallLoop loop = Objects.requireNonNull(loops.get(channel.eventLoop()));
-        ClientThrottles throttles = new ClientThrottles(settings.sendRate(), clock.time());
+        ClientThrottles throttles = new ClientThrottles(sendRate, clock.time());
         GrpcConnection connection = new GrpcConnection(channel, loop, throttles, memory.newShare(), authentication);
         connections.put(connection, true);
+        throttles.setSendRate(sendRate, clock.time()); // in case it changed before the connection was listed
         boolean isCharged = messaging.chargeConnection(CONNECTION_BYTES) == null;
         if (!isCharged) {
             connection.close();
         }
-        if (connectionCount.incrementAndGet() > settings.limits().connectionsMax() || isClosing) {
+        if (connectionCount.incrementAndGet() > connectionsMax || isClosing) {
             connection.close();
         }
         channel.closeFuture().addListener(closed -> {

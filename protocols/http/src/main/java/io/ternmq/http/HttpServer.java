@@ -24,6 +24,7 @@ import io.ternmq.http.api.PendingMessageResource;
 import io.ternmq.http.api.ScheduleResource;
 import io.ternmq.http.api.SearchResource;
 import io.ternmq.http.api.ServerResource;
+import io.ternmq.http.api.SettingResource;
 import io.ternmq.http.api.TopicResource;
 import io.ternmq.http.api.TraceResource;
 import io.ternmq.http.api.UserResource;
@@ -213,9 +214,9 @@ public final class HttpServer implements AutoCloseable {
         new ReceiveResource(backend.messaging()).operations().forEach(operation -> all.add(operation.perShard()));
         all.addAll(new HealthResource(backend.admin()::isReady).operations());
         all.addAll(new HostResource(settings.dataDirectory()).operations());
-        all.addAll(new ServerResource(
-                        new Metrics(settings.identity().cluster(), shards), settings.identity(), settings.settings())
+        all.addAll(new ServerResource(new Metrics(settings.identity().cluster(), shards), settings.identity())
                 .operations());
+        all.addAll(SettingResource.operations(settings.settings()));
         all.addAll(new CompatibilityRoutes(settings.identity(), sends).operations());
         Stream.of(
                         new EventResource().operations(),

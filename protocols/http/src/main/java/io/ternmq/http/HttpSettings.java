@@ -1,11 +1,13 @@
 package io.ternmq.http;
 
+import io.ternmq.admin.SettingAdmin.SettingView;
 import io.ternmq.http.api.ServerResource;
 import io.ternmq.http.auth.TrustedProxies;
 import io.ternmq.tls.ServerTls;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param dataDirectory the data directory
  * @param token replaces the token file in the data directory, and is required of local clients too
  * @param identity the server information that the API reports
- * @param settings the effective server settings
+ * @param settings supplies the effective server settings
  */
 public record HttpSettings(
         String host,
@@ -33,13 +35,12 @@ public record HttpSettings(
         @Nullable String token,
 
         ServerResource.Identity identity,
-        List<ServerResource.SettingView> settings) {
+        Supplier<List<SettingView>> settings) {
     /** The default port. */
     public static final int PORT = 8080;
 
     public HttpSettings {
         ports = List.copyOf(ports);
         hostNames = Set.copyOf(hostNames);
-        settings = List.copyOf(settings);
     }
 }

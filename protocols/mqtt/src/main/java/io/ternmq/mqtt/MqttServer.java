@@ -19,6 +19,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Future;
 import io.ternmq.broker.core.CannotListenException;
 import io.ternmq.broker.core.RateLimitedLog;
+import io.ternmq.mqtt.connection.MqttConnectionLimits;
 import io.ternmq.mqtt.connection.MqttConnections;
 import io.ternmq.mqtt.connection.PacketReader;
 import io.ternmq.mqtt.session.MqttSessions;
@@ -61,8 +62,11 @@ public final class MqttServer implements AutoCloseable {
     /** Null until first needed. Confined to the event loop. */
     private @Nullable MqttConnections mqttConnections;
 
+    private volatile MqttConnectionLimits limits;
+
     private MqttServer(MqttSettings settings, LocalShard shard, Messaging messaging) {
         this.settings = settings;
+        this.limits = settings.connections();
         this.shard = shard;
         this.messaging = messaging;
         Node node = shard.node();
@@ -93,6 +97,20 @@ public final class MqttServer implements AutoCloseable {
         }
     }
 
+    /** Changes the connection count and stall limits of open and future connections. Thread-safe. */
+    public void setLimits(int connectionsMax, long stalledMs) {
+        MqttConnectionLimits newLimits = limits.with(connectionsMax, stalledMs, limits.topicAliasesMax());
+        if (newLimits.equals(limits)) {
+            return;
+        }
+        limits = newLimits;
+        loop.execute(() -> {
+            if (mqttConnections != null) {
+                mqttConnections.setLimits(newLimits);
+            }
+        });
+    }
+
     private MqttConnections connections() {
         MqttConnections current = mqttConnections;
         if (current == null) {
@@ -100,8 +118,8 @@ public final class MqttServer implements AutoCloseable {
             boolean isExposed =
                     !new InetSocketAddress(settings.host(), 0).getAddress().isLoopbackAddress();
             PubSub pubSub = new PubSub(shard, loop, isExposed);
-            MqttConnections created = new MqttConnections(
-                    pubSub, settings.connections(), new MqttSessions(pubSub, messaging, settings.sessions()));
+            MqttConnections created =
+                    new MqttConnections(pubSub, limits, new MqttSessions(pubSub, messaging, settings.sessions()));
             Future<?> unused = loop.scheduleWithFixedDelay(created::sweep, SWEEP_MS, SWEEP_MS, TimeUnit.MILLISECONDS);
             mqttConnections = created;
             current = created;

@@ -33,6 +33,7 @@ public final class RemotingServer implements AutoCloseable {
     private static final long IDLE_CHECK_MS = 10_000;
 
     private final RemotingListeners listeners;
+    private final AdmissionControl admissionControl;
     private final Future<?> idleCheck;
     private final Map<EventLoop, LoopContext> contexts = new ConcurrentHashMap<>();
 
@@ -42,7 +43,7 @@ public final class RemotingServer implements AutoCloseable {
 
         RateLimitedLog warnings = new RateLimitedLog(LOG, messaging::timeMs);
         RemotingContext access = new RemotingContext(messaging.identity(), messaging);
-        AdmissionControl admissionControl = new AdmissionControl(settings.limits(), messaging);
+        admissionControl = new AdmissionControl(settings.limits(), messaging);
         NameCache names = new NameCache();
         for (EventLoop loop : listeners.loops().loops()) {
             LoopContext context = new LoopContext(
@@ -75,6 +76,11 @@ public final class RemotingServer implements AutoCloseable {
     /** Serves the shard on the listeners, and closes them when it is closed. */
     public static RemotingServer start(RemotingListeners listeners, ShardMessaging messaging, ShardPortAdmin admin) {
         return new RemotingServer(listeners, messaging, admin);
+    }
+
+    /** Changes the limits of open and future connections, except their frame and buffer sizes. Thread-safe. */
+    public void setLimits(RemotingLimits limits) {
+        admissionControl.setLimits(limits);
     }
 
     public int brokerPort() {

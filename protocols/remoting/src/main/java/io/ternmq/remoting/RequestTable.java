@@ -201,7 +201,7 @@ final class RequestTable {
         add(
                 (exchange, request) -> exchange.respond(
                         ResponseCode.NO_PERMISSION,
-                        "server settings cannot be changed through this request; change the startup configuration"),
+                        "server settings cannot be changed through this request; use 'tern settings set'"),
                 RequestCode.UPDATE_BROKER_CONFIG,
                 RequestCode.UPDATE_NAMESRV_CONFIG);
         add(

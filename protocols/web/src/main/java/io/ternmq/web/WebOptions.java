@@ -44,7 +44,7 @@ public record WebOptions(
                 token,
                 new ServerResource.Identity(
                         "TernMQ", version, "application", broker, host, Instant.ofEpochMilli(startedMs)),
-                List.of());
+                List::of);
     }
 
     /** Omits the token. */

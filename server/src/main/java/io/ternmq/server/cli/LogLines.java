@@ -1,6 +1,5 @@
 package io.ternmq.server.cli;
 
-import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -12,17 +11,16 @@ import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.filter.Filter;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import ch.qos.logback.core.spi.FilterReply;
+import io.ternmq.server.LogLevel;
 import io.ternmq.server.diagnostics.RecentLog;
 import java.time.Instant;
 import org.slf4j.Logger;
 
 /**
  * Configures Logback to write to standard error. Done in code, because parsing a configuration file and its patterns
- * would slow startup considerably. The system property {@code tern.log} sets the level, such as {@code debug}.
+ * would slow startup considerably.
  */
 public final class LogLines extends ContextAwareBase implements Configurator {
-
-    private static final String LEVEL_PROPERTY = "tern.log";
 
     @Override
     public ExecutionStatus configure(LoggerContext context) {
@@ -51,12 +49,8 @@ public final class LogLines extends ContextAwareBase implements Configurator {
             }
         });
         appender.start();
-        var root = context.getLogger(Logger.ROOT_LOGGER_NAME);
-        root.setLevel(Level.toLevel(System.getProperty(LEVEL_PROPERTY), Level.INFO));
-        root.addAppender(appender);
-        context.getLogger("io.netty").setLevel(Level.WARN);
-        boolean isDebug = Level.DEBUG.isGreaterOrEqual(root.getLevel());
-        context.getLogger("org.apache.ratis").setLevel(isDebug ? Level.INFO : Level.ERROR);
+        context.getLogger(Logger.ROOT_LOGGER_NAME).addAppender(appender);
+        LogLevel.applyDefault(context);
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
     }
 

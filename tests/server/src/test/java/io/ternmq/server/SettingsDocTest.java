@@ -17,14 +17,34 @@ class SettingsDocTest {
 
         Made from `ServerSetting`, the one place where settings are declared; a test compares this page with it.
 
-        Where a value comes from, the later winning: the default, a properties file (`--config FILE`), `--set KEY=VALUE`,
-        and the flags `--data`, `--port` (the broker's, and all others that `--set` does not name), `--host`, `--advertise`,
-        `--cluster` and `--join`. An unknown key or a value out of range stops the start with the key, the value and what was
-        expected.
+        Each of these sources overrides the ones before it:
+
+        1. the default
+        2. `--config`, in the order given: properties files, and [a key in a registry](registry.md#settings-from-a-registry)
+        3. `--set KEY=VALUE`
+        4. the flags `--data`, `--port` (the broker's, and all others that `--set` does not name), `--host`, `--advertise`,
+           `--cluster` and `--join`
+        5. a live change
+
+        An unknown key or a value out of range stops the start with the key, the value and what was expected.
 
         Sizes are written as `1048576`, `64MiB`, `64mb` or `64 M`, durations as `1500`, `1500ms`, `90s` or `3 days`. Units
         are B, KiB, MiB, GiB, TiB (each 1,024 of the one before, also when written KB, MB, GB, TB) and ms, s, m, h, d. The
         case of letters does not matter, in `TRUE` and `Async` neither.
+
+        ## Change settings live
+
+        ```bash
+        tern settings list --live                  # values and their sources
+        tern settings set log.retention-time 7d    # PUT /api/v1/settings/KEY {"value": "7d"}
+        tern settings reset log.retention-time     # DELETE /api/v1/settings/KEY
+        ```
+
+        An administrator can change the settings marked *live*, also in the console. A change is audited and stored in the
+        log, so it survives restarts and reaches every shard and node within about a second. Limits apply to open
+        connections too; a lower `connection.count-max` closes none. Embedded queues and `--store` have no such changes.
+
+        ## All settings
 
         """;
     private static final int LINE_MAX = 118;
@@ -42,8 +62,13 @@ class SettingsDocTest {
 
     private static String item(Setting<?> setting) {
         String value = setting.defaultText().isEmpty() ? "" : " = `" + setting.defaultText() + "`";
-        String text = "- **`%s`**%s: %s Expected: %s."
-                .formatted(setting.key(), value, setting.doc(), setting.type().expectation());
+        String text = "- **`%s`**%s%s: %s Expected: %s."
+                .formatted(
+                        setting.key(),
+                        value,
+                        ServerSetting.live().contains(setting) ? " (*live*)" : "",
+                        setting.doc(),
+                        setting.type().expectation());
         return wrapped(text);
     }
 

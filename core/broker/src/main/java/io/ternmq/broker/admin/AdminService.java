@@ -3,6 +3,7 @@ package io.ternmq.broker.admin;
 import io.ternmq.admin.MessageAdmin;
 import io.ternmq.admin.common.Jobs;
 import io.ternmq.broker.account.Principal;
+import io.ternmq.broker.account.SettingStore;
 import io.ternmq.broker.core.ConsumerRules;
 import java.util.Map;
 import java.util.concurrent.locks.Lock;
@@ -120,6 +121,11 @@ public final class AdminService {
 
     public Definitions definitions() {
         return new Definitions(topics(), groups());
+    }
+
+    /** Returns all key-value records of this shard, internal ones included. The caller checks the role. */
+    public SettingStore settingStore() {
+        return new LoggedSettings(shard);
     }
 
     public KeyValues keyValues() {

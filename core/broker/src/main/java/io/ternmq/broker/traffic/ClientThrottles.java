@@ -15,7 +15,7 @@ public final class ClientThrottles {
      */
     public static final ClientThrottles UNLIMITED = new ClientThrottles(Rate.UNLIMITED, 0);
 
-    private final Throttle sending;
+    private volatile Throttle sending;
     private final Map<String, Throttle> receiving = new LinkedHashMap<>(4, 0.75f, true) {
         @Override
         protected boolean removeEldestEntry(Map.Entry<String, Throttle> eldest) {
@@ -24,7 +24,15 @@ public final class ClientThrottles {
     };
 
     public ClientThrottles(Rate sendRate, long nowMs) {
-        this.sending = sendRate.isUnlimited() ? Throttle.UNLIMITED : new Throttle(sendRate, nowMs);
+        this.sending = Throttle.UNLIMITED;
+        setSendRate(sendRate, nowMs);
+    }
+
+    /** Changes the send rate limit. A different rate starts with a full burst. */
+    public void setSendRate(Rate sendRate, long nowMs) {
+        if (!sending.rate().equals(sendRate)) {
+            sending = sendRate.isUnlimited() ? Throttle.UNLIMITED : new Throttle(sendRate, nowMs);
+        }
     }
 
     public boolean limitsSends() {

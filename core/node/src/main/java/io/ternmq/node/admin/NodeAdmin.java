@@ -8,6 +8,7 @@ import io.ternmq.node.Node;
 import io.ternmq.node.ShardHandle;
 import io.ternmq.node.admin.history.History;
 import io.ternmq.node.admin.local.AdminSettings;
+import io.ternmq.node.admin.local.NodeSettings;
 import io.ternmq.schedule.ScheduleService;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -46,6 +47,7 @@ public final class NodeAdmin implements AdminEntry, AutoCloseable {
                 shard -> new History(
                         shard.broker()::timeMs,
                         settings.shardDirectory().apply(shard.number()).resolve("history")));
+        node.provide(NodeSettings.class, shard -> NodeSettings.NONE);
         scheduleLoginReport();
         if (settings.recordsHistory()) {
             node.onLead(NodeAdmin::recordHistory);

@@ -25,6 +25,8 @@ public record SettingKey(String namespace, String key) {
 
     /** The last backups, and the retention hold of a restored log. */
     public static final String BACKUP = "TERN_BACKUP";
+    /** Server settings that were changed while the server ran. */
+    public static final String SERVER = "TERN_SERVER";
 
     /** Returns whether the value must never be exposed. */
     public boolean isSecret() {
@@ -40,6 +42,7 @@ public record SettingKey(String namespace, String key) {
                 || namespace.startsWith(ACCOUNTS)
                 || namespace.startsWith(MQTT)
                 || namespace.equals(BACKUP)
+                || namespace.equals(SERVER)
                 || namespace.equals(PARTITIONER);
     }
 }

@@ -18,8 +18,8 @@ final class InFlightLimit {
     /** The estimated heap size of one in-flight message. */
     static final int MESSAGE_BYTES = 250;
 
-    private final int countMax;
     private final Map<String, GroupQuota> groups = new HashMap<>();
+    private volatile int countMax;
     private int count;
     private long budgetCountMax = Long.MAX_VALUE;
 
@@ -29,6 +29,11 @@ final class InFlightLimit {
 
     int countMax() {
         return countMax;
+    }
+
+    /** Thread-safe. Groups that are already paused continue once they acknowledge. */
+    void setCountMax(int newCountMax) {
+        countMax = newCountMax;
     }
 
     int count() {

@@ -226,6 +226,11 @@ public final class Leases {
                 outcome);
     }
 
+    /** Changes the in-flight message limit across all groups. Thread-safe. */
+    public void setInFlightMax(int inFlightMax) {
+        inFlight.setCountMax(inFlightMax);
+    }
+
     /** Lists up to {@code countMax} in-flight messages of a group across all topics, oldest delivery first. */
     public Command list(String group, int countMax, Outcome<List<LeaseSnapshot>> outcome) {
         return new StateCommand<>(

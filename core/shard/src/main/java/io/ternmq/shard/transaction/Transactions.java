@@ -21,6 +21,7 @@ public final class Transactions {
     private final HalfMessageCopier copier;
     private final TransactionCheckScheduler transactionCheckScheduler;
     private final Relocator relocator;
+    private volatile int undecidedMax;
     private volatile TransactionCheckHook checker = TransactionCheckHook.NO_OP;
 
     /**
@@ -34,6 +35,7 @@ public final class Transactions {
             LostHalfMessageListener lost,
             long startedMs) {
         this.settings = settings;
+        this.undecidedMax = settings.undecidedMax();
         this.copier = new HalfMessageCopier(log.reader(), () -> queueNo(state), new ReadScratch());
         this.transactionCheckScheduler = new TransactionCheckScheduler(
                 settings, state, new HalfMessageDiscarder(log, copier), half -> checker.send(half), startedMs);
@@ -54,7 +56,12 @@ public final class Transactions {
         return new PrepareRule(
                 properties.getOrDefault(PropertyNames.PRODUCER_GROUP, ""),
                 HalfRule.immunityMs(properties, settings.timeoutMs()),
-                settings.undecidedMax());
+                undecidedMax);
+    }
+
+    /** Changes the maximum number of pending half messages. Thread-safe. */
+    public void setUndecidedMax(int countMax) {
+        undecidedMax = countMax;
     }
 
     /** Returns a command that ends a transaction. Thread-safe. */

@@ -1,8 +1,9 @@
-// The server's settings and their sources. Read-only, since settings are fixed at startup.
+// The server's settings and their sources. Administrators can change those that need no restart.
 import { defineComponent, h } from '../lib/vue.js';
-import { get, postText } from '../core/api.js';
+import { del, get, path, postText, put } from '../core/api.js';
 import { useLoaded } from '../core/load.js';
 import { change, route } from '../core/route.js';
+import { hasRole } from '../core/session.js';
 import { bytes, fullTime, settingDoc, t } from '../core/text.js';
 import { button, card, facts, head, mono, tag } from '../parts/basics.js';
 import { download } from '../parts/body.js';
@@ -11,7 +12,7 @@ import { filterField } from '../parts/filter.js';
 import { table } from '../parts/table.js';
 
 export const Settings = defineComponent(() => {
-  const settings = useLoaded(() => 0, (signal) => get('settings', {}, signal));
+  const settings = useLoaded(() => 0, (signal) => get('settings', {}, signal), { every: 3000 });
   const identity = useLoaded(() => 0, (signal) => get('server', {}, signal));
   const host = useLoaded(() => 0, (signal) => get('host', {}, signal), { every: 10000 });
 
@@ -44,10 +45,43 @@ export const Settings = defineComponent(() => {
         { title: t('Setting'), class: 'high', cell: (one) => [mono(one.key), h('div', { class: 'muted doc' }, settingDoc(one))] },
         { title: t('Value'), class: 'high given', cell: (one) => (one.value === '' ? '–' : mono(one.value)) },
         { title: t('Source'), class: 'high', cell: (one) => (one.source === 'default' ? h('span', { class: 'muted' }, t('default')) : tag(one.source)) },
+        ...(hasRole('admin') && all.some((one) => one.isLive) ? [{ title: h('span', { class: 'unseen' }, t('Actions')), class: 'keep num', cell: (one) => one.isLive && [
+          button(t('Edit'), () => edit(one, settings.reload), { isSmall: true }), ' ',
+          one.source === 'live' && button(t('Reset'), () => reset(one, settings.reload), { isSmall: true }),
+        ] }] : []),
       ], { data: settings.data && { items: found }, problem: settings.problem, reload: settings.reload }, { key: (one) => one.key })),
     ];
   };
 });
+
+const retentionWarning = (one) => one.key.startsWith('log.retention') ? ' ' + t('Messages beyond a lower limit are deleted within seconds.') : '';
+
+function edit(one, done) {
+  ask({
+    title: one.key,
+    text: t('The value applies to all nodes without a restart, and overrides their configuration until it is reset.') + retentionWarning(one),
+    fields: [{ name: 'value', label: t('Value'), value: one.value, hint: settingDoc(one), isRequired: true }],
+    action: t('Save'),
+    async submit({ value }) {
+      await put(path`settings/${one.key}`, { value });
+      say(t('Saved {name}', { name: one.key }));
+      done();
+    },
+  });
+}
+
+function reset(one, done) {
+  ask({
+    title: one.key,
+    text: t('Each node returns to the value in its configuration.') + retentionWarning(one),
+    action: t('Reset setting'),
+    async submit() {
+      await del(path`settings/${one.key}`);
+      say(t('Saved {name}', { name: one.key }));
+      done();
+    },
+  });
+}
 
 async function exportDefinitions() {
   const definitions = await get('definitions');

@@ -80,6 +80,8 @@ export default {
   'job stop': '停止任务',
   'key-value delete': '删除键值',
   'key-value set': '设置键值',
+  'setting reset': '重置设置项',
+  'setting set': '修改设置项',
   'login failed': '登录失败',
   'member consume': '指定消费者消费',
   'message resend': '重发消息',

@@ -45,6 +45,7 @@ export default {
   'registry.tls-authorities': '注册中心 CA 证书的 PEM 文件；java 表示使用 JVM 的信任库。留空则与注册中心的连接不加密。',
   'registry.tls-certificate': '客户端证书的 PEM 文件，用于要求双向 TLS 的注册中心。',
   'registry.tls-key': 'registry.tls-certificate 的私钥文件，PEM（PKCS#8）格式，不带密码。',
+  'logging.level': '服务器写入标准错误的日志的最低级别。',
   'broker.name': '路由中的 Broker 名称。请勿修改：在本地保存位点的客户端以该名称为键。',
   'flush.mode': '何时确认发送。sync：fsync 之后。async：写入页缓存即确认；断电可能丢失最近 flush.interval 内的写入。',
   'flush.interval': 'flush.mode=async 时，从追加消息到 fsync 的最长时间。',

@@ -8,10 +8,9 @@ import io.ternmq.http.metrics.Metrics;
 import io.vertx.core.internal.buffer.BufferInternal;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Pattern;
 
-/** REST resource for the server's identity, stats, settings and metrics. */
+/** REST resource for the server's identity, stats and metrics. */
 public final class ServerResource {
 
     /** Matches gzip in Accept-Encoding, unless it has q=0. */
@@ -19,7 +18,6 @@ public final class ServerResource {
 
     private final Metrics metrics;
     private final Identity identity;
-    private final List<SettingView> settings;
 
     /**
      * The server's identity.
@@ -29,14 +27,9 @@ public final class ServerResource {
     public record Identity(
             String product, String version, String cluster, String broker, String address, Instant started) {}
 
-    /** A setting with its effective value and the source of that value. */
-    public record SettingView(String key, String value, String source, String doc) {}
-
-    public ServerResource(Metrics metrics, Identity identity, List<SettingView> settings) {
-
+    public ServerResource(Metrics metrics, Identity identity) {
         this.metrics = metrics;
         this.identity = identity;
-        this.settings = List.copyOf(settings);
     }
 
     public List<Operation> operations() {
@@ -49,10 +42,6 @@ public final class ServerResource {
                                 httpCall -> httpCall.respond(
                                         admin -> admin.monitor().stats()))
                         .perShard(),
-                Operation.get(HttpCall.BASE + "/settings", "Lists the settings with the source of each value.")
-                        .responds(
-                                ResponseSchema.list(SettingView.class),
-                                httpCall -> httpCall.json(Map.of("items", settings))),
                 Operation.get("/metrics", "Returns metrics for Prometheus, in the text or OpenMetrics format.")
                         .responds(ResponseSchema.text("text/plain", "application/openmetrics-text"), this::scrape)
                         .perShard());

@@ -30,7 +30,6 @@ public final class MqttConnections {
     private static final int LISTED_SUBSCRIBERS_MAX = 1_000;
 
     private final PubSub pubSub;
-    private final MqttConnectionLimits limits;
     private final MqttSessions mqttSessions;
     private final PublishService publishService;
     private final SubscriptionService subscriptionService;
@@ -38,6 +37,7 @@ public final class MqttConnections {
     private final Charge requests;
     private final RateLimitedLog warnings;
     private final Set<MqttConnection> open = new LinkedHashSet<>();
+    private volatile MqttConnectionLimits limits;
     private boolean requestsWait;
     private int listedSubscribers;
     private boolean isFull;
@@ -61,6 +61,11 @@ public final class MqttConnections {
 
     MqttConnectionLimits limits() {
         return limits;
+    }
+
+    /** Replaces the limits. Connections beyond a lower limit stay open. */
+    public void setLimits(MqttConnectionLimits newLimits) {
+        limits = newLimits;
     }
 
     MqttSessions sessions() {

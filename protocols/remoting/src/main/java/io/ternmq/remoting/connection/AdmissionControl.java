@@ -18,12 +18,12 @@ public final class AdmissionControl {
     /** The heap estimate of an idle connection without TLS. */
     private static final int CONNECTION_BYTES = 6 * 1024;
 
-    private final RemotingLimits limits;
     private final AtomicInteger connections = new AtomicInteger();
     private final AtomicLong bytesInFlight = new AtomicLong();
     private final AtomicLong unparsedBytes = new AtomicLong();
     private final MemoryLimit outbound;
     private final ShardMessaging shard;
+    private volatile RemotingLimits limits;
 
     /**
      * Creates the admission control.
@@ -38,6 +38,11 @@ public final class AdmissionControl {
 
     public RemotingLimits limits() {
         return limits;
+    }
+
+    /** Replaces the limits, except that of the outbound memory. Connections beyond a lower limit stay open. */
+    public void setLimits(RemotingLimits newLimits) {
+        limits = newLimits;
     }
 
     /**

@@ -180,6 +180,7 @@ public final class RemotingConnection implements Caller {
      */
     @Override
     public void onSent(int messages, long bytes, long nowMs) {
+        throttles.setSendRate(loop.admission().limits().sends(), nowMs);
         if (!throttles.limitsSends()) {
             return;
         }

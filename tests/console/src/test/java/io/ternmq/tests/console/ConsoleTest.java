@@ -471,6 +471,17 @@ class ConsoleTest {
             page.sees("log.retention-time");
             page.seesNoMore("grpc.port");
         }
+        if (setup() != Console.Setup.EMBEDDED && !setup().isDatabase()) {
+            page.fill("Search settings", "log.retention-time");
+            page.seesNoMore("log.retention-size");
+            page.click("Edit");
+            page.fill("Value", "99d");
+            page.click("Save");
+            page.sees("99d");
+            page.click("Reset");
+            page.click("Reset setting");
+            page.sees("72h");
+        }
     }
 
     @Test

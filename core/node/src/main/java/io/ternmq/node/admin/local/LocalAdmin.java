@@ -15,6 +15,7 @@ import io.ternmq.admin.MemberAdmin;
 import io.ternmq.admin.MessageAdmin;
 import io.ternmq.admin.MonitorAdmin;
 import io.ternmq.admin.OffsetAdmin;
+import io.ternmq.admin.SettingAdmin;
 import io.ternmq.admin.TimerAdmin;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.TransactionAdmin;
@@ -95,6 +96,11 @@ public final class LocalAdmin implements AdminAreas {
     @Override
     public ScheduleService schedules() {
         return ofMetadataShard("schedules", ScheduleService.class);
+    }
+
+    @Override
+    public SettingAdmin settings() {
+        return ofMetadataShard("settings", NodeSettings.class).storedIn(service.settingStore());
     }
 
     @Override

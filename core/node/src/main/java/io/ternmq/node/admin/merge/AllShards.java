@@ -15,6 +15,7 @@ import io.ternmq.admin.MessageAdmin;
 import io.ternmq.admin.MonitorAdmin;
 import io.ternmq.admin.OffsetAdmin;
 import io.ternmq.admin.ScheduleAdmin;
+import io.ternmq.admin.SettingAdmin;
 import io.ternmq.admin.TimerAdmin;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.TransactionAdmin;
@@ -95,6 +96,11 @@ public final class AllShards implements AdminAreas {
     @Override
     public ScheduleAdmin schedules() {
         return calls.metadata().schedules();
+    }
+
+    @Override
+    public SettingAdmin settings() {
+        return calls.metadata().settings();
     }
 
     @Override

@@ -1,0 +1,38 @@
+package io.ternmq.admin;
+
+import java.util.List;
+
+/**
+ * The settings of a server. A change is stored in the log, holds for every shard and node, and overrides the value
+ * that each node was configured with until it is reset. Embedded queues and databases reject these operations.
+ */
+public interface SettingAdmin {
+    /** The {@linkplain SettingView#source source} of a value that was changed with {@link #set}. */
+    String LIVE = "live";
+
+    /**
+     * A setting with its effective value.
+     *
+     * @param source {@code default}, a flag, the name of a file or registry, or {@link #LIVE}
+     * @param expected describes the valid values
+     * @param isLive whether it can be changed while the server runs
+     */
+    record SettingView(String key, String value, String source, String doc, String expected, boolean isLive) {}
+
+    /** Returns the settings of the node that leads the metadata shard, in documentation order. */
+    List<SettingView> list();
+
+    /** Changes a setting. Other nodes of a cluster follow within about a second. */
+    @Requires(Role.ADMIN)
+    @Audited(
+            value = "setting set",
+            parameters = {"subject", "value"})
+    SettingView set(String key, String value);
+
+    /** Removes the value given with {@link #set}, if any, so that the configured one applies again. */
+    @Requires(Role.ADMIN)
+    @Audited(
+            value = "setting reset",
+            parameters = {"subject"})
+    SettingView reset(String key);
+}

@@ -1,0 +1,154 @@
+package io.ternmq.server;
+
+import io.ternmq.admin.SettingAdmin;
+import io.ternmq.admin.SettingAdmin.SettingView;
+import io.ternmq.node.Node;
+import io.ternmq.node.ShardHandle;
+import io.ternmq.shard.catalog.SettingKey;
+import io.ternmq.shard.command.RejectedException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The current settings of a node: those that it was configured with, overridden by those stored in the metadata
+ * shard's log. Only {@linkplain ServerSetting#live live settings} ever change. Thread-safe.
+ */
+final class LiveSettings {
+    private static final Logger LOG = LoggerFactory.getLogger(LiveSettings.class);
+
+    /** How often a cluster node looks for changes in its copy of the metadata shard. */
+    private static final long POLL_MS = 500;
+
+    private final boolean hasLog;
+    private final List<Consumer<ServerConfig>> listeners = new ArrayList<>();
+    private ServerConfig configured;
+    private Map<Setting<?>, String> stored = Map.of();
+    private volatile boolean isLoaded;
+    private volatile ServerConfig current;
+
+    /** @param hasLog false for a queue in a database, which stores no settings */
+    LiveSettings(ServerConfig configured, boolean hasLog) {
+        this.hasLog = hasLog;
+        this.configured = configured;
+        this.current = configured;
+        if (configured.isSet(ServerSetting.LOGGING_LEVEL)) {
+            LogLevel.apply(configured);
+        }
+    }
+
+    static SettingKey storedKey(Setting<?> setting) {
+        return new SettingKey(SettingKey.SERVER, setting.key());
+    }
+
+    ServerConfig current() {
+        return current;
+    }
+
+    /**
+     * Returns whether the stored settings are known. Until then nothing may be deleted, because they may hold a longer
+     * retention time.
+     */
+    boolean isLoaded() {
+        return isLoaded;
+    }
+
+    /**
+     * Calls the listener with the current settings, and again after each change. It must not block.
+     *
+     * @return ends the calls
+     */
+    synchronized Runnable subscribe(Consumer<ServerConfig> listener) {
+        listener.accept(current);
+        listeners.add(listener);
+        return () -> unsubscribe(listener);
+    }
+
+    private synchronized void unsubscribe(Consumer<ServerConfig> listener) {
+        listeners.remove(listener);
+    }
+
+    /** Keeps a cluster node up to date with changes made on other nodes, until the node is closed. */
+    void follow(Node node) {
+        node.internalCaller().callerLoop().later(POLL_MS, () -> {
+            follow(node);
+            refresh(node.router().metadata());
+        });
+    }
+
+    /** Loads the stored settings if this node's copy of the metadata shard is current. */
+    void refresh(ShardHandle metadata) {
+        // A leader of an older version cannot say whether the copy is current.
+        if (metadata.isCatalogCurrent() || metadata.isLeaderOutdated()) {
+            try {
+                load(metadata.catalog()::setting);
+            } catch (RejectedException starting) {
+                LOG.debug("The stored settings are not known yet: {}", starting.getMessage());
+            }
+        }
+    }
+
+    /** @param records looks up the metadata shard's committed key-value records */
+    synchronized void load(Function<SettingKey, @Nullable String> records) {
+        Map<Setting<?>, String> found = new HashMap<>();
+        for (Setting<?> setting : ServerSetting.live()) {
+            found.compute(setting, (same, absent) -> records.apply(storedKey(setting)));
+        }
+        if (!isLoaded || !found.equals(stored)) {
+            stored = found;
+            update(true);
+        }
+    }
+
+    /** Adopts the live settings of a changed configuration. */
+    synchronized void reconfigure(ServerConfig changed) {
+        configured = configured.withValuesOf(changed, ServerSetting.live());
+        update(isLoaded);
+    }
+
+    private void update(boolean isNowLoaded) {
+        ServerConfig before = current;
+        ServerConfig after = configured;
+        for (Map.Entry<Setting<?>, String> entry : stored.entrySet()) {
+            try {
+                var reader = new SettingsReader().value(entry.getKey(), entry.getValue(), SettingAdmin.LIVE);
+                after = after.withValuesOf(reader.settings(), List.of(entry.getKey()));
+            } catch (SettingException ofAnotherVersion) {
+                LOG.warn("Ignoring a stored setting: {}", ofAnotherVersion.getMessage());
+            }
+        }
+        current = after;
+        isLoaded = isNowLoaded; // after current, so that it is never true beside settings without the stored ones
+        for (Setting<?> setting : ServerSetting.live()) {
+            ServerConfig.RawValue value = after.rawValue(setting);
+            if (!value.text().equals(before.rawValue(setting).text())) {
+                LOG.info("Setting {} is now {} (source: {})", setting.key(), value.text(), value.source());
+            }
+        }
+        if (!after.rawValue(ServerSetting.LOGGING_LEVEL).equals(before.rawValue(ServerSetting.LOGGING_LEVEL))) {
+            LogLevel.apply(after);
+        }
+        listeners.forEach(listener -> listener.accept(current));
+    }
+
+    List<SettingView> views() {
+        return ServerSetting.all().stream().map(this::view).toList();
+    }
+
+    SettingView view(Setting<?> setting) {
+        ServerConfig.RawValue value = current.rawValue(setting);
+        return new SettingView(
+                setting.key(),
+                value.text(),
+                value.source(),
+                setting.doc(),
+                setting.type().expectation(),
+                hasLog && ServerSetting.live().contains(setting));
+    }
+}
