@@ -7,6 +7,7 @@ import io.ternmq.bench.compare.ComparisonBench;
 import io.ternmq.bench.compare.HttpBench;
 import io.ternmq.bench.compare.KafkaBench;
 import io.ternmq.bench.compare.ManyQueuesBench;
+import io.ternmq.bench.compare.MqttBench;
 import io.ternmq.bench.compare.RestartBench;
 import io.ternmq.bench.compare.TimersBench;
 import io.ternmq.bench.engine.AppendBench;
@@ -31,7 +32,7 @@ import java.util.List;
 /** Runs a benchmark tool by name: {@code java -cp … io.ternmq.bench.BenchMain load --threads 64}. */
 public final class BenchMain {
     private static final String TOOLS =
-            "compare, cluster, clients, access, kafka, throughput, http, http-load, http-responder, load, first-send, failover-load, topics, null-responder, append, embedded, jdbc, jdbc-soak, cost, queues, restart, many-queues, timers, timer-load";
+            "compare, cluster, clients, access, kafka, mqtt, throughput, http, http-load, http-responder, load, first-send, failover-load, topics, null-responder, append, embedded, jdbc, jdbc-soak, cost, queues, restart, many-queues, timers, timer-load";
     private static final int FAILED = 4;
     private static final int USAGE = 2;
 

@@ -12,8 +12,13 @@ import java.util.Map;
  *
  * @param distributionDirectory holds {@code bin/tern}
  * @param workDirectory for data and logs
+ * @param environment additional variables of the server process
  */
-record TernMq(Path distributionDirectory, Path workDirectory) implements Contender {
+record TernMq(Path distributionDirectory, Path workDirectory, Map<String, String> environment) implements Contender {
+    TernMq(Path distributionDirectory, Path workDirectory) {
+        this(distributionDirectory, workDirectory, Map.of());
+    }
+
     @Override
     public String name() {
         return "TernMQ";
@@ -43,7 +48,7 @@ record TernMq(Path distributionDirectory, Path workDirectory) implements Contend
         for (String setting : settings) {
             command.addAll(List.of("--set", setting));
         }
-        server.start("ternmq", command, Map.of(), Ports.BROKER);
+        server.start("ternmq", command, environment, Ports.BROKER);
         return server;
     }
 

@@ -1,0 +1,210 @@
+package io.ternmq.bench.compare;
+
+import com.sun.management.UnixOperatingSystemMXBean;
+import io.ternmq.bench.measure.JsonLine;
+import io.ternmq.bench.measure.Median;
+import io.ternmq.bench.measure.Options;
+import io.ternmq.bench.mqtt.MqttLoad;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.lang.management.ManagementFactory;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Measures MQTT against Mosquitto without persistence and TernMQ in turn, and then TernMQ's capacity with 256 MB of
+ * heap.
+ * <pre>
+ *   --tern DIR   --work DIR   --mosquitto mosquitto   --flush sync   --parts throughput,fan-out,connections,state
+ *   --seconds 3 each   --warmup 4   --runs 3   --subscribers 10000   --connections 50000
+ *   --retained 1000000   --sessions 200000
+ * </pre>
+ */
+public final class MqttBench {
+    private static final int PORT = 1_883;
+    private static final int FAN_OUT_ROUNDS = 15;
+    private static final int RESERVED_FILE_COUNT = 1_000;
+    private static final Map<String, String> SMALL_HEAP = Map.of("TERN_HEAP", "256m");
+    private static final Pattern HEAP_TOTAL = Pattern.compile("Total +\\d+ +(\\d+)");
+
+    private final PrintStream out;
+    private final Path work;
+    private final Path tern;
+    private final String mosquitto;
+    private final Flush flush;
+    private final List<String> parts;
+    private final long warmUpMs;
+    private final long measuredMs;
+    private final int runs;
+    private final int subscriberCount;
+    private final int connectionCount;
+    private final int retainedCount;
+    private final int sessionCount;
+
+    public MqttBench(Options options, PrintStream out) {
+        this.out = out;
+        this.work = options.directory("work");
+        this.tern = options.directory("tern");
+        this.mosquitto = options.text("mosquitto", "mosquitto");
+        this.flush = Flush.valueOf(options.text("flush", "sync").toUpperCase(Locale.ROOT));
+        this.parts = List.of(options.text("parts", "throughput,fan-out,connections,state").split(",", -1));
+        this.warmUpMs = options.secondsAsMs("warmup", 4);
+        this.measuredMs = options.secondsAsMs("seconds", 3);
+        this.runs = options.count("runs", 3);
+        this.subscriberCount = options.count("subscribers", 10_000);
+        this.connectionCount = options.count("connections", 50_000);
+        this.retainedCount = options.count("retained", 1_000_000);
+        this.sessionCount = options.count("sessions", 200_000);
+        options.rejectUnknown();
+    }
+
+    public int run() throws IOException, InterruptedException {
+        Children.endWithThisProcess();
+        if (parts.contains("throughput") || parts.contains("fan-out")) {
+            compare();
+        }
+        if (parts.contains("connections")) {
+            connections();
+        }
+        if (parts.contains("state")) {
+            state();
+        }
+        return 0;
+    }
+
+    private void compare() throws IOException, InterruptedException {
+        Map<String, Double> theirs;
+        try (Server server = startMosquitto()) {
+            theirs = measure("Mosquitto", server);
+        }
+        try (Server server = new TernMq(tern, work).start(flush)) {
+            awaitPort();
+            measure("TernMQ", server)
+                    .forEach((workload, ours) -> print(new JsonLine()
+                            .put("tool", "mqtt")
+                            .put("workload", workload)
+                            .put("ternmq", ours)
+                            .put("mosquitto", theirs.getOrDefault(workload, Double.NaN))
+                            .put("ratio", ours / theirs.getOrDefault(workload, Double.NaN))));
+        }
+    }
+
+    /** Returns the median of each workload. */
+    private Map<String, Double> measure(String name, Server server) throws IOException {
+        MqttLoad load = new MqttLoad(PORT, server.processes());
+        Map<String, Double> medians = new LinkedHashMap<>();
+        for (int[] shape : parts.contains("throughput") ? new int[][] {{0, 1}, {1, 1}, {1, 10}} : new int[0][]) {
+            String workload = "qos" + shape[0] + "_" + shape[1] + "_publishers_msg_s";
+            double[] rates = new double[runs];
+            for (int run = 0; run < runs; run++) {
+                JsonLine line = load.throughput(shape[0], shape[1], run == 0 ? warmUpMs : 0, measuredMs);
+                print(line.put("workload", workload).put("server", name));
+                rates[run] = line.number("msg_s").orElseThrow();
+            }
+            medians.put(workload, Median.of(rates));
+        }
+        for (int qos = 0; qos <= 1 && parts.contains("fan-out"); qos++) {
+            String workload = "qos" + qos + "_" + subscriberCount + "_subscribers_ms";
+            JsonLine line = load.fanOut(qos, subscriberCount, FAN_OUT_ROUNDS);
+            print(line.put("workload", workload).put("server", name));
+            medians.put(workload, line.number("ms").orElseThrow());
+        }
+        return medians;
+    }
+
+    private void connections() throws IOException, InterruptedException {
+        long filesMax =
+                ((UnixOperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean()).getMaxFileDescriptorCount();
+        int count = (int) Math.min(connectionCount, filesMax - RESERVED_FILE_COUNT);
+        if (count < connectionCount) {
+            out.println("ulimit -n is " + filesMax + ": measuring " + count + " connections, not " + connectionCount);
+        }
+        try (Server server = new TernMq(tern, work, SMALL_HEAP).start(flush)) {
+            awaitPort();
+            double idleMib = heap(server).number("live_heap_mib").orElseThrow();
+            JsonLine line = new MqttLoad(PORT, server.processes()).connections(count, () -> heap(server));
+            double mib = line.number("live_heap_mib").orElseThrow() - idleMib;
+            print(line.put("tool", "mqtt").put("connections", count).put("heap_bytes_each", mib * (1 << 20) / count));
+        }
+    }
+
+    private void state() throws IOException, InterruptedException {
+        TernMq ternMq = new TernMq(tern, work, SMALL_HEAP);
+        JsonLine line;
+        try (Server server = ternMq.start(flush)) {
+            awaitPort();
+            line = new MqttLoad(PORT, server.processes()).fill(retainedCount, sessionCount);
+            server.kill();
+        }
+        try (Server server = ternMq.restart(flush)) {
+            awaitPort();
+            MqttLoad load = new MqttLoad(PORT, server.processes());
+            int deviceCount = Math.min(retainedCount, sessionCount);
+            load.verify(deviceCount - 1);
+            line.put("restart_after_kill_s", (System.currentTimeMillis() - server.startMs()) / 1e3);
+            for (int device = 0; device < deviceCount - 1; device += deviceCount / 100 + 1) {
+                load.verify(device);
+            }
+            print(line.put("tool", "mqtt")
+                    .put("retained", retainedCount)
+                    .put("sessions", sessionCount)
+                    .putAll(heap(server)));
+        }
+    }
+
+    private Server startMosquitto() throws IOException, InterruptedException {
+        Path configuration = Files.write(
+                Files.createDirectories(work).resolve("mosquitto.conf"),
+                List.of(
+                        "listener " + PORT + " 127.0.0.1",
+                        "allow_anonymous true",
+                        "persistence false",
+                        "max_inflight_messages 1000",
+                        "max_queued_messages 0",
+                        "set_tcp_nodelay true",
+                        "user " + System.getProperty("user.name"),
+                        "log_type error"));
+        ServerProcesses server = new ServerProcesses(work.resolve("logs"));
+        server.start("mosquitto", List.of(mosquitto, "-c", configuration.toString()), Map.of(), PORT);
+        return server;
+    }
+
+    private static void awaitPort() throws IOException, InterruptedException {
+        for (int attempt = 0; !Ports.isListening(PORT); attempt++) {
+            if (attempt == 6_000) {
+                throw new IOException("TernMQ does not listen on port " + PORT);
+            }
+            Thread.sleep(10);
+        }
+    }
+
+    /** Returns the server's memory after a full collection. */
+    private JsonLine heap(Server server) throws IOException {
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "jcmd").toString());
+        command.addAll(List.of(Bench.pids(server.processes()), "GC.class_histogram"));
+        Process jcmd = new ProcessBuilder(command).redirectErrorStream(true).start();
+        String histogram = new String(jcmd.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        Path file = Files.writeString(work.resolve("logs/heap.txt"), histogram);
+        Matcher total = HEAP_TOTAL.matcher(histogram);
+        if (!total.find()) {
+            throw new IOException("jcmd printed no histogram; see " + file);
+        }
+        return new JsonLine()
+                .put("live_heap_mib", Long.parseLong(total.group(1)) / (double) (1 << 20))
+                .put("anon_mib", server.processes().anonymousMib());
+    }
+
+    private void print(JsonLine line) {
+        out.println(line);
+        out.flush();
+    }
+}
