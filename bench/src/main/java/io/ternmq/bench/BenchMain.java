@@ -67,6 +67,7 @@ public final class BenchMain {
             case "access" -> new AccessBench(options, System.out).run();
             case "kafka" -> new KafkaBench(options, System.out).run();
             case "throughput" -> new ThroughputLoad(options, System.out).run();
+            case "mqtt" -> new MqttBench(options, System.out).run();
             case "http" -> new HttpBench(options, System.out).run();
             case "http-load" -> new HttpLoad(options, System.out).run();
             case "http-responder" -> new HttpResponder(options, System.out).run();

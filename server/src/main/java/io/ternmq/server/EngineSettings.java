@@ -9,6 +9,7 @@ import io.ternmq.http.auth.TrustedProxies;
 import io.ternmq.log.LogSettings;
 import io.ternmq.mqtt.MqttSettings;
 import io.ternmq.mqtt.session.SessionLimits;
+import io.ternmq.node.pubsub.TopicRules;
 import io.ternmq.remoting.RemotingSettings;
 import io.ternmq.remoting.connection.RemotingLimits;
 import io.ternmq.shard.ShardSettings;
@@ -183,9 +184,14 @@ final class EngineSettings {
                 new SessionLimits(
                         TimeUnit.MILLISECONDS.toSeconds(serverConfig.get(ServerSetting.MQTT_SESSION_EXPIRY_MAX)),
                         serverConfig.get(ServerSetting.MQTT_SESSION_MESSAGES_MAX),
-                        limits.subscriptionsMax(),
-                        limits.rowsMax(),
-                        limits.memoryBytesMax()));
+                        serverConfig.get(ServerSetting.MQTT_SUBSCRIPTIONS_MAX),
+                        serverConfig.get(ServerSetting.MQTT_SESSIONS_MAX),
+                        serverConfig.get(ServerSetting.MQTT_RETAINED_MAX),
+                        limits.memoryBytesMax(),
+                        limits.residentBytesMax()),
+                new TopicRules(
+                        serverConfig.get(ServerSetting.MQTT_TOPIC_MAP),
+                        serverConfig.get(ServerSetting.MQTT_TOPICS_MAX)));
     }
 
     /** @throws SettingException if the key file exists but contains no valid key */

@@ -3,6 +3,7 @@ package io.ternmq.server;
 import io.ternmq.broker.account.AccessMode;
 import io.ternmq.cli.text.Quantity;
 import io.ternmq.http.auth.TrustedProxies;
+import io.ternmq.node.pubsub.TopicRules;
 import io.ternmq.shard.memory.MemoryBudget;
 import java.util.List;
 import java.util.Optional;
@@ -137,6 +138,36 @@ public final class ServerSetting {
             WholeNumber.of(1, 1_000_000_000),
             "100000",
             "Maximum number of messages queued for an offline MQTT client; beyond it, the oldest are " + "dropped.");
+
+    public static final Setting<Integer> MQTT_SESSIONS_MAX = new Setting<>(
+            "mqtt.sessions-max",
+            WholeNumber.of(0, 5_000_000),
+            "1000000",
+            "Maximum number of persistent MQTT sessions; further ones are rejected.");
+
+    public static final Setting<Integer> MQTT_SUBSCRIPTIONS_MAX = new Setting<>(
+            "mqtt.subscriptions-max",
+            WholeNumber.of(1, 100_000),
+            "10000",
+            "Maximum number of subscriptions of one MQTT client; further ones are rejected.");
+
+    public static final Setting<Integer> MQTT_RETAINED_MAX = new Setting<>(
+            "mqtt.retained-max",
+            WholeNumber.of(0, 20_000_000),
+            "5000000",
+            "Maximum number of MQTT topics with a retained message; further ones are rejected.");
+
+    public static final Setting<Integer> MQTT_TOPICS_MAX = new Setting<>(
+            "mqtt.topics-max",
+            WholeNumber.of(0, 1_000_000),
+            "5000",
+            "Number of topics from which new first levels of MQTT topics share the topic TERN_DEVICES.");
+
+    public static final Setting<List<TopicRules.MappingRule>> MQTT_TOPIC_MAP = new Setting<>(
+            "mqtt.topic-map",
+            new TopicMapType(),
+            "",
+            "Stores the MQTT topics that match a filter in the given topic, such as +/state=device-state.");
 
     public static final Setting<Integer> MQTT_TOPIC_ALIASES_MAX = new Setting<>(
             "mqtt.topic-aliases-max",
@@ -537,6 +568,11 @@ public final class ServerSetting {
             MQTT_PORTS,
             MQTT_SESSION_EXPIRY_MAX,
             MQTT_SESSION_MESSAGES_MAX,
+            MQTT_SESSIONS_MAX,
+            MQTT_SUBSCRIPTIONS_MAX,
+            MQTT_RETAINED_MAX,
+            MQTT_TOPICS_MAX,
+            MQTT_TOPIC_MAP,
             MQTT_TOPIC_ALIASES_MAX,
             CLUSTER_NAME,
             CLUSTER_NODES,

@@ -55,7 +55,8 @@ public final class MqttBench {
         this.tern = options.directory("tern");
         this.mosquitto = options.text("mosquitto", "mosquitto");
         this.flush = Flush.valueOf(options.text("flush", "sync").toUpperCase(Locale.ROOT));
-        this.parts = List.of(options.text("parts", "throughput,fan-out,connections,state").split(",", -1));
+        this.parts = List.of(
+                options.text("parts", "throughput,fan-out,connections,state").split(",", -1));
         this.warmUpMs = options.secondsAsMs("warmup", 4);
         this.measuredMs = options.secondsAsMs("seconds", 3);
         this.runs = options.count("runs", 3);

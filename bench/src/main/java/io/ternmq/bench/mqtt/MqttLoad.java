@@ -147,7 +147,10 @@ public final class MqttLoad {
     private static void subscribe(LoadConnections all, int count, IntFunction<String> filter, int qos)
             throws IOException {
         for (int i = 0; i < count; i++) {
-            all.open().connect("subscriber" + i, true).subscribe(filter.apply(i), qos).flush();
+            all.open()
+                    .connect("subscriber" + i, true)
+                    .subscribe(filter.apply(i), qos)
+                    .flush();
             int opened = i + 1;
             all.await(() -> opened - all.subscribedCount < CONNECT_BATCH_COUNT);
         }

@@ -438,7 +438,7 @@ final class ShardLoop {
         IntArrayList queueNos = batch.appendedQueues();
         if (!queueNos.isEmpty() && !watches.isEmpty()) {
             watches.removeIf(QueueWatch::isClosed);
-            watches.forEach(watch -> watch.committed(queueNos));
+            watches.forEach(watch -> watch.committed(queueNos, log.committedPosition()));
         }
         queueNos.clear();
     }

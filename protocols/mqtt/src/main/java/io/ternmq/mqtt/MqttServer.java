@@ -117,7 +117,7 @@ public final class MqttServer implements AutoCloseable {
 
             boolean isExposed =
                     !new InetSocketAddress(settings.host(), 0).getAddress().isLoopbackAddress();
-            PubSub pubSub = new PubSub(shard, loop, isExposed);
+            PubSub pubSub = new PubSub(shard, loop, isExposed, settings.topics());
             MqttConnections created =
                     new MqttConnections(pubSub, limits, new MqttSessions(pubSub, messaging, settings.sessions()));
             Future<?> unused = loop.scheduleWithFixedDelay(created::sweep, SWEEP_MS, SWEEP_MS, TimeUnit.MILLISECONDS);

@@ -2,6 +2,7 @@ package io.ternmq.mqtt;
 
 import io.ternmq.mqtt.connection.MqttConnectionLimits;
 import io.ternmq.mqtt.session.SessionLimits;
+import io.ternmq.node.pubsub.TopicRules;
 import io.ternmq.tls.ServerTls;
 import java.util.List;
 
@@ -14,6 +15,7 @@ import java.util.List;
  * @param tls the server's TLS configuration
  * @param connections the connection limits
  * @param sessions the session limits
+ * @param topics where MQTT topics are stored
  */
 public record MqttSettings(
         String host,
@@ -21,7 +23,8 @@ public record MqttSettings(
         boolean fallsBackToFreePort,
         ServerTls tls,
         MqttConnectionLimits connections,
-        SessionLimits sessions) {
+        SessionLimits sessions,
+        TopicRules topics) {
     public MqttSettings {
         ports = List.copyOf(ports);
     }

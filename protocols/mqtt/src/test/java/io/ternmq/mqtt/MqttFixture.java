@@ -20,6 +20,7 @@ import io.ternmq.node.ShardIdentity;
 import io.ternmq.node.ShardRouter;
 import io.ternmq.node.messaging.Messaging;
 import io.ternmq.node.pubsub.PubSub;
+import io.ternmq.node.pubsub.TopicRules;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.ShardListener;
 import io.ternmq.shard.ShardLog;
@@ -62,7 +63,8 @@ final class MqttFixture implements AutoCloseable {
     final TurnedClock clock = new TurnedClock(START_MS);
     private final Path folder;
     private final MqttConnectionLimits connections;
-    private final SessionLimits limits;
+    private SessionLimits limits;
+    private TopicRules topics = TopicRules.DEFAULT;
     private final List<FixturePeer> copies;
     private final MemoryBudget memory;
     private Shard shard;
@@ -150,7 +152,13 @@ final class MqttFixture implements AutoCloseable {
         Node node = node(handles);
         return MqttServer.start(
                 new MqttSettings(
-                        "127.0.0.1", List.of(port), false, new ServerTls(Optional.empty(), false), connections, limits),
+                        "127.0.0.1",
+                        List.of(port),
+                        false,
+                        new ServerTls(Optional.empty(), false),
+                        connections,
+                        limits,
+                        topics),
                 lead(node, 0),
                 new Messaging(node));
     }
@@ -175,6 +183,10 @@ final class MqttFixture implements AutoCloseable {
             server.close();
             server = null;
         }
+    }
+
+    void startServing() {
+        server = serve(0);
     }
 
     int port() {
@@ -291,6 +303,12 @@ final class MqttFixture implements AutoCloseable {
     long finished(String clientId) {
         String row = broker.catalog().setting(new SettingKey(SettingKey.MQTT, "flight/" + clientId));
         return row == null ? 0 : Long.parseLong(row.substring(0, row.indexOf(' ')));
+    }
+
+    void restart(SessionLimits newLimits, TopicRules newTopics) {
+        limits = newLimits;
+        topics = newTopics;
+        restart();
     }
 
     synchronized void restart() {

@@ -1,6 +1,9 @@
 package io.ternmq.mqtt;
 
+import static org.awaitility.Awaitility.await;
+
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -124,5 +127,15 @@ final class TestClient implements MqttCallback, AutoCloseable {
             client.disconnect();
         }
         client.close(true);
+    }
+
+    void retain(String topic, String body) throws MqttException {
+        client.publish(topic, body.getBytes(StandardCharsets.UTF_8), 1, true);
+    }
+
+    /** Waits until that many messages have arrived, and returns all that have. */
+    List<String> awaitReceived(int count) {
+        await().atMost(Duration.ofMinutes(1)).pollInterval(Duration.ofMillis(5)).until(() -> received.size() >= count);
+        return List.copyOf(received);
     }
 }

@@ -54,7 +54,9 @@ public final class PeerMessagePages {
     private record RequestedTopics(Set<String> names) implements TopicSelection {
         @Override
         public boolean include(String topic) {
-            return names.isEmpty() ? isForApplications(topic) : names.contains(topic);
+            return names.isEmpty()
+                    ? isForApplications(topic) || topic.equals(Names.DEVICES_TOPIC)
+                    : names.contains(topic);
         }
 
         private static boolean isForApplications(String topic) {

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -97,6 +98,16 @@ public final class AtomicBatch {
         change(
                 RECORD_BYTES + name.length(),
                 decision -> decision.state().settings().decideDelete(key).ifPresent(decision::append));
+    }
+
+    /** Removes the rows with the numbers 0, 1, 2 and so on, up to the first that does not exist. */
+    public void removeWhilePresent(IntFunction<String> names) {
+        change(RECORD_BYTES, decision -> {
+            Settings settings = decision.state().settings();
+            for (int i = 0; settings.get(StateStore.key(names.apply(i))) != null; i++) {
+                settings.decideDelete(StateStore.key(names.apply(i))).ifPresent(decision::append);
+            }
+        });
     }
 
     /** Creates a queue, which is an internal topic, unless it exists. */

@@ -12,13 +12,17 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.agrona.collections.IntArrayList;
 
 /**
- * Tails the topics that have subscribers. These are the topics named by the first level of an MQTT topic filter, or
- * all application topics if any filter starts with a wildcard. For persistent sessions, reading resumes after a
+ * Tails the topics that have subscribers. These are the topics named by the first level of an MQTT topic filter and
+ * the common topics of the {@link TopicMapping}, or all application topics if any filter starts with a wildcard.
+ * For persistent sessions, reading resumes after a
  * restart at the committed offsets of the group {@link #GROUP}. Event loop only.
  */
 public final class LogTailers<M extends TailedMessage> {
@@ -32,10 +36,11 @@ public final class LogTailers<M extends TailedMessage> {
     private final QueueReads<M> reads;
     private final GroupStarts groupStarts;
     private final Map<String, TailedTopic> tailed = new HashMap<>();
-    private final SubscriptionCounts filters = new SubscriptionCounts();
+    private final Set<String> commonTopics;
+    private final SubscriptionCounts filters;
 
     /** The filters of persistent sessions. */
-    private final SubscriptionCounts persistentFilters = new SubscriptionCounts();
+    private final SubscriptionCounts persistentFilters;
 
     /** The queues whose stored offset is out of date. */
     private final QueueSet dirtyQueues = new QueueSet();
@@ -53,12 +58,16 @@ public final class LogTailers<M extends TailedMessage> {
     LogTailers(
             PubSubContext context,
             StateStore store,
+            Set<String> commonTopics,
             GroupStarts groupStarts,
             List<HomeLink> links,
             TailedMessage.Decoder<M> decoder,
             TailListener<M> listener) {
         this.context = context;
         this.store = store;
+        this.commonTopics = commonTopics;
+        this.filters = new SubscriptionCounts(commonTopics);
+        this.persistentFilters = new SubscriptionCounts(commonTopics);
         this.reads = new QueueReads<>(context, decoder, listener, this::onAdvanced);
         this.peerShards = context.broker().localReplicas().stream()
                 .map(replica -> new PeerShardTailer<>(
@@ -93,13 +102,14 @@ public final class LogTailers<M extends TailedMessage> {
     }
 
     /**
-     * Returns a condition that becomes true once every message that clients have published to other shards before this
-     * call has been processed.
+     * Returns a condition that becomes true once every message that clients have published before this call has been
+     * processed.
      */
     public BooleanSupplier catchingUp() {
         List<BooleanSupplier> tests =
                 peerShards.stream().map(PeerShardTailer::catchingUp).toList();
-        return () -> tests.stream().allMatch(BooleanSupplier::getAsBoolean);
+        BooleanSupplier local = reads.catchingUp();
+        return () -> local.getAsBoolean() && tests.stream().allMatch(BooleanSupplier::getAsBoolean);
     }
 
     /** Returns whether a subscription made now would get every future message. Briefly false during startup. */
@@ -147,7 +157,7 @@ public final class LogTailers<M extends TailedMessage> {
         }
         if (!filters.includesAll()) {
             String only = filter.brokerTopic();
-            List<String> candidates = only == null ? List.copyOf(tailed.keySet()) : List.of(only);
+            List<String> candidates = only == null || filters.isEmpty() ? List.copyOf(tailed.keySet()) : List.of(only);
             candidates.stream().filter(topic -> !filters.include(topic)).forEach(this::stopTailing);
         }
     }
@@ -247,8 +257,10 @@ public final class LogTailers<M extends TailedMessage> {
         if (only == null) {
             return List.copyOf(context.catalog().topics());
         }
-        Topic topic = context.catalog().topic(only);
-        return topic == null ? List.of() : List.of(topic);
+        return Stream.concat(Stream.of(only), commonTopics.stream())
+                .map(context.catalog()::topic)
+                .filter(Objects::nonNull)
+                .toList();
     }
 
     private void stopTailing(String name) {

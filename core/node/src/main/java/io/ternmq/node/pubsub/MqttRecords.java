@@ -6,6 +6,7 @@ import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.mqtt.TopicFilter;
 import io.ternmq.protocol.mqtt.TopicName;
 import io.ternmq.shard.catalog.Names;
+import org.jspecify.annotations.Nullable;
 
 /** Maps log records to MQTT topic names, whichever protocol produced them. */
 public final class MqttRecords {
@@ -32,10 +33,9 @@ public final class MqttRecords {
         return original == null ? topic : original;
     }
 
-    /** Returns the MQTT topic name of a record with the given {@link #originalTopic}. */
-    public static String name(MessageRecord record, String topic) {
-        String name = record.property(NAME_PROPERTY);
-        return name != null && isNameOf(name, topic) ? name : TopicName.of(topic, record.property(PropertyNames.TAGS));
+    /** Returns the MQTT topic name of a record that is stored in the topic of its first level. */
+    static String name(String topic, @Nullable String claimed, @Nullable String tag) {
+        return claimed != null && isNameOf(claimed, topic) ? claimed : TopicName.of(topic, tag);
     }
 
     /**
@@ -47,13 +47,19 @@ public final class MqttRecords {
                 && (topic.equals(RETAINED_TOPIC) || TopicName.of(name).topic().equals(topic));
     }
 
-    /** Returns the subscription to those messages of a topic that match a valid MQTT topic filter. */
+    /**
+     * Returns the subscription to those messages of a topic that match a valid MQTT topic filter. Not every node knows
+     * the {@link TopicMapping}, so it also selects messages that only claim a matching name. The receiver must check.
+     */
     public static TopicSubscription subscription(String topic, String filter) {
         TopicFilter parsed = TopicFilter.of(filter);
         return TopicSubscription.withFilter(topic, FILTER_TYPE, filter, () -> {
             MessageRecord record = new MessageRecord();
-            return (buffer, index, length) ->
-                    parsed.matches(name(record.wrap(buffer, index, length), originalTopic(record)));
+            return (buffer, index, length) -> {
+                String claimed = record.wrap(buffer, index, length).property(NAME_PROPERTY);
+                return (claimed != null && parsed.matches(claimed))
+                        || parsed.matches(name(originalTopic(record), claimed, record.property(PropertyNames.TAGS)));
+            };
         });
     }
 }

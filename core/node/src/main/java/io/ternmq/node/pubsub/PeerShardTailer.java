@@ -53,7 +53,7 @@ final class PeerShardTailer<M extends TailedMessage> implements TailSource {
     private boolean isRunning;
 
     /** Null between reads. */
-    private @Nullable PeerChunk<M> chunk;
+    private @Nullable TailChunk<M> chunk;
 
     /** True while messages are being routed; the checkpoint is then stored with them. */
     private boolean isRouting;
@@ -173,7 +173,7 @@ final class PeerShardTailer<M extends TailedMessage> implements TailSource {
             idle(POLL_MS);
             return;
         }
-        PeerChunk<M> read = new PeerChunk<>(replica.number(), decoder, context.account());
+        TailChunk<M> read = new TailChunk<>(replica.number(), decoder, context.account());
         chunk = read;
         if (asksLeader) {
             readLeader(read);
@@ -183,7 +183,7 @@ final class PeerShardTailer<M extends TailedMessage> implements TailSource {
         }
     }
 
-    private void submit(Readers readers, PeerChunk<M> read, Function<ReadScratch, Long> reading) {
+    private void submit(Readers readers, TailChunk<M> read, Function<ReadScratch, Long> reading) {
         boolean isSubmitted = readers.submit(
                 context.client().replies(),
                 scratch -> {
@@ -197,7 +197,7 @@ final class PeerShardTailer<M extends TailedMessage> implements TailSource {
         }
     }
 
-    private void readLeader(PeerChunk<M> read) {
+    private void readLeader(TailChunk<M> read) {
         long version = filters.version();
         ReadLog request = new ReadLog(processedTo, filters.names());
         Cancellable unused = link.shard().call(context, request, new Callback<ReadLog.LogChunk>() {

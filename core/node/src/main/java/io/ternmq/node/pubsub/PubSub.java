@@ -17,6 +17,7 @@ public final class PubSub implements AutoCloseable {
     private final PubSubContext context;
     private final StateStore state;
     private final TopicDirectory topics;
+    private final TopicMapping mapping;
     private final List<HomeLink> links;
     private final Publisher publisher;
     private final MessageLocator locator;
@@ -30,11 +31,12 @@ public final class PubSub implements AutoCloseable {
      *
      * @param isExposed whether other machines can connect
      */
-    public PubSub(LocalShard metadata, ScheduledExecutorService loop, boolean isExposed) {
+    public PubSub(LocalShard metadata, ScheduledExecutorService loop, boolean isExposed, TopicRules rules) {
         this.access = new MqttAccess(metadata.broker().authentication(), isExposed);
         this.context = new PubSubContext(metadata, loop);
         this.state = new StateStore(context);
         this.topics = new TopicDirectory(context.catalog());
+        this.mapping = new TopicMapping(context, state, rules);
         this.links = metadata.node().router().shards().stream()
                 .skip(1)
                 .map(shard -> new HomeLink(context, state, shard))
@@ -65,7 +67,7 @@ public final class PubSub implements AutoCloseable {
 
     /** Creates the only tailer of this adapter. */
     public <M extends TailedMessage> LogTailers<M> tail(TailedMessage.Decoder<M> decoder, TailListener<M> listener) {
-        return new LogTailers<>(context, state, groupStarts, links, decoder, listener);
+        return new LogTailers<>(context, state, mapping.commonTopics(), groupStarts, links, decoder, listener);
     }
 
     public StateStore state() {
@@ -74,6 +76,10 @@ public final class PubSub implements AutoCloseable {
 
     public TopicDirectory topics() {
         return topics;
+    }
+
+    public TopicMapping mapping() {
+        return mapping;
     }
 
     public Publisher publisher() {

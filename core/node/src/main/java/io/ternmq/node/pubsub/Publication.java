@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * A message to publish, with the state that is stored atomically with it.
  *
  * @param name the MQTT topic name; messages with the same name stay in order
- * @param topic the broker topic that the MQTT topic name maps to
+ * @param topic the broker topic that stores it; see {@link TopicMapping}
  * @param payload must not be modified afterwards
  * @param properties the record's properties; must not be modified afterwards
  * @param retains whether the message replaces the name's retained message; an empty payload removes the retained

@@ -3,6 +3,7 @@ package io.ternmq.node.pubsub;
 import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.admin.MetadataReplicator;
 import io.ternmq.broker.request.Callback;
+import io.ternmq.protocol.mqtt.TopicName;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.Partitioner;
 import io.ternmq.shard.catalog.Topic;
@@ -114,7 +115,7 @@ public final class Publisher {
             Callback<Published> callback) {
         String clientId = isWill ? "" : publisherId;
         try {
-            user.requirePublish(publication.topic(), publication.name(), publisherId);
+            user.requirePublish(TopicName.of(publication.name()).topic(), publication.name(), publisherId);
         } catch (RejectedException denied) {
             callback.onRejected(denied);
             return;

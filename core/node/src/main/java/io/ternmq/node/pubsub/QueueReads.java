@@ -5,34 +5,42 @@ import io.ternmq.broker.receive.OffsetReadRequest;
 import io.ternmq.broker.receive.OffsetReadResult;
 import io.ternmq.broker.receive.Offsets;
 import io.ternmq.broker.receive.ResponseCollector;
+import io.ternmq.broker.request.Callback;
 import io.ternmq.log.RecordSink;
+import io.ternmq.log.index.IndexEntries;
+import io.ternmq.log.index.QueueIndex;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
-import io.ternmq.shard.memory.MemoryUse;
 import io.ternmq.shard.record.CommittedOffset;
 import io.ternmq.shard.tail.QueueWatch;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
 import org.agrona.collections.Int2ObjectHashMap;
+import org.agrona.collections.IntHashSet;
+import org.agrona.collections.LongArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the tailed queues that have new messages, round-robin with limited concurrency. An idle queue costs no request
- * and no object. Event loop only, except for the reads.
+ * Reads the tailed queues of the metadata shard in the order of its log, so that subscribers get the messages of
+ * different topics and partitions in the order in which they were stored. One round reads all queues up to the same log
+ * position and merges their messages. An idle queue costs no request and no object. Event loop only, except for the
+ * reads.
  */
 final class QueueReads<M extends TailedMessage> {
-    private static final int ACTIVE_MAX = 64;
-    private static final int STARTS_PER_TURN = 64;
-    private static final int COUNT_MAX = 256;
-    private static final int BYTES_MAX = 512 * 1024;
+    private static final int ROUNDS_PER_TURN = 4;
+    private static final int OFFSET_LOADS_MAX = 64;
+    private static final int COUNT_MAX = 4_096;
 
-    /**
-     * The free memory needed to run reads concurrently, which is enough for the largest message. With less, only one
-     * read runs at a time, and that read may exceed the memory budget.
-     */
+    /** The length of the part of the log that one round covers. */
+    private static final int ROUND_BYTES = 512 * 1024;
+
+    /** The free memory needed to read several shards concurrently, which is enough for the largest message. */
     static final long CONCURRENT_READS_FREE_BYTES_MIN = 5L * 1024 * 1024;
 
+    private static final long BUSY_RETRY_MS = 20;
     private static final long RETRY_MS = 500;
 
     private final PubSubContext context;
@@ -40,12 +48,24 @@ final class QueueReads<M extends TailedMessage> {
     private final TailedMessage.Decoder<M> decoder;
     private final IntConsumer onAdvanced;
     private final QueueWatch watch;
+    private final QueueIndex index;
+    private final long initialPosition;
+    private final IndexEntries entry = new IndexEntries(1);
     private final Int2ObjectHashMap<TailedTopic> topics = new Int2ObjectHashMap<>();
-    private final Int2ObjectHashMap<QueueRead> active = new Int2ObjectHashMap<>();
     private final QueueSet readable = new QueueSet();
+
+    /** The queues whose offset is {@link TailedTopic#STORED}. No round starts until their offsets are loaded. */
+    private final QueueSet unresolved = new QueueSet();
+
+    /** The queues that could not be read. They are left out for a while, so that they do not block the others. */
     private final QueueSet failed = new QueueSet();
+
+    private @Nullable Round round;
+    private long routedTo;
+    private int offsetLoadCount;
     private boolean isStarting;
     private boolean isStartScheduled;
+    private boolean isPollScheduled;
 
     /**
      * Creates the reader.
@@ -58,8 +78,10 @@ final class QueueReads<M extends TailedMessage> {
         this.context = context;
         this.listener = listener;
         this.onAdvanced = onAdvanced;
-        this.watch = new QueueWatch(() -> context.client().replies().add(this::messagesCommitted));
+        this.index = context.broker().shard().queues();
+        this.watch = new QueueWatch(() -> context.client().replies().add(this::start));
         context.broker().watch(watch);
+        this.initialPosition = context.broker().shard().reader().endPosition();
     }
 
     /** Returns a request that reads a queue without a filter. The request does not long poll and commits no offset. */
@@ -94,6 +116,12 @@ final class QueueReads<M extends TailedMessage> {
         scheduleStart();
     }
 
+    /** Returns a condition that becomes true once the messages committed before this call have been routed. */
+    BooleanSupplier catchingUp() {
+        long position = watch.position();
+        return () -> (round == null && readable.isEmpty()) || routedTo >= position;
+    }
+
     /**
      * Returns the offset to persist for the queue, or null if there is none or it is being persisted with routed
      * messages.
@@ -101,8 +129,7 @@ final class QueueReads<M extends TailedMessage> {
     @Nullable
     CommittedOffset offsetToPersist(int queueNo) {
         TailedTopic topic = topics.get(queueNo);
-        QueueRead read = active.get(queueNo);
-        if (topic == null || (read != null && read.isCheckpointed)) {
+        if (topic == null || (round != null && round.checkpointed.contains(queueNo))) {
             return null;
         }
         int queueId = topic.queueId(queueNo);
@@ -121,13 +148,6 @@ final class QueueReads<M extends TailedMessage> {
         watch.close();
     }
 
-    private void messagesCommitted() {
-        for (int queueNo : watch.drain()) {
-            readable.add(queueNo);
-        }
-        start();
-    }
-
     private void scheduleStart() {
         if (!isStartScheduled) {
             isStartScheduled = true;
@@ -139,42 +159,129 @@ final class QueueReads<M extends TailedMessage> {
     }
 
     /**
-     * Starts reads of the queues that have new messages. Reads may complete synchronously, so this loops instead of
-     * recursing. After a limited number of reads it yields, so that the event loop can serve its connections.
+     * Runs rounds while there are new messages. Rounds may complete synchronously, so this loops instead of recursing.
+     * After a few rounds it yields, so that the event loop can serve its connections.
      */
     private void start() {
-        if (isStarting) {
+        if (isStarting || !context.isOpen()) {
             return;
         }
         isStarting = true;
         try {
-            for (int started = 0; !readable.isEmpty() && hasSlot(); started++) {
-                if (started == STARTS_PER_TURN) {
+            for (int started = 0; round == null; started++) {
+                if (started == ROUNDS_PER_TURN) {
                     scheduleStart();
                     return;
                 }
-                start(readable.remove());
+                Round next = unresolved.isEmpty() && offsetLoadCount == 0 ? nextRound() : null;
+                if (next == null) {
+                    loadOffsets();
+                    return;
+                }
+                round = next;
+                next.read();
             }
         } finally {
             isStarting = false;
         }
     }
 
-    private boolean hasSlot() {
-        return active.isEmpty()
-                || (active.size() < ACTIVE_MAX
-                        && context.account().hasCapacity(MemoryUse.DELIVERIES, CONCURRENT_READS_FREE_BYTES_MIN));
+    private @Nullable Round nextRound() {
+        long bound = Math.max(initialPosition, watch.position());
+        for (int queueNo : watch.drain()) {
+            readable.add(queueNo);
+        }
+        List<Run> runs = new ArrayList<>();
+        long first = Long.MAX_VALUE;
+        while (!readable.isEmpty()) {
+            Run run = unread(readable.remove());
+            if (run != null) {
+                runs.add(run);
+                first = Math.min(first, run.firstPosition);
+            }
+        }
+        long end = first >= bound || !unresolved.isEmpty() ? 0 : Math.min(bound, first + ROUND_BYTES);
+        runs.removeIf(run -> run.firstPosition >= end && keep(run));
+        if (end == 0 && first != Long.MAX_VALUE && !isPollScheduled) {
+            // The watch has not reported that commit yet, and its signal may have been consumed by the drain above.
+            isPollScheduled = true;
+            context.later(BUSY_RETRY_MS, () -> {
+                isPollScheduled = false;
+                start();
+            });
+        }
+        return end == 0 ? null : new Round(runs, end);
     }
 
-    private void start(int queueNo) {
+    private boolean keep(Run run) {
+        readable.add(run.queueNo);
+        return true;
+    }
+
+    /** Returns null if the queue has nothing to read now. */
+    private @Nullable Run unread(int queueNo) {
         TailedTopic topic = topics.get(queueNo);
-        QueueRead running = active.get(queueNo);
-        if (running != null) {
-            running.hasMore = true;
-        } else if (topic != null) {
-            QueueRead read = new QueueRead(topic, queueNo, active.isEmpty());
-            active.put(queueNo, read);
-            read.start();
+        if (topic == null || failed.contains(queueNo)) {
+            return null;
+        }
+        int queueId = topic.queueId(queueNo);
+        if (topic.offset(queueId) == TailedTopic.STORED) {
+            unresolved.add(queueNo);
+            return null;
+        }
+        return index.copy(queueNo, topic.offset(queueId), 1, entry) == 0
+                ? null
+                : new Run(topic, queueId, entry.firstOffset(), entry.position(0));
+    }
+
+    private void loadOffsets() {
+        while (offsetLoadCount < OFFSET_LOADS_MAX && !unresolved.isEmpty()) {
+            int queueNo = unresolved.remove();
+            TailedTopic topic = topics.get(queueNo);
+            if (topic == null) {
+                scheduleStart();
+            } else {
+                offsetLoadCount++;
+                context.consuming()
+                        .offsets()
+                        .committed(
+                                context.client(),
+                                LogTailers.GROUP,
+                                topic.name(),
+                                topic.queueId(queueNo),
+                                new OffsetLoad(topic, queueNo));
+            }
+        }
+    }
+
+    private final class OffsetLoad implements Callback<Long> {
+        private final TailedTopic topic;
+        private final int queueNo;
+
+        OffsetLoad(TailedTopic topic, int queueNo) {
+            this.topic = topic;
+            this.queueNo = queueNo;
+        }
+
+        /** A queue without a stored offset was empty or did not exist when the subscription was created. */
+        @Override
+        public void onSuccess(Long stored) {
+            topic.offset(
+                    topic.queueId(queueNo), stored == Offsets.NONE ? 0 : Math.min(stored, index.maxOffset(queueNo)));
+            offsetLoadCount--;
+            readSoon(queueNo);
+        }
+
+        @Override
+        public void onRejected(RejectedException rejection) {
+            offsetLoadCount--;
+            retryLater(queueNo);
+            scheduleStart();
+        }
+
+        @Override
+        public void onUnknown(String detail) {
+            onRejected(RejectedException.busy());
         }
     }
 
@@ -190,104 +297,187 @@ final class QueueReads<M extends TailedMessage> {
         failed.add(queueNo);
     }
 
-    /** One read of one queue. It stays active until its messages have been routed to the subscribers. */
-    private final class QueueRead implements ResponseCollector<RecordSink, OffsetReadResult>, TailSource {
+    /** The messages of one queue in a round. Their positions ascend. */
+    private static final class Run {
         private final TailedTopic topic;
-        private final int queueNo;
         private final int queueId;
-        private final TailBatch<M> batch;
-        private boolean hasMore;
-        private boolean isCheckpointed;
+        private final int queueNo;
+        private final long firstPosition;
+        private final LongArrayList positions = new LongArrayList();
+        private final LongArrayList offsets = new LongArrayList();
+        private long nextOffset;
+        private boolean isComplete;
 
-        QueueRead(TailedTopic topic, int queueNo, boolean isAlone) {
+        Run(TailedTopic topic, int queueId, long offset, long firstPosition) {
             this.topic = topic;
-            this.queueNo = queueNo;
-            this.queueId = topic.queueId(queueNo);
-            this.batch = new TailBatch<>(context.account(), BYTES_MAX, isAlone);
+            this.queueId = queueId;
+            this.queueNo = topic.queueNo(queueId);
+            this.nextOffset = offset;
+            this.firstPosition = firstPosition;
         }
 
-        void start() {
-            if (topic.offset(queueId) != TailedTopic.STORED) {
-                read();
+        int countBefore(long position) {
+            int count = positions.size();
+            while (count > 0 && positions.getLong(count - 1) >= position) {
+                count--;
+            }
+            return count;
+        }
+
+        long offsetAfter(int count) {
+            return count < offsets.size() ? offsets.getLong(count) : nextOffset;
+        }
+    }
+
+    /** Reads its runs one after another, and stays active until their messages have been routed. */
+    private final class Round implements ResponseCollector<RecordSink, OffsetReadResult>, TailSource {
+        private final List<Run> runs;
+        private final long end;
+        private final TailChunk<M> chunk = new TailChunk<>(0, decoder, context.account());
+        private final IntHashSet checkpointed = new IntHashSet();
+        private int current;
+        private boolean isReading;
+        private boolean needsRead;
+
+        Round(List<Run> runs, long end) {
+            this.runs = runs;
+            this.end = end;
+        }
+
+        /** Reentrant, because a read may complete synchronously. */
+        void read() {
+            needsRead = true;
+            if (isReading) {
                 return;
             }
-            context.consuming()
-                    .offsets()
-                    .committed(context.client(), LogTailers.GROUP, topic.name(), queueId, after((Long stored) -> {
-                        // A queue without a stored offset was empty or did not exist when the subscription was
-                        // created.
-                        topic.offset(queueId, stored == Offsets.NONE ? 0 : stored);
-                        read();
-                    }));
+            isReading = true;
+            try {
+                while (needsRead) {
+                    needsRead = false;
+                    readNext();
+                }
+            } finally {
+                isReading = false;
+            }
         }
 
-        private void read() {
-            OffsetReadRequest request = request(topic.name(), queueId, topic.offset(queueId), COUNT_MAX, BYTES_MAX);
-            context.consuming().read(context.client(), request, this);
+        private void readNext() {
+            while (current < runs.size() && runs.get(current).isComplete) {
+                current++;
+            }
+            if (current < runs.size()) {
+                Run run = runs.get(current);
+                int count = (int) Math.max(1, Math.min(COUNT_MAX, index.endBefore(run.queueNo, end) - run.nextOffset));
+                context.consuming()
+                        .read(
+                                context.client(),
+                                request(run.topic.name(), run.queueId, run.nextOffset, count, ROUND_BYTES),
+                                this);
+            } else if (runs.stream().anyMatch(run -> topics.get(run.queueNo) != run.topic)) {
+                abort(); // The messages of a deleted topic must not be taken for those of its successor.
+            } else {
+                List<M> messages = chunk.messages();
+                if (messages.isEmpty()) {
+                    onRouted();
+                } else {
+                    listener.onMessages(this, messages, this::onRouted);
+                }
+            }
         }
 
         @Override
         public RecordSink begin(int bytesExpected, boolean isQuick) {
-            batch.release();
+            Run run = runs.get(current);
             MessageRecord record = new MessageRecord();
-            return (buffer, index, length, offset) ->
-                    !batch.isFull() && batch.add(decoder.decode(record.wrap(buffer, index, length), record.position()));
+            return (buffer, at, length, offset) -> {
+                long position = record.wrap(buffer, at, length).position();
+                // Positions descend after a message that compaction has moved. The next round continues there.
+                run.isComplete = position >= chunk.end(end)
+                        || (!run.positions.isEmpty() && position < run.positions.getLong(run.positions.size() - 1));
+                if (!run.isComplete) {
+                    chunk.add(record);
+                    run.positions.addLong(position);
+                    run.offsets.addLong(offset);
+                }
+                return !run.isComplete;
+            };
         }
 
+        /** Follows only a read that found nothing or failed, and a failure aborts the round. */
         @Override
-        public void discard() {
-            batch.release();
-        }
+        public void discard() {}
 
         @Override
-        public void onSuccess(OffsetReadResult end) {
-            hasMore |= end.nextOffset() < end.maxOffset();
-            if (batch.messages().isEmpty() || topics.get(queueNo) != topic) {
-                routed(end.nextOffset());
+        public void onSuccess(OffsetReadResult result) {
+            Run run = runs.get(current);
+            boolean hasAdvanced = result.nextOffset() > run.nextOffset;
+            run.nextOffset = result.nextOffset();
+            if (hasAdvanced || run.isComplete) {
+                run.isComplete |= index.copy(run.queueNo, run.nextOffset, 1, entry) == 0 || entry.position(0) >= end;
+                read();
+            } else if (result.kind() == OffsetReadResult.Kind.PASSED_OVER) {
+                context.later(BUSY_RETRY_MS, this::read);
             } else {
-                listener.onMessages(this, batch.messages(), () -> routed(end.nextOffset()));
+                fail();
             }
         }
 
-        private void routed(long nextOffset) {
-            if (nextOffset != topic.offset(queueId)) {
-                topic.offset(queueId, nextOffset);
-                onAdvanced.accept(queueNo);
+        /** If the topic was deleted, the retries end when the catalog reports the deletion. */
+        @Override
+        public void onRejected(RejectedException rejection) {
+            if (rejection.errorCode() == ErrorCode.BUSY) {
+                context.later(BUSY_RETRY_MS, this::read);
+            } else {
+                fail();
             }
-            if (hasMore) {
-                readable.add(queueNo);
+        }
+
+        @Override
+        public void onUnknown(String detail) {
+            fail();
+        }
+
+        private void fail() {
+            retryLater(runs.get(current).queueNo);
+            abort();
+        }
+
+        private void abort() {
+            runs.forEach(run -> readable.add(run.queueNo));
+            end();
+        }
+
+        private void onRouted() {
+            routedTo = chunk.end(end);
+            for (Run run : runs) {
+                long offset = run.offsetAfter(run.countBefore(routedTo));
+                if (offset != run.topic.offset(run.queueId)) {
+                    run.topic.offset(run.queueId, offset);
+                    onAdvanced.accept(run.queueNo);
+                }
+                readable.add(run.queueNo);
             }
             end();
         }
 
         private void end() {
-            batch.release();
-            active.remove(queueNo);
-            QueueReads.this.start();
+            chunk.release();
+            round = null;
+            start();
         }
 
         @Override
         public void checkpointAfter(TailedMessage last, AtomicBatch changes) {
-            isCheckpointed = true;
-            changes.setOffsets(
-                    List.of(new CommittedOffset(LogTailers.GROUP, topic.name(), queueId, last.queueOffset() + 1)));
-        }
-
-        /**
-         * Retries later, unless the shard has stopped. If the topic was deleted, the retries end when the catalog
-         * reports the deletion.
-         */
-        @Override
-        public void onRejected(RejectedException rejection) {
-            if (rejection.errorCode() != ErrorCode.STOPPED) {
-                retryLater(queueNo);
+            List<CommittedOffset> offsets = new ArrayList<>();
+            for (Run run : runs) {
+                int count = run.countBefore(last.location() + 1);
+                if (count > 0 && topics.get(run.queueNo) == run.topic) {
+                    checkpointed.add(run.queueNo);
+                    offsets.add(new CommittedOffset(
+                            LogTailers.GROUP, run.topic.name(), run.queueId, run.offsetAfter(count)));
+                }
             }
-            end();
-        }
-
-        @Override
-        public void onUnknown(String detail) {
-            onRejected(RejectedException.busy());
+            changes.setOffsets(offsets);
         }
     }
 }

@@ -22,6 +22,10 @@ final class QueueSet {
         return queueNo;
     }
 
+    boolean contains(int queueNo) {
+        return members.get(queueNo);
+    }
+
     int size() {
         return order.size();
     }

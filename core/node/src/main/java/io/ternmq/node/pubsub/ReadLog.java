@@ -5,6 +5,7 @@ import io.ternmq.broker.request.Client;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.ShardRequest;
 import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.tail.LogTail;
 import io.ternmq.shard.tail.TopicSelection;
@@ -49,7 +50,8 @@ record ReadLog(long from, Set<String> names) implements ShardRequest<ReadLog.Log
 
     @Override
     public boolean include(String topic) {
-        return MqttRecords.isForApplications(topic) && (names.isEmpty() || names.contains(topic));
+        return (MqttRecords.isForApplications(topic) || topic.equals(Names.DEVICES_TOPIC))
+                && (names.isEmpty() || names.contains(topic));
     }
 
     @Override

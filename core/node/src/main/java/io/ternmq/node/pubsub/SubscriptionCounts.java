@@ -8,6 +8,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Counts filters per broker topic. Modified on the MQTT event loop and readable from any thread. */
 final class SubscriptionCounts implements TopicSelection {
@@ -21,6 +23,13 @@ final class SubscriptionCounts implements TopicSelection {
     private final AtomicInteger all = new AtomicInteger();
 
     private final AtomicLong version = new AtomicLong();
+
+    /** Every filter includes these. */
+    private final Set<String> commonTopics;
+
+    SubscriptionCounts(Set<String> commonTopics) {
+        this.commonTopics = commonTopics;
+    }
 
     void add(TopicFilter filter) {
         String topic = filter.brokerTopic();
@@ -44,7 +53,9 @@ final class SubscriptionCounts implements TopicSelection {
 
     @Override
     public boolean include(String topic) {
-        return MqttRecords.isForApplications(topic) && (all.get() > 0 || topics.containsKey(topic));
+        return commonTopics.contains(topic)
+                ? !isEmpty()
+                : MqttRecords.isForApplications(topic) && (all.get() > 0 || topics.containsKey(topic));
     }
 
     /** Truncates a name that is too long to match any topic, to save memory. */
@@ -63,7 +74,10 @@ final class SubscriptionCounts implements TopicSelection {
 
     @Override
     public Set<String> names() {
-        return all.get() > 0 || topics.size() > NAMES_MAX ? Set.of() : Set.copyOf(topics.keySet());
+        return all.get() > 0 || topics.size() > NAMES_MAX
+                ? Set.of()
+                : Stream.concat(topics.keySet().stream(), commonTopics.stream())
+                        .collect(Collectors.toUnmodifiableSet());
     }
 
     @Override

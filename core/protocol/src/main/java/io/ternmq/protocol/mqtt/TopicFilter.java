@@ -88,4 +88,37 @@ public record TopicFilter(List<String> levels) {
     public String toString() {
         return String.join("/", levels);
     }
+
+    /** Returns whether every name that the other filter matches also matches this one. */
+    public boolean covers(TopicFilter other) {
+        for (int i = 0; i < levels.size(); i++) {
+            String level = levels.get(i);
+            if (level.equals(MULTI_LEVEL)) {
+                return true;
+            }
+            if (i == other.levels.size()
+                    || other.levels.get(i).equals(MULTI_LEVEL)
+                    || !(level.equals(SINGLE_LEVEL) || level.equals(other.levels.get(i)))) {
+                return false;
+            }
+        }
+        return levels.size() == other.levels.size();
+    }
+
+    /** Returns whether some name matches both filters. */
+    public boolean overlaps(TopicFilter other) {
+        for (int i = 0; i < Math.max(levels.size(), other.levels.size()); i++) {
+            String own = i < levels.size() ? levels.get(i) : null;
+            String theirs = i < other.levels.size() ? other.levels.get(i) : null;
+            if (MULTI_LEVEL.equals(own) || MULTI_LEVEL.equals(theirs)) {
+                return true;
+            }
+            if (own == null
+                    || theirs == null
+                    || !(own.equals(theirs) || own.equals(SINGLE_LEVEL) || theirs.equals(SINGLE_LEVEL))) {
+                return false;
+            }
+        }
+        return true;
+    }
 }

@@ -38,6 +38,12 @@ public final class Names {
     private static final String INTERNAL_PREFIX = "TERN_";
     private static final String AUDIT_TOPIC = INTERNAL_PREFIX + "AUDIT";
 
+    /**
+     * Holds the messages of MQTT topics whose first level has no topic of its own. The name is internal, so that no
+     * grant with a wildcard applies to it.
+     */
+    public static final String DEVICES_TOPIC = INTERNAL_PREFIX + "DEVICES";
+
     /** Holds the replies to all requests of a queue in a database. */
     private static final String REPLY_TOPIC = "%REPLY%";
 

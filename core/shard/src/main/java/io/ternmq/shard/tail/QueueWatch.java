@@ -12,6 +12,7 @@ public final class QueueWatch implements AutoCloseable {
     private final BitSet watched = new BitSet();
     private final BitSet changed = new BitSet();
     private IntArrayList changedInOrder = new IntArrayList();
+    private volatile long position;
     private volatile boolean isClosed;
 
     /** @param signal runs once on the shard thread when there is something to {@link #drain}; must not block */
@@ -38,9 +39,19 @@ public final class QueueWatch implements AutoCloseable {
         return queueNos;
     }
 
-    /** Reports that messages in these queues are committed and readable. Shard thread only. */
-    public void committed(IntArrayList queueNos) {
-        if (markChanged(queueNos)) {
+    /**
+     * Returns a log position such that a following {@link #drain}, together with the earlier ones, reports all messages
+     * before it. 0 before the first commit.
+     */
+    public long position() {
+        return position;
+    }
+
+    /** Reports that the log is readable up to the position, with new messages in these queues. Shard thread only. */
+    public void committed(IntArrayList queueNos, long committedPosition) {
+        boolean isFirstChange = markChanged(queueNos);
+        position = committedPosition;
+        if (isFirstChange) {
             signal.run();
         }
     }

@@ -74,7 +74,7 @@ final class PublishHandler {
                     rejectAction(qos, packetId, ReasonCode.TOPIC_INVALID, problem),
                     heapBytes);
         } else if (qos != EXACTLY_ONCE || inFlightIds.add(packetId)) {
-            store(mqttSession, packet, topic, target, heapBytes);
+            store(mqttSession, packet, topic, heapBytes);
         }
     }
 
@@ -132,8 +132,7 @@ final class PublishHandler {
         return topic == null ? 0 : ALIAS_HEAP_BYTES + (long) Character.BYTES * topic.length();
     }
 
-    private void store(
-            MqttSession mqttSession, MqttPublishMessage packet, String topic, TopicName target, long heapBytes) {
+    private void store(MqttSession mqttSession, MqttPublishMessage packet, String topic, long heapBytes) {
         int qos = packet.fixedHeader().qosLevel().value();
         int packetId = packet.variableHeader().packetId();
         byte[] payload = ByteBufUtil.getBytes(packet.payload());
@@ -145,7 +144,7 @@ final class PublishHandler {
                 packet.variableHeader().properties());
         // If this message creates its topic, packet processing is suspended until the message is stored, so that later
         // messages cannot overtake it.
-        boolean isFirst = mqttConnections.pubSub().publisher().mayCreate(target.topic(), topic);
+        boolean isFirst = mqttConnections.publishing().mayCreateTopic(topic);
         client.publishStarted(heapBytes);
         Acknowledgement acknowledgement = enqueueAcknowledgement();
         if (isFirst) {

@@ -112,6 +112,9 @@ final class SubscribeHandler {
     private @Nullable FilterError validateFilter(String text) {
         boolean isShared = text.startsWith(SharedFilter.PREFIX);
         String problem = isShared ? SharedFilter.validate(text) : TopicFilter.validate(text);
+        if (problem == null && isShared) {
+            problem = SharedFilter.of(text).problem(mqttConnections.pubSub().mapping());
+        }
         if (problem != null) {
             return new FilterError(ReasonCode.FILTER_INVALID, problem);
         }

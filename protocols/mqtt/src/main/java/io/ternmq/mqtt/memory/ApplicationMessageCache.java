@@ -208,7 +208,7 @@ public final class ApplicationMessageCache {
         public void found(int i, MessageRecord record) {
             exists[i] = true;
             if (i == 0 || bytes < LOAD_BYTES_MAX) {
-                ApplicationMessage message = ApplicationMessage.at(record, locations[i]);
+                ApplicationMessage message = ApplicationMessage.at(record, locations[i], pubSub.mapping());
                 messages[i] = message;
                 bytes += message.heldBytes();
             }

@@ -2,10 +2,12 @@ package io.ternmq.mqtt.message;
 
 import io.ternmq.node.pubsub.MqttRecords;
 import io.ternmq.node.pubsub.TailedMessage;
+import io.ternmq.node.pubsub.TopicMapping;
 import io.ternmq.protocol.message.BodyDecompression;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.MessageRecordLayout;
+import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.mqtt.TopicName;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +24,7 @@ public final class ApplicationMessage implements TailedMessage {
     private static final int QOS_MAX = 2;
 
     private final String brokerTopic;
+    private final String storedTopic;
     private final String topic;
     private final byte[] payload;
     private final int qos;
@@ -32,14 +35,15 @@ public final class ApplicationMessage implements TailedMessage {
     private final long expiresMs;
     private final byte[] properties;
 
-    private ApplicationMessage(MessageRecord record, long location, Map<String, String> recordProperties) {
+    private ApplicationMessage(
+            MessageRecord record, long location, Map<String, String> recordProperties, TopicMapping mapping) {
         byte[] stored = record.body();
         this.payload = BodyDecompression.decompress(record.sysFlag(), stored, MessageRecordLayout.BODY_BYTES_MAX);
         String originalTopic = MqttRecords.originalTopic(record);
-        this.topic = MqttRecords.name(record, originalTopic);
-        this.brokerTopic = originalTopic.equals(MqttRecords.RETAINED_TOPIC)
-                ? TopicName.of(topic).topic()
-                : originalTopic;
+        String claimed = recordProperties.get(MqttRecords.NAME_PROPERTY);
+        this.topic = mapping.name(record, originalTopic, claimed, recordProperties.get(PropertyNames.TAGS));
+        this.storedTopic = originalTopic;
+        this.brokerTopic = topic.equals(claimed) ? TopicName.of(topic).topic() : originalTopic;
         this.publisher = recordProperties.get(MqttRecordProperties.CLIENT);
         this.qos = publisher == null ? QOS_MAX : (int) number(recordProperties.get(MqttRecordProperties.QOS), QOS_MAX);
         this.retained = recordProperties.containsKey(MqttRecordProperties.RETAIN);
@@ -56,11 +60,12 @@ public final class ApplicationMessage implements TailedMessage {
      * Creates a message from a copy of the record. The message keeps the given location, by which the record was
      * looked up, even if compaction has since relocated the record.
      */
-    public static ApplicationMessage at(MessageRecord record, long location) {
+    public static ApplicationMessage at(MessageRecord record, long location, TopicMapping mapping) {
         return new ApplicationMessage(
                 record,
                 location,
-                MessageProperties.parse(record.buffer(), record.propertiesIndex(), record.propertiesLength()));
+                MessageProperties.parse(record.buffer(), record.propertiesIndex(), record.propertiesLength()),
+                mapping);
     }
 
     /** Tolerates invalid values, because any client can set the property. */
@@ -96,10 +101,12 @@ public final class ApplicationMessage implements TailedMessage {
         return clientId.equals(publisher);
     }
 
-    /**
-     * Returns the broker topic that the message was originally sent to, even if this is a retained copy. Subscribers
-     * need permission on this topic.
-     */
+    /** Returns the broker topic that holds the record, or from which it was copied for a retry. */
+    public String storedTopic() {
+        return storedTopic;
+    }
+
+    /** Returns the broker topic of the first level, to which permissions refer wherever the message is stored. */
     public String brokerTopic() {
         return brokerTopic;
     }

@@ -18,6 +18,7 @@ import org.slf4j.LoggerFactory;
  * Persists session state, apart from the queues, as rows of the metadata shard:
  * <pre>
  *   session/CLIENT        expiry, owner, queue topic and subscriptions
+ *   more/N/CLIENT         its subscriptions beyond the first 1,000, in parts of 100
  *   flight/CLIENT         the client's progress in its queue
  *   legacy-topic-id       the highest topic id at the upgrade from a version without ids, see {@link TopicIds}
  * </pre>
@@ -27,6 +28,14 @@ final class MqttSessionStore {
 
     static final String SESSION = "session/";
     static final String FLIGHT = "flight/";
+    private static final String MORE = "more/";
+
+    /** The subscriptions in a session's own row, which is the most that earlier versions allowed. */
+    static final int FIRST_PART_COUNT = 1_000;
+
+    /** Further subscriptions are stored in small parts, so that a SUBSCRIBE does not rewrite all of them. */
+    private static final int PART_COUNT = 100;
+
     private static final String LEGACY_TOPIC_ID = "legacy-topic-id";
 
     private static final int SUBSCRIPTION_FIELDS = 6;
@@ -107,15 +116,53 @@ final class MqttSessionStore {
         return new Row(Long.parseLong(head[0]), head[2], head[1], subscriptions);
     }
 
-    void putSession(AtomicBatch atomicBatch, String clientId, Row row) {
-        StringBuilder text = new StringBuilder()
-                .append(row.expiryS)
-                .append(' ')
-                .append(row.queue)
-                .append(' ')
-                .append(row.user);
-        row.subscriptions.forEach(each -> text.append('\n').append(each.text()));
-        atomicBatch.putForClient(SESSION + clientId, text.toString());
+    /** @param addedCount the number of subscriptions at the end that are not stored yet */
+    void putSession(AtomicBatch atomicBatch, String clientId, Row row, int addedCount) {
+        int count = row.subscriptions.size();
+        int storedCount = Math.max(0, count - addedCount);
+        if (storedCount < FIRST_PART_COUNT) {
+            atomicBatch.putForClient(SESSION + clientId, text(row));
+        }
+        int part = 0;
+        for (int from = FIRST_PART_COUNT; from < count; from += PART_COUNT, part++) {
+            if (from + PART_COUNT > storedCount) {
+                atomicBatch.putForClient(moreKey(part, clientId), lines(row.subscriptions, from, from + PART_COUNT));
+            }
+        }
+        removeParts(atomicBatch, clientId, part);
+    }
+
+    /** Returns the value of the session's own row. */
+    static String text(Row row) {
+        return row.expiryS + " " + row.queue + " " + row.user + lines(row.subscriptions, 0, FIRST_PART_COUNT);
+    }
+
+    private static String lines(List<Options> subscriptions, int from, int to) {
+        StringBuilder text = new StringBuilder();
+        subscriptions
+                .subList(from, Math.min(to, subscriptions.size()))
+                .forEach(each -> text.append('\n').append(each.text()));
+        return text.toString();
+    }
+
+    private static String moreKey(int part, String clientId) {
+        return MORE + part + "/" + clientId;
+    }
+
+    private static void removeParts(AtomicBatch atomicBatch, String clientId, int firstPart) {
+        atomicBatch.removeWhilePresent(i -> moreKey(firstPart + i, clientId));
+    }
+
+    /** Returns the lines that continue the session's own row. */
+    String moreSubscriptions(String clientId) {
+        StringBuilder text = new StringBuilder();
+        for (int part = 0; ; part++) {
+            String lines = state.get(moreKey(part, clientId));
+            if (lines == null) {
+                return text.toString();
+            }
+            text.append(lines);
+        }
     }
 
     void putFlight(AtomicBatch atomicBatch, String clientId, InFlightState inFlightState) {
@@ -130,6 +177,7 @@ final class MqttSessionStore {
     void removeSession(AtomicBatch atomicBatch, String clientId, String queue) {
         atomicBatch.remove(SESSION + clientId);
         atomicBatch.remove(FLIGHT + clientId);
+        removeParts(atomicBatch, clientId, 0);
         atomicBatch.deleteQueue(queue);
     }
 

@@ -1,6 +1,7 @@
 package io.ternmq.mqtt.session;
 
 import io.ternmq.broker.account.Principal;
+import io.ternmq.broker.core.RateLimitedLog;
 import io.ternmq.broker.request.Callback;
 import io.ternmq.mqtt.memory.ApplicationMessageCache;
 import io.ternmq.mqtt.memory.DeliveryMemory;
@@ -21,9 +22,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The registry of all MQTT sessions, connected and offline. Confined to the MQTT event loop. */
 public final class MqttSessions {
+    private static final Logger LOG = LoggerFactory.getLogger(MqttSessions.class);
     private static final String QUEUE_PREFIX = "TERN_MQTT_SESSION_";
     private static final int HEX = 16;
 
@@ -77,7 +81,8 @@ public final class MqttSessions {
                 rows,
                 memory,
                 new ApplicationMessageCache(pubSub, memory, limits.memoryBytesMax()),
-                new TopicIds(pubSub.topics(), rows.legacyTopicIdMax(pubSub.topics(), upgrade)));
+                new TopicIds(pubSub.topics(), pubSub.mapping(), rows.legacyTopicIdMax(pubSub.topics(), upgrade)),
+                new RateLimitedLog(LOG, pubSub::nowMs));
         store(upgrade, new LoggingCallback<>("the legacy topic id"));
         this.subscriptions = new Subscriptions(account);
         this.retained = new RetainedMessages(context);
@@ -85,7 +90,9 @@ public final class MqttSessions {
         this.persistentCharge = account.newCharge(MemoryUse.METADATA);
         this.trackedByPersistent = account.newCharge(MemoryUse.METADATA);
         this.trackedByOthers = account.newCharge(MemoryUse.SUBSCRIPTIONS);
-        this.tailers = pubSub.tail(ApplicationMessage::at, new SubscriptionRouter(context, subscriptions));
+        this.tailers = pubSub.tail(
+                (record, location) -> ApplicationMessage.at(record, location, pubSub.mapping()),
+                new SubscriptionRouter(context, subscriptions));
         pubSub.state().forEach(MqttSessionStore.SESSION, this::restore);
         List<String> receiptKeys = new ArrayList<>();
         pubSub.state().forEach(Receipts.PREFIX, (key, value) -> receiptKeys.add(Receipts.PREFIX + key));
@@ -97,7 +104,7 @@ public final class MqttSessions {
     }
 
     private void restore(String clientId, String text) {
-        MqttSessionStore.Row row = MqttSessionStore.parse(text);
+        MqttSessionStore.Row row = MqttSessionStore.parse(text + rows.moreSubscriptions(clientId));
         String flight = rows.flight(clientId);
         long end = pubSub.state().endOffset(row.queue());
         MqttSession mqttSession = registerPersistent(
@@ -233,7 +240,7 @@ public final class MqttSessions {
         found.discardWill();
         SessionQueue sessionQueue = found.queue();
         if (sessionQueue != null) {
-            rows.putSession(atomicBatch, connectRequest.clientId(), found.row(expiryS));
+            rows.putSession(atomicBatch, connectRequest.clientId(), found.row(expiryS), Integer.MAX_VALUE);
             sessionQueue.connecting(atomicBatch);
         }
         found.beginConnect();
@@ -308,15 +315,10 @@ public final class MqttSessions {
         }
     }
 
-    /**
-     * Reserves capacity for a new persistent session or retained message. Returns null on success, or else the
-     * rejection.
-     */
+    /** Reserves memory for a new persistent session. Returns null on success, or else the rejection. */
     private @Nullable RejectedException reserve(Charge reserved, long bytes) {
-        if (persistentCount + retained.index().count() >= limits.rowsMax()) {
-            return new RejectedException(
-                    ErrorCode.BUSY,
-                    "persistent sessions and retained messages: " + limits.rowsMax() + " (expected: fewer)");
+        if (persistentCount >= limits.sessionsMax()) {
+            return context.limitReached("persistent sessions", limits.sessionsMax(), "mqtt.sessions-max");
         }
         return reserved.tryAdd(bytes) ? null : RejectedException.overBudget(context.account(), MemoryUse.METADATA);
     }
@@ -360,8 +362,13 @@ public final class MqttSessions {
 
     /** Adds the session's current state to the batch, if it is persistent and has not ended. */
     void putRow(MqttSession mqttSession, AtomicBatch atomicBatch) {
+        putRow(mqttSession, Integer.MAX_VALUE, atomicBatch);
+    }
+
+    /** @param addedCount the number of subscriptions at the end that are not stored yet */
+    void putRow(MqttSession mqttSession, int addedCount, AtomicBatch atomicBatch) {
         if (mqttSession.isPersistent() && isActive(mqttSession)) {
-            rows.putSession(atomicBatch, mqttSession.clientId(), mqttSession.row(mqttSession.expiryS()));
+            rows.putSession(atomicBatch, mqttSession.clientId(), mqttSession.row(mqttSession.expiryS()), addedCount);
         }
     }
 
@@ -471,9 +478,15 @@ public final class MqttSessions {
     /** Reserves capacity for the topic's retained message. Returns null on success, or else the rejection. */
     @Nullable
     RejectedException reserveRetained(String topic, Charge reserved) {
-        return retained.index().has(topic)
+        if (retained.index().has(topic)) {
+            return null;
+        }
+        if (retained.index().count() >= limits.retainedMax()) {
+            return context.limitReached("retained messages", limits.retainedMax(), "mqtt.retained-max");
+        }
+        return reserved.tryAdd(RetainedIndex.heapBytes(topic) + MqttSessionStore.heapBytesMax(topic))
                 ? null
-                : reserve(reserved, RetainedIndex.heapBytes(topic) + MqttSessionStore.heapBytesMax(topic));
+                : RejectedException.overBudget(context.account(), MemoryUse.METADATA);
     }
 
     /** Returns the number of sessions, connected or offline. */

@@ -13,6 +13,7 @@ import io.ternmq.shard.memory.Charge;
 import io.ternmq.shard.memory.MemoryAccount;
 import io.ternmq.shard.memory.MemoryUse;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,10 +31,12 @@ public final class PublishService {
     private final PubSub pubSub;
     private final MqttSessions mqttSessions;
     private final RateLimitedLog warnings;
+    private final Predicate<String> needsOwnTopic;
 
     public PublishService(PubSub pubSub, MqttSessions mqttSessions) {
         this.pubSub = pubSub;
         this.mqttSessions = mqttSessions;
+        this.needsOwnTopic = mqttSessions.subscriptions()::hasSharedOn;
         this.warnings = new RateLimitedLog(LOG, pubSub::nowMs);
     }
 
@@ -97,7 +100,7 @@ public final class PublishService {
     private void store(Sender from, PublishContent content, int packetId, boolean retains, Callback<Boolean> callback) {
         MqttSession mqttSession = from.session();
         SessionQueue sessionQueue = mqttSession.queue();
-        TopicName target = TopicName.of(content.topic());
+        TopicName target = place(content.topic());
         Publication publication = new Publication(
                 content.topic(),
                 target.topic(),
@@ -123,6 +126,15 @@ public final class PublishService {
                             }
                             callback.onSuccess(true);
                         }));
+    }
+
+    private TopicName place(String name) {
+        return pubSub.mapping().place(name, needsOwnTopic);
+    }
+
+    /** Returns whether a message may have to create its topic first, so that later messages could overtake it. */
+    public boolean mayCreateTopic(String name) {
+        return pubSub.publisher().mayCreate(place(name).topic(), name);
     }
 
     /** Releases a QoS 2 packet id, and completes once that is persisted. */

@@ -37,7 +37,8 @@ final class RetainedMessages {
         this.context = context;
         this.index = new RetainedIndex(context.account());
         context.pubSub().topics().addListener(topic -> {
-            if (MqttRecords.isForApplications(topic)) {
+            if (MqttRecords.isForApplications(topic)
+                    || context.pubSub().mapping().commonTopics().contains(topic)) {
                 isDue = true;
             }
         });

@@ -1,9 +1,12 @@
 package io.ternmq.mqtt.session;
 
+import io.ternmq.broker.core.RateLimitedLog;
 import io.ternmq.mqtt.memory.ApplicationMessageCache;
 import io.ternmq.mqtt.memory.DeliveryMemory;
 import io.ternmq.node.messaging.Messaging;
 import io.ternmq.node.pubsub.PubSub;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.memory.MemoryAccount;
 
 /**
@@ -16,6 +19,7 @@ import io.ternmq.shard.memory.MemoryAccount;
  * @param memory accounts for the memory held for subscribers
  * @param cache holds the messages being delivered
  * @param topicIds detects messages of deleted topics
+ * @param warnings logs rejections
  */
 record SessionContext(
         PubSub pubSub,
@@ -25,8 +29,16 @@ record SessionContext(
         DeliveryMemory memory,
         ApplicationMessageCache cache,
 
-        TopicIds topicIds) {
+        TopicIds topicIds,
+        RateLimitedLog warnings) {
     MemoryAccount account() {
         return pubSub.memory();
+    }
+
+    /** Logs that a limit is reached, and returns the rejection for the client. */
+    RejectedException limitReached(String what, int max, String setting) {
+        String detail = "too many " + what + " (expected: at most " + max + ", " + setting + ")";
+        warnings.warn(setting, "Rejecting MQTT requests: " + detail);
+        return new RejectedException(ErrorCode.BUSY, detail);
     }
 }

@@ -1,16 +1,29 @@
 package io.ternmq.mqtt.session;
 
 /**
- * The limits of MQTT sessions.
+ * The limits of MQTT sessions and retained messages.
  *
  * @param expirySMax the maximum Session Expiry Interval in seconds, also used for MQTT 3.1.1 clients
  * @param messagesMax the maximum messages queued for an offline client; the oldest are dropped beyond it
  * @param subscriptionsMax the maximum filters per session
- * @param rowsMax the maximum number of persistent sessions and retained messages together
+ * @param sessionsMax the maximum number of persistent sessions
+ * @param retainedMax the maximum number of retained messages
  * @param memoryBytesMax the capacity of the delivery cache; the memory budget may lower it
+ * @param residentBytesMax the heap that offline sessions, and as much again retained messages, may take before they
+ *     move to disk; {@link #BY_BUDGET} to follow the memory budget
  */
-public record SessionLimits(long expirySMax, long messagesMax, int subscriptionsMax, int rowsMax, long memoryBytesMax) {
+public record SessionLimits(
+        long expirySMax,
+        long messagesMax,
+        int subscriptionsMax,
+        int sessionsMax,
+        int retainedMax,
+        long memoryBytesMax,
+        long residentBytesMax) {
+    public static final long BY_BUDGET = -1;
+
     private static final long MIB = 1024 * 1024;
 
-    public static final SessionLimits DEFAULT = new SessionLimits(7 * 86_400L, 100_000, 1_000, 50_000, 8 * MIB);
+    public static final SessionLimits DEFAULT =
+            new SessionLimits(7 * 86_400L, 100_000, 10_000, 1_000_000, 5_000_000, 8 * MIB, BY_BUDGET);
 }

@@ -17,6 +17,7 @@ import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.lease.ChangedLease;
 import java.util.BitSet;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +35,9 @@ final class SharedSubscriptionMember implements Callback<Received> {
     private static final long STARTING_CHECK_MS = 50;
 
     private static final long RETRY_MS = 1_000;
+
+    /** Stands for a leading wildcard in a permission check. Only a grant on all topics matches it. */
+    private static final String ANY_FIRST_LEVEL = "";
 
     private final SessionContext context;
     private final PubSub pubSub;
@@ -67,7 +71,7 @@ final class SharedSubscriptionMember implements Callback<Received> {
         this.options = options;
         this.caller = pubSub.newReceiver();
         this.shared = SharedFilter.of(options.filter());
-        this.topic = String.valueOf(shared.filter().brokerTopic());
+        this.topic = shared.topic(pubSub.mapping());
     }
 
     /**
@@ -114,7 +118,7 @@ final class SharedSubscriptionMember implements Callback<Received> {
                 .mayDeliver(
                         sessionConnection.principal(),
                         sessionConnection.id(),
-                        topic,
+                        Objects.requireNonNullElse(shared.filter().brokerTopic(), ANY_FIRST_LEVEL),
                         shared.filter().toString(),
                         shared.group());
     }
@@ -165,7 +169,11 @@ final class SharedSubscriptionMember implements Callback<Received> {
         for (Delivery leased : received.deliveries()) {
             MessageRecord record = leased.view();
             ApplicationMessage message = ApplicationMessage.at(
-                    record, MessageLocation.of(leased.lease().shard(), record.position()));
+                    record, MessageLocation.of(leased.lease().shard(), record.position()), pubSub.mapping());
+            if (!shared.filter().matches(message.topic())) { // It only claims a matching name.
+                new HeldLease(leased.lease()).settle(true);
+                continue;
+            }
             context.cache().put(message);
             mqttSession.deliver(
                     MqttDelivery.ofShared(

@@ -30,11 +30,8 @@ public final class SubscriptionService {
     private static final long TAIL_WAIT_MS = 2;
     private static final int TAIL_WAITS_MAX = 250;
 
-    /**
-     * The total length of a session's filters is limited, because all filters of a persistent session are stored as
-     * one record.
-     */
-    private static final int FILTER_CHARS_PER_SESSION_MAX = 512 * 1024;
+    /** All filters of a persistent session must fit into one shard command. */
+    private static final int FILTER_CHARS_PER_SESSION_MAX = 1024 * 1024;
 
     private static final int REFERENCES_PER_BATCH = 512;
     private static final int REFERENCE_HEAP_BYTES = 512;
@@ -139,6 +136,7 @@ public final class SubscriptionService {
         private final Queue<Matches> queuedMatches = new ArrayDeque<>();
         private final AtomicBatch groups = pubSub.state().newBatch();
         private long filterChars;
+        private boolean hasReplaced;
 
         Request(MqttSession mqttSession, Callback<List<String>> callback) {
             this.mqttSession = mqttSession;
@@ -188,6 +186,7 @@ public final class SubscriptionService {
                 added.add(subscriber);
                 filterChars += requested.filter().length();
             } else {
+                hasReplaced = true;
                 mqttSessions.unregister(before);
             }
             deliverRetained(retainedTopics, subscriber.options());
@@ -196,16 +195,14 @@ public final class SubscriptionService {
         private void admit(Subscriber subscriber) {
             String filter = subscriber.options().filter();
             if (mqttSession.subscribers().size() >= context.limits().subscriptionsMax()) {
-                throw new RejectedException(
-                        ErrorCode.BUSY,
-                        "too many subscriptions of one client (expected: at most "
-                                + context.limits().subscriptionsMax() + ")");
+                throw context.limitReached(
+                        "subscriptions of one client", context.limits().subscriptionsMax(), "mqtt.subscriptions-max");
             }
             if (filterChars + filter.length() > FILTER_CHARS_PER_SESSION_MAX) {
-                throw new RejectedException(
-                        ErrorCode.BUSY,
-                        "filters of one client: too long (expected: at most " + FILTER_CHARS_PER_SESSION_MAX
-                                + " characters together)");
+                throw context.limitReached(
+                        "characters in the filters of one client",
+                        FILTER_CHARS_PER_SESSION_MAX,
+                        "whatever mqtt.subscriptions-max is");
             }
             long storedBytes = (mqttSession.isPersistent() ? MqttSessionStore.heapBytesMax(filter) : 0)
                     + (subscriber.isShared() ? groupBytes(subscriber) : 0);
@@ -226,10 +223,7 @@ public final class SubscriptionService {
             TopicDirectory topics = pubSub.topics();
             return topics.hasGroup(filter.group())
                     ? 0
-                    : GROUP_HEAP_BYTES
-                            + (long) OFFSET_HEAP_BYTES
-                                    * topics.queueCount(
-                                            String.valueOf(filter.filter().brokerTopic()));
+                    : GROUP_HEAP_BYTES + (long) OFFSET_HEAP_BYTES * topics.queueCount(filter.topic(pubSub.mapping()));
         }
 
         /**
@@ -240,12 +234,7 @@ public final class SubscriptionService {
             SharedFilter filter = SharedFilter.of(subscriber.options().filter());
             shared.put(subscriber.options().filter(), subscriber);
             if (!mqttSessions.subscriptions().hasMembers(filter.group())) {
-                mqttSessions
-                        .tailers()
-                        .startGroupAtEnd(
-                                groups,
-                                filter.group(),
-                                String.valueOf(filter.filter().brokerTopic()));
+                mqttSessions.tailers().startGroupAtEnd(groups, filter.group(), filter.topic(pubSub.mapping()));
             }
         }
 
@@ -294,7 +283,8 @@ public final class SubscriptionService {
                     .tailers()
                     .persistOffsets(
                             atomicBatch -> {
-                                mqttSessions.putRow(mqttSession, atomicBatch);
+                                mqttSessions.putRow(
+                                        mqttSession, hasReplaced ? Integer.MAX_VALUE : added.size(), atomicBatch);
                                 addReferences(atomicBatch, references);
                             },
                             after(stored -> {

@@ -7,6 +7,7 @@ import io.ternmq.shard.memory.MemoryAccount;
 import io.ternmq.shard.memory.MemoryUse;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
@@ -25,6 +26,7 @@ final class Subscriptions {
     private final Kind persistent;
     private final Kind transitory;
     private final Map<String, Integer> sharedCounts = new HashMap<>();
+    private final Map<String, Integer> sharedCountsByFirstLevel = new HashMap<>();
 
     private static final class Kind {
         private final FilterTree<Subscriber> tree = new FilterTree<>();
@@ -68,6 +70,7 @@ final class Subscriptions {
         Kind kind = kindOf(subscriber);
         if (subscriber.isShared()) {
             sharedCounts.merge(groupOf(subscriber), 1, Integer::sum);
+            sharedCountsByFirstLevel.merge(firstLevelOf(subscriber), 1, Integer::sum);
         } else {
             kind.tree.add(subscriber.filter(), subscriber);
         }
@@ -78,6 +81,8 @@ final class Subscriptions {
         Kind kind = kindOf(subscriber);
         if (subscriber.isShared()) {
             sharedCounts.computeIfPresent(groupOf(subscriber), (group, count) -> count == 1 ? null : count - 1);
+            sharedCountsByFirstLevel.computeIfPresent(
+                    firstLevelOf(subscriber), (topic, count) -> count == 1 ? null : count - 1);
         } else {
             kind.tree.remove(subscriber.filter(), subscriber);
         }
@@ -87,6 +92,15 @@ final class Subscriptions {
     /** Returns whether any session, connected or not, has a shared subscription of the group. */
     boolean hasMembers(String group) {
         return sharedCounts.containsKey(group);
+    }
+
+    /** Returns whether a shared subscription waits for the messages of this first level's own topic. */
+    boolean hasSharedOn(String topic) {
+        return sharedCountsByFirstLevel.containsKey(topic);
+    }
+
+    private static String firstLevelOf(Subscriber subscriber) {
+        return Objects.requireNonNullElse(subscriber.filter().brokerTopic(), "");
     }
 
     /** Passes each matching non-shared subscription to the consumer. */

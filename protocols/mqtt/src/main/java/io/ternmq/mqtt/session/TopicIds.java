@@ -4,6 +4,7 @@ import io.ternmq.mqtt.message.ApplicationMessage;
 import io.ternmq.node.pubsub.MessageLocation;
 import io.ternmq.node.pubsub.RetainedRef;
 import io.ternmq.node.pubsub.TopicDirectory;
+import io.ternmq.node.pubsub.TopicMapping;
 
 /**
  * Detects messages of deleted topics. Each delivery and retained message carries its
@@ -16,6 +17,7 @@ final class TopicIds {
     private static final int UNTRACKED = Integer.MAX_VALUE;
 
     private final TopicDirectory topics;
+    private final TopicMapping mapping;
     private final int legacyMax;
 
     /**
@@ -23,25 +25,45 @@ final class TopicIds {
      *
      * @param legacyMax the highest topic id that existed at the upgrade from a version that stored no topic ids
      */
-    TopicIds(TopicDirectory topics, int legacyMax) {
+    TopicIds(TopicDirectory topics, TopicMapping mapping, int legacyMax) {
+        this.mapping = mapping;
         this.topics = topics;
         this.legacyMax = legacyMax;
     }
 
     /** Returns the topic id for a message that has just been read. */
     int of(ApplicationMessage message) {
-        int id = topics.id(message.brokerTopic());
+        int id = topics.id(message.storedTopic());
         return id == TopicDirectory.NO_ID && MessageLocation.shard(message.location()) > 0 ? UNTRACKED : id;
     }
 
-    /** Returns whether the message's topic was deleted, even if its name has been reused. */
+    /**
+     * Returns whether the topic that stored the message was deleted, even if its name has been reused.
+     *
+     * @param topicName the topic of the message's first level
+     */
     boolean isDeleted(String topicName, int id, long location) {
         int current = topics.id(topicName);
+        if (id >= 0 && (id == current || isCommon(id))) {
+            return false;
+        }
+        if (id > current && id != UNTRACKED && mapping.hasRules()) {
+            return true; // A rule's topic, which was younger than that of the first level.
+        }
         if (current == TopicDirectory.NO_ID) {
             return id != UNTRACKED && (id != RetainedRef.LEGACY_ID || MessageLocation.shard(location) == 0);
         }
         // Data without a topic id is compared with legacyMax only for the metadata shard. A topic of another shard can
         // be added to the metadata shard after the upgrade, which gives it a higher id although it was never deleted.
         return id == RetainedRef.LEGACY_ID ? MessageLocation.shard(location) == 0 && current > legacyMax : current > id;
+    }
+
+    private boolean isCommon(int id) {
+        for (String name : mapping.commonTopics()) {
+            if (topics.id(name) == id) {
+                return true;
+            }
+        }
+        return false;
     }
 }

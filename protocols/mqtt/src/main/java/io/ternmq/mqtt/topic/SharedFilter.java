@@ -1,8 +1,11 @@
 package io.ternmq.mqtt.topic;
 
+import io.ternmq.node.pubsub.TopicMapping;
 import io.ternmq.protocol.mqtt.TopicFilter;
 import io.ternmq.protocol.mqtt.TopicName;
+import io.ternmq.shard.catalog.Names;
 import java.util.Locale;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +37,20 @@ public record SharedFilter(String group, TopicFilter filter) {
         return new SharedFilter(group.toString(), TopicFilter.of(filter));
     }
 
+    /** Returns an error message if no single topic stores the filter's messages, or else null. */
+    public @Nullable String problem(TopicMapping mapping) {
+        return mapping.onlyTopic(filter) != null
+                ? null
+                : "filter: '" + filter
+                        + "' (expected: one whose messages are all in one topic, since it is shared: with a first level that is no wildcard, or within one rule of mqtt.topic-map)";
+    }
+
+    /** Returns the topic that the group consumes. If a new rule has split the filter, it is that of the first level. */
+    public String topic(TopicMapping mapping) {
+        String only = mapping.onlyTopic(filter);
+        return only == null ? Objects.requireNonNullElse(filter.brokerTopic(), Names.DEVICES_TOPIC) : only;
+    }
+
     /** Returns an error message if the filter is invalid, or else null. */
     public static @Nullable String validate(String text) {
         int slash = text.indexOf(TopicName.SEPARATOR, PREFIX.length());
@@ -44,12 +61,6 @@ public record SharedFilter(String group, TopicFilter filter) {
         if (!isNamed) {
             return "filter: '" + TopicName.printable(text) + "' (expected: $share/NAME/FILTER)";
         }
-        String filter = text.substring(slash + 1);
-        String problem = TopicFilter.validate(filter);
-        if (problem == null && TopicFilter.of(filter).brokerTopic() == null) {
-            return "filter: '" + text
-                    + "' (expected: no wildcard in the first level of a shared subscription's filter)";
-        }
-        return problem;
+        return TopicFilter.validate(text.substring(slash + 1));
     }
 }

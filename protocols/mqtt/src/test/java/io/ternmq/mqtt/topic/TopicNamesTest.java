@@ -91,7 +91,7 @@ class TopicNamesTest {
     @Example
     void sharedFiltersAreGroups() {
         assertThat(SharedFilter.of("$share/workers/sensors/+/temp").group()).isEqualTo("workers|sensors|%2B|temp");
-        assertThat(SharedFilter.validate("$share/workers/#")).contains("first level");
+
         assertThat(SharedFilter.validate("$share/workers")).contains("$share/NAME/FILTER");
     }
 

@@ -17,7 +17,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class PeerChunkTest {
+class TailChunkTest {
     private static final int MIB = 1 << 20;
 
     private record Sized(long location, long queueOffset, int heldBytes) implements TailedMessage {}
@@ -35,7 +35,7 @@ class PeerChunkTest {
             account.charge(MemoryUse.DELIVERIES, otherBytes);
             List<Long> delivered = new ArrayList<>();
             for (int from = 0; from < sizes.length; ) {
-                PeerChunk<Sized> chunk = new PeerChunk<>(
+                TailChunk<Sized> chunk = new TailChunk<>(
                         1, (record, location) -> new Sized(location, 0, sizes[(int) record.position()]), account);
                 List<Integer> arrivals = new ArrayList<>(
                         IntStream.range(from, sizes.length).boxed().toList());

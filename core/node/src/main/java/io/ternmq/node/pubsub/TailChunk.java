@@ -10,13 +10,13 @@ import java.util.PriorityQueue;
 import java.util.Queue;
 
 /**
- * The messages from one read of another shard's log, charged to the memory budget while they are held.
+ * The messages from one read of a shard's log, charged to the memory budget while they are held.
  *
  * <p>The messages arrive grouped by queue, not in log order. If they do not all fit, those with the highest log
  * positions are left for the next read, so that a single position still describes the progress. The message with the
  * lowest position is always kept, even if it exceeds the budget. Used by one thread at a time.
  */
-final class PeerChunk<M extends TailedMessage> {
+final class TailChunk<M extends TailedMessage> {
     /** The size limit of a chunk, counting bodies at their decompressed size. */
     private static final long BYTES_MAX = 2 * 1024 * 1024;
 
@@ -27,7 +27,7 @@ final class PeerChunk<M extends TailedMessage> {
     private final Queue<M> lastFirst = new PriorityQueue<>(logOrder.reversed());
     private long cutPosition = Long.MAX_VALUE;
 
-    PeerChunk(int shard, TailedMessage.Decoder<M> decoder, MemoryAccount memory) {
+    TailChunk(int shard, TailedMessage.Decoder<M> decoder, MemoryAccount memory) {
         this.shard = shard;
         this.decoder = decoder;
         this.charge = memory.newCharge(MemoryUse.DELIVERIES);

@@ -1,0 +1,167 @@
+package io.ternmq.node.pubsub;
+
+import io.ternmq.broker.core.RateLimitedLog;
+import io.ternmq.node.pubsub.TopicRules.MappingRule;
+import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.mqtt.TopicFilter;
+import io.ternmq.protocol.mqtt.TopicName;
+import io.ternmq.shard.catalog.Catalog;
+import io.ternmq.shard.catalog.Names;
+import io.ternmq.shard.catalog.TopicConfig;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides which broker topic stores an MQTT topic. That is the topic of its first level, unless a rule names another,
+ * or the first level cannot get a topic and shares {@link Names#DEVICES_TOPIC}. A topic that stores other first levels
+ * than its own is called a common topic; its records carry their MQTT topic name in a property.
+ *
+ * <p>The mapping does not affect permissions, which always refer to the first level or the MQTT topic name.
+ *
+ * <p>The rules are stored in the row {@code topic-map}, one line {@code END_MS FILTER=TOPIC} each, so that messages keep
+ * their names after their rule is removed from the configuration. Thread-safe.
+ */
+public final class TopicMapping {
+    private static final Logger LOG = LoggerFactory.getLogger(TopicMapping.class);
+    private static final String ROW = "topic-map";
+    private static final long IN_FORCE = Long.MAX_VALUE;
+
+    /** A longer name is not repeated as the tag, to leave room in the record's properties. */
+    private static final int TAG_CHARS_MAX = 1_024;
+
+    private final Catalog catalog;
+    private final TopicRules config;
+    private final boolean createsTopics;
+    private final RateLimitedLog warnings;
+
+    /** All rules that were ever configured, with the time until which they applied. */
+    private final Map<MappingRule, Long> endsMs = new LinkedHashMap<>();
+
+    private final Set<String> commonTopics = new HashSet<>(Set.of(Names.DEVICES_TOPIC));
+    private final Set<String> applicationTopics = ConcurrentHashMap.newKeySet();
+
+    TopicMapping(PubSubContext context, StateStore store, TopicRules config) {
+        this.catalog = context.catalog();
+        this.config = config;
+        this.createsTopics = context.shard().identity().creation().topics();
+        this.warnings = new RateLimitedLog(LOG, context::nowMs);
+        String stored = Objects.requireNonNullElse(store.get(ROW), "");
+        stored.lines().forEach(line -> {
+            int blank = line.indexOf(' ');
+            endsMs.put(
+                    Objects.requireNonNull(MappingRule.parse(line.substring(blank + 1)), line),
+                    Math.min(context.nowMs(), Long.parseLong(line.substring(0, blank))));
+        });
+        config.rules().forEach(rule -> endsMs.put(rule, IN_FORCE));
+        StringBuilder text = new StringBuilder();
+        endsMs.forEach((rule, endMs) -> {
+            commonTopics.add(rule.topic());
+            text.append(endMs).append(' ').append(rule).append('\n');
+        });
+        if (!stored.contentEquals(text)) {
+            AtomicBatch batch = store.newBatch();
+            batch.put(ROW, text.toString());
+            store.store(batch, new LoggingCallback<>("the MQTT topic map"));
+        }
+        catalog.addTopicListener(this::count);
+        catalog.topics().forEach(topic -> count(topic.name()));
+    }
+
+    private void count(String name) {
+        if (catalog.topic(name) == null) {
+            applicationTopics.remove(name);
+        } else if (MqttRecords.isForApplications(name)) {
+            applicationTopics.add(name);
+        }
+    }
+
+    /** Returns the topics that may hold messages of any first level. Must not be modified. */
+    public Set<String> commonTopics() {
+        return commonTopics;
+    }
+
+    /** Returns whether a message can be in a common topic although its first level has a topic. */
+    public boolean hasRules() {
+        return !endsMs.isEmpty();
+    }
+
+    /**
+     * Returns the topic and tag with which to store a message.
+     *
+     * @param name a valid MQTT topic name
+     * @param needsOwnTopic tests whether a first level's topic is to be created even beyond the limit
+     */
+    public TopicName place(String name, Predicate<String> needsOwnTopic) {
+        TopicName own = TopicName.of(name);
+        boolean exists = catalog.topic(own.topic()) != null;
+        for (MappingRule rule : config.rules()) {
+            if ((!exists || rule.namesFirstLevel()) && rule.filter().matches(name)) {
+                return rule.topic().equals(own.topic()) ? own : inCommon(rule.topic(), name);
+            }
+        }
+        if (exists) {
+            return own;
+        }
+        if (own.topic().length() > TopicConfig.NAME_CHARS_MAX) {
+            return inCommon(Names.DEVICES_TOPIC, name);
+        }
+        if (!createsTopics || applicationTopics.size() < config.topicsMax() || needsOwnTopic.test(own.topic())) {
+            return own;
+        }
+        warnings.warn(
+                "topics",
+                "New MQTT first levels such as '" + own.topic() + "' share the topic " + Names.DEVICES_TOPIC
+                        + ": mqtt.topics-max is " + config.topicsMax());
+        return inCommon(Names.DEVICES_TOPIC, name);
+    }
+
+    private static TopicName inCommon(String topic, String name) {
+        return new TopicName(topic, name.length() > TAG_CHARS_MAX ? null : name);
+    }
+
+    /** Returns the one topic that stores all names that match the filter, or null if there are several. */
+    public @Nullable String onlyTopic(TopicFilter filter) {
+        String own = filter.brokerTopic();
+        boolean exists = own != null && catalog.topic(own) != null;
+        for (MappingRule rule : config.rules()) {
+            if ((!exists || rule.namesFirstLevel()) && rule.filter().overlaps(filter)) {
+                return rule.filter().covers(filter) ? rule.topic() : null;
+            }
+        }
+        return own != null && own.length() > TopicConfig.NAME_CHARS_MAX ? Names.DEVICES_TOPIC : own;
+    }
+
+    /**
+     * Returns a record's MQTT topic name. Any sender can set the name property, so it counts only if the record's topic
+     * is a place for that name.
+     *
+     * @param topic the record's {@link MqttRecords#originalTopic}
+     * @param claimed the value of {@link MqttRecords#NAME_PROPERTY}
+     */
+    public String name(MessageRecord record, String topic, @Nullable String claimed, @Nullable String tag) {
+        return claimed != null && commonTopics.contains(topic) && isCommonName(record, topic, claimed)
+                ? claimed
+                : MqttRecords.name(topic, claimed, tag);
+    }
+
+    private boolean isCommonName(MessageRecord record, String topic, String name) {
+        if (TopicName.validate(name) != null || name.charAt(0) == TopicFilter.SYSTEM_PREFIX) {
+            return false;
+        }
+        boolean isPlace = topic.equals(Names.DEVICES_TOPIC);
+        for (Map.Entry<MappingRule, Long> rule : endsMs.entrySet()) {
+            isPlace |= rule.getKey().topic().equals(topic)
+                    && record.storeTimestamp() <= rule.getValue()
+                    && rule.getKey().filter().matches(name);
+        }
+        return isPlace && MqttRecords.isForApplications(TopicName.of(name).topic());
+    }
+}

@@ -1,0 +1,67 @@
+package io.ternmq.node.pubsub;
+
+import io.ternmq.protocol.mqtt.TopicFilter;
+import io.ternmq.protocol.mqtt.TopicName;
+import io.ternmq.shard.catalog.TopicConfig;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The configuration of {@link TopicMapping}.
+ *
+ * @param rules the first rule that applies decides
+ * @param topicsMax the number of topics from which MQTT creates none for new first levels
+ */
+public record TopicRules(List<MappingRule> rules, int topicsMax) {
+    public static final TopicRules DEFAULT = new TopicRules(List.of(), 5_000);
+
+    public static final int RULES_MAX = 100;
+
+    public TopicRules {
+        rules = List.copyOf(rules);
+    }
+
+    /** Stores the MQTT topics that match the filter in one broker topic. */
+    public record MappingRule(TopicFilter filter, String topic) {
+        /** Parses {@code FILTER=TOPIC}. Returns null if the text is invalid or names an internal topic. */
+        public static @Nullable MappingRule parse(String text) {
+            int equals = text.lastIndexOf('=');
+            String filter = text.substring(0, Math.max(0, equals)).strip();
+            String name = text.substring(equals + 1).strip();
+            String topic = TopicName.encode(name);
+            boolean isValid = TopicFilter.validate(filter) == null
+                    && filter.charAt(0) != TopicFilter.SYSTEM_PREFIX
+                    && TopicName.validate(name) == null
+                    && name.indexOf(TopicName.SEPARATOR) < 0
+                    && topic.length() <= TopicConfig.NAME_CHARS_MAX
+                    && MqttRecords.isForApplications(topic);
+            return isValid ? new MappingRule(TopicFilter.of(filter), topic) : null;
+        }
+
+        /** Returns whether the filter's first level is not a wildcard. */
+        boolean namesFirstLevel() {
+            String first = filter.levels().get(0);
+            return !first.equals(TopicFilter.SINGLE_LEVEL) && !first.equals(TopicFilter.MULTI_LEVEL);
+        }
+
+        @Override
+        public String toString() {
+            return filter + "=" + TopicName.of(topic, null);
+        }
+    }
+
+    /** Parses comma-separated rules. Returns empty if one is invalid or there are too many. */
+    public static Optional<List<MappingRule>> parse(String text) {
+        List<MappingRule> rules = new ArrayList<>();
+        for (String part : text.isBlank() ? new String[0] : text.split(",", -1)) {
+            MappingRule rule = MappingRule.parse(part);
+            if (rule == null || rules.size() == RULES_MAX) {
+                return Optional.empty();
+            }
+            rules.add(rule);
+        }
+        return Optional.of(rules);
+    }
+}

@@ -1,0 +1,19 @@
+package io.ternmq.server;
+
+import io.ternmq.cli.text.ValueType;
+import io.ternmq.node.pubsub.TopicRules;
+import java.util.List;
+import java.util.Optional;
+
+/** The type of {@code mqtt.topic-map}. */
+final class TopicMapType implements ValueType<List<TopicRules.MappingRule>> {
+    @Override
+    public Optional<List<TopicRules.MappingRule>> parse(String text) {
+        return TopicRules.parse(text);
+    }
+
+    @Override
+    public String expectation() {
+        return "up to " + TopicRules.RULES_MAX + " of FILTER=TOPIC, comma-separated";
+    }
+}
