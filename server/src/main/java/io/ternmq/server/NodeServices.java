@@ -7,6 +7,7 @@ import io.ternmq.http.HttpGate;
 import io.ternmq.http.HttpServer;
 import io.ternmq.http.HttpSettings;
 import io.ternmq.http.metrics.ProcessMetrics;
+import io.ternmq.http.websocket.MqttWebSockets;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.Node;
 import io.ternmq.node.admin.NodeAdmin;
@@ -17,6 +18,9 @@ import io.ternmq.node.pubsub.PubSub;
 import io.ternmq.schedule.ScheduleService;
 import io.ternmq.tls.ServerTls;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
 
 /**
  * The node-wide services that work across shards: messaging, administration and alerts. Built once per node, before
@@ -77,7 +81,16 @@ final class NodeServices implements AutoCloseable {
         boolean mayFallBack = gate == HttpGate.OPEN;
         HttpSettings http = EngineSettings.http(
                 config, settings, tls, brokerPort, node.clock().time(), mayFallBack);
-        return HttpServer.start(http, HttpBackend.of(node, messaging, admin), gate);
+        String origins = config.get(ServerSetting.MQTT_WEBSOCKET_ORIGINS).toLowerCase(Locale.ROOT);
+        MqttWebSockets mqtt = config.get(ServerSetting.MQTT_ENABLED)
+                ? new MqttWebSockets(
+                        node,
+                        http.hostNames(),
+                        http.proxies(),
+                        origins.isEmpty() ? Set.of() : Set.copyOf(List.of(origins.split(","))),
+                        () -> settings.current().get(ServerSetting.STALL_TIMEOUT))
+                : null;
+        return HttpServer.start(http, HttpBackend.of(node, messaging, admin), gate, mqtt);
     }
 
     Node node() {

@@ -127,6 +127,15 @@ public final class ServerSetting {
                     + "also includes 8883. --port P sets it to P - 4, or to a free port if that one is in use. "
                     + "In a cluster, only ports without a '?' are served by all nodes.");
 
+    public static final Setting<String> MQTT_WEBSOCKET_ORIGINS = new Setting<>(
+            "mqtt.websocket-origins",
+            new Text(
+                    text -> text.matches("\\*|([\\w+.-]+://[\\w.:\\[\\]-]+(,(?!$)|$))*"),
+                    "comma-separated origins such as http://localhost:5173, or *, or empty"),
+            "",
+            "Web pages, besides the server's own, that may use MQTT over WebSocket without a password: while "
+                    + "there are no users, or with the browser's client certificate.");
+
     public static final Setting<Long> MQTT_SESSION_EXPIRY_MAX = new Setting<>(
             "mqtt.session-expiry-max",
             Quantity.time(SECOND_MS, 365 * DAY_MS),
@@ -566,6 +575,7 @@ public final class ServerSetting {
             HTTP_TRUSTED_PROXIES,
             MQTT_ENABLED,
             MQTT_PORTS,
+            MQTT_WEBSOCKET_ORIGINS,
             MQTT_SESSION_EXPIRY_MAX,
             MQTT_SESSION_MESSAGES_MAX,
             MQTT_SESSIONS_MAX,

@@ -46,6 +46,7 @@ import io.ternmq.http.messaging.SendResource;
 import io.ternmq.http.metrics.Metrics;
 import io.ternmq.http.openapi.OpenApi;
 import io.ternmq.http.page.PageRoute;
+import io.ternmq.http.websocket.MqttWebSockets;
 import io.ternmq.node.admin.AdminCaller;
 import io.ternmq.shard.memory.MemoryAccount;
 import io.ternmq.shard.memory.MemoryUse;
@@ -123,7 +124,12 @@ public final class HttpServer implements AutoCloseable {
      */
     private volatile List<Operation> documentedOperations = List.of();
 
-    private HttpServer(VertxOptions options, HttpSettings settings, HttpBackend backend, HttpGate gate) {
+    private HttpServer(
+            VertxOptions options,
+            HttpSettings settings,
+            HttpBackend backend,
+            HttpGate gate,
+            @Nullable MqttWebSockets mqtt) {
         ServerToken serverToken = token(settings);
         RateLimitedLog warnings = new RateLimitedLog(LOG, backend.time());
         this.tls = new TlsDetector(
@@ -140,10 +146,12 @@ public final class HttpServer implements AutoCloseable {
         this.host = settings.host();
         Handler<HttpServerRequest> router = new LazyRequestHandler(() -> router(settings, serverToken));
         this.requests = request -> {
-            if (gate.isOpen()) {
-                router.handle(request);
-            } else {
+            if (!gate.isOpen()) {
                 LeaderlessHttp.respond(request);
+            } else if (mqtt != null && MqttWebSockets.PATH.equals(request.path())) {
+                mqtt.handle(request);
+            } else {
+                router.handle(request);
             }
         };
     }
@@ -154,6 +162,12 @@ public final class HttpServer implements AutoCloseable {
      * @throws CannotListenException if a port is in use and fallback is disabled, or the address is not local
      */
     public static HttpServer start(HttpSettings settings, HttpBackend backend, HttpGate gate) {
+        return start(settings, backend, gate, null);
+    }
+
+    /** @param mqtt null if MQTT is not served */
+    public static HttpServer start(
+            HttpSettings settings, HttpBackend backend, HttpGate gate, @Nullable MqttWebSockets mqtt) {
         VertxOptions options = new VertxOptions()
                 .setEventLoopPoolSize(LOOPS)
                 .setWorkerPoolSize(1)
@@ -161,7 +175,7 @@ public final class HttpServer implements AutoCloseable {
                 .setMaxEventLoopExecuteTimeUnit(TimeUnit.MILLISECONDS)
                 .setMaxEventLoopExecuteTime(BLOCKED_CHECK_MS) // the first request loads many classes
                 .setBlockedThreadCheckInterval(BLOCKED_CHECK_MS); // the default of 1 s would keep waking an idle server
-        HttpServer server = new HttpServer(options, settings, backend, gate);
+        HttpServer server = new HttpServer(options, settings, backend, gate, mqtt);
         try {
             settings.ports().forEach(port -> server.ports.add(server.listen(settings, port)));
             return server;
@@ -287,7 +301,7 @@ public final class HttpServer implements AutoCloseable {
                 .setMaxInitialLineLength(URL_CHARS_MAX)
                 .setCompressionSupported(true)
                 .setInitialSettings(new Http2Settings().setMaxHeaderListSize(HEADER_BYTES_MAX))
-                .setPerFrameWebSocketCompressionSupported(false) // WebSockets are not used
+                .setPerFrameWebSocketCompressionSupported(false) // Vert.x handles no WebSocket
                 .setPerMessageWebSocketCompressionSupported(false)
                 .setTcpNoDelay(true);
         Promise<io.vertx.core.http.HttpServer> listening = Promise.promise();

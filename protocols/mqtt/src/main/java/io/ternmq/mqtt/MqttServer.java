@@ -23,10 +23,12 @@ import io.ternmq.mqtt.connection.MqttConnectionLimits;
 import io.ternmq.mqtt.connection.MqttConnections;
 import io.ternmq.mqtt.connection.PacketReader;
 import io.ternmq.mqtt.session.MqttSessions;
+import io.ternmq.mqtt.tunnel.TunnelChannel;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.Node;
 import io.ternmq.node.messaging.Messaging;
 import io.ternmq.node.pubsub.PubSub;
+import io.ternmq.node.tunnel.Tunnels;
 import io.ternmq.tls.TlsDetector;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -58,6 +60,7 @@ public final class MqttServer implements AutoCloseable {
     private final MultiThreadIoEventLoopGroup group;
     private final EventLoop loop;
     private final TlsDetector tls;
+    private final Tunnels tunnels;
     private final List<Channel> listeners = new ArrayList<>();
     /** Null until first needed. Confined to the event loop. */
     private @Nullable MqttConnections mqttConnections;
@@ -69,6 +72,7 @@ public final class MqttServer implements AutoCloseable {
         this.limits = settings.connections();
         this.shard = shard;
         this.messaging = messaging;
+        this.tunnels = shard.service(Tunnels.class);
         Node node = shard.node();
         IoHandlerFactory handlers = Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
         this.group = new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("tern-mqtt"), handlers);
@@ -90,6 +94,7 @@ public final class MqttServer implements AutoCloseable {
                 server.loop.submit(server::connections).syncUninterruptibly();
             }
             server.listen();
+            server.tunnels.serve(server::openTunnel);
             return server;
         } catch (RuntimeException failure) {
             server.close();
@@ -159,6 +164,16 @@ public final class MqttServer implements AutoCloseable {
         }
     }
 
+    /** Accepts a client of the HTTP port, on this node or another. Callable from any thread. */
+    private TunnelChannel openTunnel(Tunnels.Peer peer) {
+        return TunnelChannel.open(peer, loop, settings.connections().writeHighBytes(), new ChannelInitializer<>() {
+            @Override
+            protected void initChannel(Channel channel) {
+                PacketReader.addTo(channel, connections());
+            }
+        });
+    }
+
     private ChannelFuture bind(ServerBootstrap bootstrap, int port) {
         return bootstrap.bind(new InetSocketAddress(settings.host(), port)).awaitUninterruptibly();
     }
@@ -173,6 +188,7 @@ public final class MqttServer implements AutoCloseable {
     /** Stops accepting connections, then closes all open ones. In-flight requests get no response. */
     @Override
     public void close() {
+        tunnels.serve(null);
         listeners.forEach(channel -> channel.close().syncUninterruptibly());
         loop.submit(() -> {
                     if (mqttConnections != null) {

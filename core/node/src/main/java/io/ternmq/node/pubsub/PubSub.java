@@ -4,6 +4,7 @@ import io.ternmq.broker.request.MemoryLimit;
 import io.ternmq.node.Caller;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.Node;
+import io.ternmq.node.tunnel.Tunnels;
 import io.ternmq.shard.memory.MemoryAccount;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
@@ -55,6 +56,7 @@ public final class PubSub implements AutoCloseable {
     public static void register(Node node) {
         node.register(OpenHome.class, ReadHomeRows.class, WriteHome.class, StartGroup.class, ReadLog.class);
         node.provide(HomeShard.class, HomeShard::new);
+        Tunnels.register(node);
     }
 
     /**

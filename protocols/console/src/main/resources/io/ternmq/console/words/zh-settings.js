@@ -25,6 +25,7 @@ export default {
   'http.trusted-proxies': '受信任的反向代理，其 X-Forwarded-For、-Proto、-Host 和 -Prefix 头会被采用。',
   'mqtt.enabled': '是否为 MQTT 3.1.1 和 5 客户端提供服务。',
   'mqtt.port': 'MQTT 端口，每个端口同时接受 TLS 和明文。设置了 tls.certificate 时，默认值还包括 8883。--port P 会将其设为 P - 4；该端口被占用时改用空闲端口。在集群中，只有不带“?”的端口由所有节点提供服务。',
+  'mqtt.websocket-origins': '除服务器自身外，可以不凭密码通过 WebSocket 使用 MQTT 的网页来源：用于尚无用户时，或使用浏览器的客户端证书时。',
   'mqtt.session-expiry-max': '客户端离线期间，MQTT 持久会话的最长保留时间。',
   'mqtt.session-messages-max': '为离线 MQTT 客户端排队的消息数上限；超出后丢弃最早的消息。',
   'mqtt.sessions-max': 'MQTT 持久会话的数量上限；超出后拒绝新会话。',

@@ -11,6 +11,7 @@ import io.ternmq.mqtt.message.ApplicationMessage;
 import io.ternmq.mqtt.session.MqttDelivery;
 import io.ternmq.mqtt.session.MqttSession;
 import io.ternmq.mqtt.session.SessionConnection;
+import io.ternmq.mqtt.tunnel.TunnelChannel;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.memory.Charge;
@@ -181,6 +182,9 @@ final class MqttConnection implements SessionConnection {
     /** Returns the verified client certificate from the TLS handshake, or null if there is none. */
     @Nullable
     X509Certificate certificate() {
+        if (channel instanceof TunnelChannel tunnel) {
+            return tunnel.certificate();
+        }
         SslHandler tls = channel.pipeline().get(SslHandler.class);
         try {
             return tls != null

@@ -94,6 +94,10 @@ final class Page {
         return browser.ask(session, method, parameters);
     }
 
+    void trustAnyCertificate() {
+        ask("Security.setIgnoreCertificateErrors", Map.of("ignore", true));
+    }
+
     void go(String address) {
         ask("Page.navigate", Map.of("url", address));
     }

@@ -1,0 +1,60 @@
+package io.ternmq.node.tunnel;
+
+import io.ternmq.broker.request.Callback;
+import io.ternmq.broker.request.Client;
+import io.ternmq.node.LocalShard;
+import io.ternmq.node.ShardRequest;
+import java.util.function.Consumer;
+
+/** The requests of a {@link Tunnel} to the metadata shard's leader. */
+@SuppressWarnings("ArrayRecordComponent") // never compared
+sealed interface TunnelRequest<R> extends ShardRequest<R> {
+    /** The result is the tunnel's id. */
+    record OpenTunnel(Tunnels.Peer peer) implements TunnelRequest<Long> {
+        @Override
+        public void execute(LocalShard shard, Client client, Callback<Long> callback) {
+            callback.onSuccess(tunnels(shard, client).open(client, peer));
+        }
+    }
+
+    /**
+     * Completes once the server has consumed the bytes. The result is whether the tunnel still exists.
+     *
+     * @param position the number of bytes before these
+     * @param isLast whether the client has disconnected
+     */
+    record WriteTunnel(long id, long position, byte[] bytes, boolean isLast) implements TunnelRequest<Boolean> {
+        @Override
+        public void execute(LocalShard shard, Client client, Callback<Boolean> callback) {
+            Tunnels.Endpoint endpoint = tunnels(shard, client).find(id, isLast);
+            if (endpoint == null) {
+                callback.onSuccess(false);
+            } else {
+                endpoint.receive(
+                        position, bytes, isLast, () -> reply(client, callback).accept(true));
+            }
+        }
+    }
+
+    /** Completes once the server has bytes for the client, or has closed the connection. */
+    record ReadTunnel(long id, int bytesMax) implements TunnelRequest<Tunnels.Chunk> {
+        @Override
+        public void execute(LocalShard shard, Client client, Callback<Tunnels.Chunk> callback) {
+            Tunnels.Endpoint endpoint = tunnels(shard, client).find(id, false);
+            if (endpoint == null) {
+                callback.onSuccess(Tunnels.Chunk.END);
+            } else {
+                endpoint.poll(bytesMax, reply(client, callback));
+            }
+        }
+    }
+
+    private static Tunnels tunnels(LocalShard shard, Client client) {
+        client.principal().requireOperator();
+        return shard.service(Tunnels.class);
+    }
+
+    private static <T> Consumer<T> reply(Client client, Callback<T> callback) {
+        return result -> client.replies().run(() -> callback.onSuccess(result));
+    }
+}
