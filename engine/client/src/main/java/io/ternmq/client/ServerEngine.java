@@ -257,6 +257,11 @@ final class ServerEngine implements Engine {
     }
 
     @Override
+    public int readAheadCount() {
+        return PullClient.COUNT_MAX;
+    }
+
+    @Override
     public CompletableFuture<OffsetRange> range(Partition partition) {
         return guarded(() -> offsetClient.range(partition));
     }

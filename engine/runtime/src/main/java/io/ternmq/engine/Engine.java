@@ -180,6 +180,11 @@ public interface Engine extends AutoCloseable {
     /** Reads from an offset, long-polling if no message is available. */
     CompletableFuture<ReadResponse> read(ReadRequest request);
 
+    /** Returns how many messages of a partition a reader should request ahead; 0 where that would hide no latency. */
+    default int readAheadCount() {
+        return 0;
+    }
+
     /** Returns the start offset and the exclusive end offset of a partition. */
     CompletableFuture<OffsetRange> range(Partition partition);
 

@@ -7,35 +7,133 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A message as read from an engine.
- *
- * @param partition for a retry, the original partition
- * @param body uncompressed
- * @param headers the standard headers set by the sender
- * @param properties the user properties, without system properties
- * @param attempt the group's delivery attempt, starting at 1
- * @param sentAt the creation time, by the sender's clock
- * @param origin engine-specific data needed to reply or send the message back
- */
-@SuppressWarnings("ArrayRecordComponent") // instances are never compared
-public record StoredMessage(
-        Partition partition,
-        long offset,
-        String id,
-        byte[] body,
-        SenderHeaders headers,
-        Map<String, String> properties,
-        int attempt,
-        Instant sentAt,
-        Instant storedAt,
-        Object origin) {
-
+/** A message as read from an engine. Immutable. */
+public final class StoredMessage {
     private static final int KEYS_SHOWN = 100;
     private static final Pattern CONTROL = Pattern.compile("\\p{Cntrl}");
+
+    private final Partition partition;
+    private final long offset;
+    private final byte[] body;
+    private final int attempt;
+    private final Instant sentAt;
+    private final Instant storedAt;
+    private final Supplier<Details> decoder;
+
+    /** Not volatile: its fields are final, and threads that race decode equal values. */
+    private @Nullable Details details;
+
+    /**
+     * The parts of a message that an engine may decode on first use.
+     *
+     * @param properties the user properties, without system properties
+     * @param origin engine-specific data needed to reply or send the message back
+     */
+    public record Details(String id, SenderHeaders headers, Map<String, String> properties, Object origin)
+            implements Supplier<Details> {
+        @Override
+        public Details get() {
+            return this;
+        }
+    }
+
+    public StoredMessage(
+            Partition partition,
+            long offset,
+            String id,
+            byte[] body,
+            SenderHeaders headers,
+            Map<String, String> properties,
+            int attempt,
+            Instant sentAt,
+            Instant storedAt,
+            Object origin) {
+        this(partition, offset, body, attempt, sentAt, storedAt, new Details(id, headers, properties, origin));
+    }
+
+    /** @param decoder must not fail; may be called more than once, on any thread */
+    public StoredMessage(
+            Partition partition,
+            long offset,
+            byte[] body,
+            int attempt,
+            Instant sentAt,
+            Instant storedAt,
+            Supplier<Details> decoder) {
+        this.partition = partition;
+        this.offset = offset;
+        this.body = body;
+        this.attempt = attempt;
+        this.sentAt = sentAt;
+        this.storedAt = storedAt;
+        this.decoder = decoder;
+    }
+
+    public StoredMessage withAttempt(int newAttempt) {
+        return new StoredMessage(partition, offset, body, newAttempt, sentAt, storedAt, decoder);
+    }
+
+    /** Returns the source of the details, from which its engine can read single values without decoding all. */
+    public Supplier<Details> decoder() {
+        return decoder;
+    }
+
+    private Details details() {
+        Details decoded = details;
+        if (decoded == null) {
+            decoded = decoder.get();
+            details = decoded;
+        }
+        return decoded;
+    }
+
+    /** Returns the partition; for a retry, the original one. */
+    public Partition partition() {
+        return partition;
+    }
+
+    public long offset() {
+        return offset;
+    }
+
+    public String id() {
+        return details().id();
+    }
+
+    /** Returns the uncompressed body, without a copy. */
+    public byte[] body() {
+        return body;
+    }
+
+    public SenderHeaders headers() {
+        return details().headers();
+    }
+
+    public Map<String, String> properties() {
+        return details().properties();
+    }
+
+    /** Returns the group's delivery attempt, starting at 1. */
+    public int attempt() {
+        return attempt;
+    }
+
+    /** Returns the creation time, by the sender's clock. */
+    public Instant sentAt() {
+        return sentAt;
+    }
+
+    public Instant storedAt() {
+        return storedAt;
+    }
+
+    public Object origin() {
+        return details().origin();
+    }
 
     /** The standard headers set by the sender. */
     public record SenderHeaders(
@@ -67,8 +165,8 @@ public record StoredMessage(
     /** Returns the id, topic and keys for logging, always on one line. */
     @Override
     public String toString() {
-        String keys = headers.keys().isEmpty() ? "" : ", keys " + headers.keys();
+        String keys = headers().keys().isEmpty() ? "" : ", keys " + headers().keys();
         String shown = keys.length() > KEYS_SHOWN ? keys.substring(0, KEYS_SHOWN) + "…" : keys;
-        return id + " of '" + partition.topic() + "'" + CONTROL.matcher(shown).replaceAll("?");
+        return id() + " of '" + partition.topic() + "'" + CONTROL.matcher(shown).replaceAll("?");
     }
 }

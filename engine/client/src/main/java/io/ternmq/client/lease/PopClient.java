@@ -294,7 +294,7 @@ public final class PopClient {
      */
     private static String topic(LeasedMessage lease) {
         return handle(lease).mark() == ReceiptHandle.OF_TOPIC
-                ? ((Origin) lease.message().origin()).topic()
+                ? Origin.topicOf(lease.message())
                 : lease.message().partition().topic();
     }
 }

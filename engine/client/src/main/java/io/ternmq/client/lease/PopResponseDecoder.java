@@ -1,14 +1,13 @@
 package io.ternmq.client.lease;
 
-import io.ternmq.client.message.Origin;
 import io.ternmq.client.message.RecordReader;
 import io.ternmq.engine.LeasedMessage;
 import io.ternmq.engine.StoredMessage;
+import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.remoting.ReceiptHandle;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 
@@ -39,19 +38,14 @@ final class PopResponseDecoder {
     /** @param nowMs when the response arrived */
     static List<LeasedMessage> read(String topic, String broker, RemotingFrame response, long nowMs) {
         PopResponseDecoder header = new PopResponseDecoder(broker, response, nowMs);
-        List<StoredMessage> messages = new RecordReader(topic, broker).read(response.body());
-        List<LeasedMessage> leased = new ArrayList<>(messages.size());
-        for (StoredMessage message : messages) {
-            leased.add(header.leased(message));
-        }
-        return leased;
+        var reader = new RecordReader(topic, broker);
+        return RecordReader.each(topic, response.body(), record -> header.leased(reader, record));
     }
 
-    private LeasedMessage leased(StoredMessage message) {
-        Origin origin = (Origin) message.origin();
-        String encoded = origin.reserved().get(PropertyNames.POP_CHECK);
-        ReceiptHandle handle = encoded == null ? handle(message, origin) : parsed(encoded);
-        return new LeasedMessage(withAttempt(message, handle), deadline, handle);
+    private LeasedMessage leased(RecordReader reader, MessageRecord record) {
+        String encoded = reader.property(record, PropertyNames.POP_CHECK);
+        ReceiptHandle handle = encoded == null ? handle(reader.storedTopic(record), record) : parsed(encoded);
+        return new LeasedMessage(withAttempt(reader.message(record), handle), deadline, handle);
     }
 
     private static ReceiptHandle parsed(String encoded) {
@@ -62,17 +56,17 @@ final class PopResponseDecoder {
         return handle;
     }
 
-    private ReceiptHandle handle(StoredMessage message, Origin origin) {
-        char mark = RetryTopics.markOf(origin.topic());
+    private ReceiptHandle handle(String storedTopic, MessageRecord record) {
+        char mark = RetryTopics.markOf(storedTopic);
         return new ReceiptHandle(
-                start(mark, origin.queueId()).orElse(message.offset()),
+                start(mark, record.queueId()).orElse(record.queueOffset()),
                 popTimeMs,
                 invisibleMs,
                 reviveQueueId,
                 mark,
                 broker,
-                origin.queueId(),
-                message.offset());
+                record.queueId(),
+                record.queueOffset());
     }
 
     /** Caches the last lookup, because messages of one queue are adjacent. */
@@ -89,18 +83,6 @@ final class PopResponseDecoder {
     private StoredMessage withAttempt(StoredMessage message, ReceiptHandle handle) {
         long before = attempts.ofMessage(handle.mark(), handle.queueId(), handle.offset())
                 .orElse(attempts.ofQueue(handle.mark(), handle.queueId()).orElse(0));
-        return before <= 0
-                ? message
-                : new StoredMessage(
-                        message.partition(),
-                        message.offset(),
-                        message.id(),
-                        message.body(),
-                        message.headers(),
-                        message.properties(),
-                        (int) before + 1,
-                        message.sentAt(),
-                        message.storedAt(),
-                        message.origin());
+        return before <= 0 ? message : message.withAttempt((int) before + 1);
     }
 }

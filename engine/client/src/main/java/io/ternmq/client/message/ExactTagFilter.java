@@ -3,6 +3,7 @@ package io.ternmq.client.message;
 import io.ternmq.Filter;
 import io.ternmq.engine.StoredMessage;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -33,9 +34,14 @@ public final class ExactTagFilter implements Predicate<StoredMessage> {
                 .collect(Collectors.toUnmodifiableSet()));
     }
 
+    /** Returns the messages that match; the same list if there is nothing to compare. */
+    public List<StoredMessage> matching(List<StoredMessage> messages) {
+        return tags.isEmpty() ? messages : messages.stream().filter(this).toList();
+    }
+
     @Override
     public boolean test(StoredMessage message) {
-        return matches(message.headers().tag());
+        return tags.isEmpty() || matches(message.headers().tag());
     }
 
     /** Returns whether a message with this tag, or without one, matches. */

@@ -1,5 +1,6 @@
 package io.ternmq.client.message;
 
+import io.ternmq.engine.StoredMessage;
 import java.util.Map;
 
 /**
@@ -11,4 +12,12 @@ import java.util.Map;
  * @param isPacked whether the body is still compressed, because it is corrupt or its codec is not on the class path
  */
 public record Origin(
-        String broker, String topic, int queueId, long position, Map<String, String> reserved, boolean isPacked) {}
+        String broker, String topic, int queueId, long position, Map<String, String> reserved, boolean isPacked) {
+
+    /** Returns {@link #topic} of a received message, without decoding its properties. */
+    public static String topicOf(StoredMessage message) {
+        return message.decoder() instanceof EncodedDetails encoded
+                ? encoded.topic()
+                : ((Origin) message.origin()).topic();
+    }
+}

@@ -7,20 +7,15 @@ import io.ternmq.admin.NameEscaping;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.MessageRecordLayout;
-import io.ternmq.protocol.message.OffsetMessageId;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.PropertyScanner;
-import io.ternmq.protocol.message.ReservedProperties;
 import io.ternmq.protocol.message.SysFlag;
 import io.ternmq.protocol.remoting.FrameBody;
 import java.nio.ByteOrder;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -31,24 +26,20 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RecordReader {
 
-    /**
-     * How many property names are cached, counted from a message's first property. Consecutive messages usually have
-     * the same names.
-     */
-    private static final int REPEATED_NAMES = 8;
-
     private final PropertyScanner scanner = new PropertyScanner();
-    private final RepeatedText[] names = new RepeatedText[REPEATED_NAMES];
     private final RepeatedText recordTopic = new RepeatedText();
     private final String topic;
     private final String broker;
+    private final boolean holdsOtherTopics;
     private @Nullable Partition partition;
+    private Instant sentAt = Instant.EPOCH;
+    private Instant storedAt = Instant.EPOCH;
 
     /** @param topic the requested topic; the record of a retried message carries a different topic name */
     public RecordReader(String topic, String broker) {
         this.topic = topic;
         this.broker = broker;
-        Arrays.setAll(names, i -> new RepeatedText());
+        this.holdsOtherTopics = NameEscaping.isReserved(topic);
     }
 
     /**
@@ -95,41 +86,49 @@ public final class RecordReader {
         return length;
     }
 
-    private StoredMessage message(MessageRecord record) {
-        Map<String, String> properties = Map.of();
-        Map<String, String> reserved = new HashMap<>();
-        scanner.wrap(record.buffer(), record.propertiesIndex(), record.propertiesLength());
-        for (int i = 0; scanner.next(); i++) {
-            String name = name(record, i);
-            if (ReservedProperties.contains(name)) {
-                reserved.put(name, scanner.value());
-            } else {
-                properties = properties.isEmpty() ? new LinkedHashMap<>() : properties;
-                properties.put(name, scanner.value());
-            }
-        }
-        String from = recordTopic.read(record.buffer(), record.topicIndex(), record.topicLength());
+    /** Decodes one validated record. */
+    public StoredMessage message(MessageRecord record) {
+        byte[] properties = new byte[record.propertiesLength()];
+        record.buffer().getBytes(record.propertiesIndex(), properties);
         byte[] stored = record.body();
         byte[] body = Bodies.decompress(stored, record.sysFlag());
         boolean isPacked = body == stored && (record.sysFlag() & SysFlag.COMPRESSED) != 0;
-        Origin origin = new Origin(broker, from, record.queueId(), record.position(), reserved, isPacked);
+        sentAt = reuse(sentAt, record.bornTimestamp());
+        storedAt = reuse(storedAt, record.storeTimestamp());
         return new StoredMessage(
-                partition(originalTopic(reserved), record.queueId()),
+                partition(originalTopic(record), record.queueId()),
                 record.queueOffset(),
-                id(record, reserved),
                 body,
-                StoredMessage.SenderHeaders.of(reserved),
-                properties,
                 record.reconsumeTimes() + 1,
-                Instant.ofEpochMilli(record.bornTimestamp()),
-                Instant.ofEpochMilli(record.storeTimestamp()),
-                origin);
+                sentAt,
+                storedAt,
+                new EncodedDetails(
+                        broker,
+                        storedTopic(record),
+                        record.queueId(),
+                        record.position(),
+                        properties,
+                        isPacked,
+                        record.storeHost()));
     }
 
-    private String name(MessageRecord record, int i) {
-        return i < names.length
-                ? names[i].read(record.buffer(), scanner.nameIndex(), scanner.nameLength())
-                : scanner.name();
+    /** Returns the record's own topic, which may be a retry topic. */
+    public String storedTopic(MessageRecord record) {
+        return recordTopic.read(record.buffer(), record.topicIndex(), record.topicLength());
+    }
+
+    /** Returns one property without decoding the others; the last, if its name is repeated. */
+    public @Nullable String property(MessageRecord record, String name) {
+        String value = null;
+        scanner.wrap(record.buffer(), record.propertiesIndex(), record.propertiesLength());
+        while (scanner.next()) {
+            value = scanner.nameIs(name) ? scanner.value() : value;
+        }
+        return value;
+    }
+
+    private static Instant reuse(Instant previous, long epochMs) {
+        return previous.toEpochMilli() == epochMs ? previous : Instant.ofEpochMilli(epochMs);
     }
 
     /**
@@ -149,12 +148,9 @@ public final class RecordReader {
      * Returns the topic to report to the application. For a message read from a retry or dead-letter topic, this is
      * the topic to which it was first sent.
      */
-    private String originalTopic(Map<String, String> reserved) {
-        return NameEscaping.isReserved(topic) ? reserved.getOrDefault(PropertyNames.RETRY_TOPIC, topic) : topic;
-    }
-
-    private static String id(MessageRecord record, Map<String, String> reserved) {
-        String unique = reserved.get(PropertyNames.UNIQUE_KEY);
-        return unique != null ? unique : new OffsetMessageId(record.storeHost(), record.position()).encode();
+    private String originalTopic(MessageRecord record) {
+        return holdsOtherTopics
+                ? Objects.requireNonNullElse(property(record, PropertyNames.RETRY_TOPIC), topic)
+                : topic;
     }
 }

@@ -21,6 +21,8 @@ import org.agrona.concurrent.NanoClock;
 
 /** Pulls messages by offset. Thread-safe. */
 public final class PullClient {
+    /** The most messages that a TernMQ server returns for one pull. */
+    public static final int COUNT_MAX = 1_024;
 
     /** The maximum timeout of one long poll. */
     private static final long WAIT_MS_MAX = 20_000;
@@ -61,7 +63,7 @@ public final class PullClient {
         ExactTagFilter tags = ExactTagFilter.of(request.filter());
         RecordReader records = new RecordReader(
                 request.partition().topic(), request.partition().broker());
-        return read(request, body -> records.read(body).stream().filter(tags).toList())
+        return read(request, body -> tags.matching(records.read(body)))
                 .thenApply(found -> new ReadResponse(found.messages(), found.nextOffset()));
     }
 

@@ -49,7 +49,7 @@ final class HandlerInvoker {
                 proceed(0, handler, messages);
             }
         } finally {
-            running.remove();
+            running.set(false); // remove() would cost more than a fast handler
             contextPropagation.end();
         }
     }

@@ -29,7 +29,7 @@ public final class ContextPropagation {
     }
 
     public void end() {
-        handled.remove();
+        handled.set(null); // remove() would cost more than a fast handler
     }
 
     public Message propagate(Message message) {

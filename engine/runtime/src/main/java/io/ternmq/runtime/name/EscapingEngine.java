@@ -205,6 +205,11 @@ public final class EscapingEngine implements Engine {
     }
 
     @Override
+    public int readAheadCount() {
+        return engine.readAheadCount();
+    }
+
+    @Override
     public CompletableFuture<OffsetRange> range(Partition partition) {
         return engine.range(stored(partition));
     }

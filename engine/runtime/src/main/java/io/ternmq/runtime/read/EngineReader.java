@@ -43,6 +43,7 @@ final class EngineReader implements Reader, OpenReceivers.Entry {
     private final Map<Partition, Long> next = new LinkedHashMap<>();
     private final Map<Partition, PendingPoll> pendingPolls = new HashMap<>();
     private final Set<Partition> paused = new HashSet<>();
+    private final ReadAhead readAhead;
     private Instant nextRefresh;
     private int turn;
     private final CompletableFuture<Boolean> closing = new CompletableFuture<>();
@@ -63,6 +64,7 @@ final class EngineReader implements Reader, OpenReceivers.Entry {
         this.converters = converters;
         this.openReceivers = openReceivers;
         this.plan = plan;
+        this.readAhead = new ReadAhead(engine::read, engine.readAheadCount());
         this.nextRefresh = Instant.MIN;
         refreshPartitions();
     }
@@ -139,7 +141,7 @@ final class EngineReader implements Reader, OpenReceivers.Entry {
      */
     private boolean readNow(Partition partition, int countMax, List<ReceivedMessage> messages) {
         try {
-            collect(partition, Awaiting.get(fetch(partition, countMax - messages.size(), Duration.ZERO)), messages);
+            collect(partition, readAhead.read(request(partition, countMax - messages.size(), Duration.ZERO)), messages);
             return true;
         } catch (RuntimeException e) {
             if (messages.isEmpty()) {
@@ -181,7 +183,7 @@ final class EngineReader implements Reader, OpenReceivers.Entry {
             return known.response();
         }
         CompletableFuture<ReadResponse> response =
-                fetch(partition, countMax, wait.compareTo(WAIT_MAX) < 0 ? wait : WAIT_MAX);
+                engine.read(request(partition, countMax, wait.compareTo(WAIT_MAX) < 0 ? wait : WAIT_MAX));
         pendingPolls.put(partition, new PendingPoll(position(partition), countMax, response));
         return response;
     }
@@ -193,9 +195,8 @@ final class EngineReader implements Reader, OpenReceivers.Entry {
         }
     }
 
-    private CompletableFuture<ReadResponse> fetch(Partition partition, int countMax, Duration wait) {
-        return engine.read(
-                new ReadRequest(plan.group(), partition, position(partition), plan.filter(), countMax, wait));
+    private ReadRequest request(Partition partition, int countMax, Duration wait) {
+        return new ReadRequest(plan.group(), partition, position(partition), plan.filter(), countMax, wait);
     }
 
     private void collect(Partition partition, ReadResponse response, List<ReceivedMessage> messages) {
@@ -215,28 +216,29 @@ final class EngineReader implements Reader, OpenReceivers.Entry {
     @Override
     public void seek(Partition partition, long offset) {
         position(partition); // rejects an unknown partition
-        move(partition, Awaiting.get(engine.range(partition)).clamp(offset));
+        jump(partition, Awaiting.get(engine.range(partition)).clamp(offset));
     }
 
     @Override
     public void seek(Instant time) {
-        partitions().forEach(partition -> move(partition, Awaiting.get(engine.offsetAt(partition, time))));
+        partitions().forEach(partition -> jump(partition, Awaiting.get(engine.offsetAt(partition, time))));
     }
 
     @Override
     public void seekToBeginning() {
-        partitions().forEach(partition -> move(partition, range(partition).begin()));
+        partitions().forEach(partition -> jump(partition, range(partition).begin()));
     }
 
     @Override
     public void seekToEnd() {
-        partitions().forEach(partition -> move(partition, range(partition).end()));
+        partitions().forEach(partition -> jump(partition, range(partition).end()));
     }
 
     @Override
     public void pause(Partition partition) {
         position(partition); // rejects an unknown partition
         paused.add(partition);
+        readAhead.discard(partition);
     }
 
     @Override
@@ -266,6 +268,11 @@ final class EngineReader implements Reader, OpenReceivers.Entry {
 
     private OffsetRange range(Partition partition) {
         return Awaiting.get(engine.range(partition));
+    }
+
+    private void jump(Partition partition, long offset) {
+        readAhead.discard(partition);
+        move(partition, offset);
     }
 
     private void move(Partition partition, long offset) {
