@@ -11,7 +11,7 @@
 
   <artifactId>ternmq-mqtt</artifactId>
   <name>TernMQ MQTT</name>
-  <description>MQTT 3.1.1 and 5, translated to commands of the shard.</description>
+  <description>MQTT 3.1, 3.1.1 and 5, translated to commands of the shard.</description>
 
   <dependencies>
     <dependency>
@@ -44,7 +44,7 @@
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>
-      <artifactId>netty-codec-mqtt</artifactId>
+      <artifactId>netty-codec-base</artifactId>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>
@@ -84,4 +84,20 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <archive>
+            <manifest>
+              <!-- For $SYS/broker/version. -->
+              <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
+            </manifest>
+          </archive>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -8,6 +8,7 @@ import io.ternmq.http.api.ServerResource;
 import io.ternmq.http.auth.TrustedProxies;
 import io.ternmq.log.LogSettings;
 import io.ternmq.mqtt.MqttSettings;
+import io.ternmq.mqtt.connection.MqttConnectionLimits;
 import io.ternmq.mqtt.session.SessionLimits;
 import io.ternmq.node.pubsub.TopicRules;
 import io.ternmq.remoting.RemotingSettings;
@@ -166,6 +167,23 @@ final class EngineSettings {
                 settings::views);
     }
 
+    private static MqttConnectionLimits mqttConnections(ServerConfig serverConfig) {
+        return new MqttConnectionLimits(
+                serverConfig.get(ServerSetting.CONNECTIONS_MAX),
+                Math.toIntExact(serverConfig.get(ServerSetting.MQTT_PACKET_SIZE_MAX)),
+                Math.toIntExact(serverConfig.get(ServerSetting.MQTT_HEADER_SIZE_MAX)),
+                serverConfig.get(ServerSetting.MQTT_CLIENT_ID_LENGTH_MAX),
+                serverConfig.get(ServerSetting.MQTT_RECEIVE_MAX),
+                serverConfig.get(ServerSetting.MQTT_IN_FLIGHT_MAX),
+                (int) TimeUnit.MILLISECONDS.toSeconds(serverConfig.get(ServerSetting.MQTT_KEEP_ALIVE_MAX)),
+                serverConfig.get(ServerSetting.STALL_TIMEOUT),
+                serverConfig.get(ServerSetting.MQTT_CONNECT_TIMEOUT),
+                serverConfig.get(ServerSetting.MQTT_TOPIC_ALIASES_MAX),
+                serverConfig.get(ServerSetting.MQTT_OUTBOUND_ALIASES_MAX),
+                serverConfig.get(ServerSetting.MQTT_WILL_GRACE),
+                serverConfig.get(ServerSetting.MQTT_SYS_INTERVAL));
+    }
+
     static MqttSettings mqtt(ServerConfig serverConfig, ServerTls tls) {
         PortList configured = serverConfig.get(ServerSetting.MQTT_PORTS);
         boolean isDefault = configured.allowsFallback() && configured.ports().equals(List.of(MQTT_PORT));
@@ -177,10 +195,7 @@ final class EngineSettings {
                 isDefault && hasCertificate ? List.of(MQTT_PORT, MQTT_TLS_PORT) : configured.ports(),
                 configured.allowsFallback(),
                 tls,
-                io.ternmq.mqtt.connection.MqttConnectionLimits.DEFAULT.with(
-                        serverConfig.get(ServerSetting.CONNECTIONS_MAX),
-                        serverConfig.get(ServerSetting.STALL_TIMEOUT),
-                        serverConfig.get(ServerSetting.MQTT_TOPIC_ALIASES_MAX)),
+                mqttConnections(serverConfig),
                 new SessionLimits(
                         TimeUnit.MILLISECONDS.toSeconds(serverConfig.get(ServerSetting.MQTT_SESSION_EXPIRY_MAX)),
                         serverConfig.get(ServerSetting.MQTT_SESSION_MESSAGES_MAX),

@@ -117,7 +117,7 @@ public final class ServerSetting {
             "Reverse proxies whose X-Forwarded-For, -Proto, -Host and -Prefix headers are trusted.");
 
     public static final Setting<Boolean> MQTT_ENABLED =
-            new Setting<>("mqtt.enabled", new YesNo(), "true", "Whether to serve MQTT 3.1.1 and 5 clients.");
+            new Setting<>("mqtt.enabled", new YesNo(), "true", "Whether to serve MQTT 3.1, 3.1.1 and 5 clients.");
 
     public static final Setting<PortList> MQTT_PORTS = new Setting<>(
             "mqtt.port",
@@ -184,6 +184,66 @@ public final class ServerSetting {
             "0",
             "Maximum number of topic aliases per MQTT 5 connection. Eclipse Paho for Java uses "
                     + "aliases whenever they are allowed, and then cannot recover from a lost connection.");
+
+    public static final Setting<Integer> MQTT_OUTBOUND_ALIASES_MAX = new Setting<>(
+            "mqtt.outbound-aliases-max",
+            WholeNumber.of(0, 65_535),
+            "16",
+            "Maximum number of topic aliases that the server assigns per MQTT 5 connection, if the client allows aliases.");
+
+    public static final Setting<Long> MQTT_PACKET_SIZE_MAX = new Setting<>(
+            "mqtt.packet-size-max",
+            Quantity.bytes(KIB, 4 * MIB + 64 * KIB),
+            "4160KiB",
+            "Maximum size of a packet from an MQTT client.");
+
+    public static final Setting<Long> MQTT_HEADER_SIZE_MAX = new Setting<>(
+            "mqtt.header-size-max",
+            Quantity.bytes(KIB, MIB),
+            "256KiB",
+            "Maximum size of an MQTT packet other than PUBLISH, and of the properties of a PUBLISH.");
+
+    public static final Setting<Integer> MQTT_CLIENT_ID_LENGTH_MAX = new Setting<>(
+            "mqtt.client-id-length-max",
+            WholeNumber.of(23, 4_096),
+            "1024",
+            "Maximum number of characters in an MQTT client id.");
+
+    public static final Setting<Integer> MQTT_RECEIVE_MAX = new Setting<>(
+            "mqtt.receive-max",
+            WholeNumber.of(1, 65_535),
+            "1000",
+            "Maximum number of unacknowledged QoS 1 and 2 messages from one MQTT 5 client.");
+
+    public static final Setting<Integer> MQTT_IN_FLIGHT_MAX = new Setting<>(
+            "mqtt.in-flight-max",
+            WholeNumber.of(1, 2_000),
+            "1000",
+            "Maximum number of unacknowledged messages to one MQTT client; further ones wait.");
+
+    public static final Setting<Long> MQTT_KEEP_ALIVE_MAX = new Setting<>(
+            "mqtt.keep-alive-max",
+            Quantity.time(SECOND_MS, 65_535 * SECOND_MS).orZeroFor("no limit"),
+            "0",
+            "Longest MQTT keep alive. A client that requests more, or none, is assigned this one with MQTT 5, and rejected with MQTT 3.");
+
+    public static final Setting<Long> MQTT_CONNECT_TIMEOUT = new Setting<>(
+            "mqtt.connect-timeout",
+            Quantity.time(SECOND_MS, HOUR_MS),
+            "10s",
+            "How long an MQTT client may take to connect.");
+
+    public static final Setting<Long> MQTT_WILL_GRACE = new Setting<>(
+            "mqtt.will-grace",
+            Quantity.time(0, DAY_MS),
+            "10s",
+            "How long MQTT clients have to reconnect after a restart or leader change before their wills are published.");
+
+    public static final Setting<Long> MQTT_SYS_INTERVAL = new Setting<>(
+            "mqtt.sys-interval",
+            Quantity.time(SECOND_MS, DAY_MS).orZeroFor("no statistics"),
+            "10s",
+            "Time between updates of the MQTT topics below $SYS/broker.");
 
     public static final Setting<String> GRPC_CERTIFICATE = new Setting<>(
             "grpc.tls-certificate", Text.file().orEmpty(), "", "Overrides tls.certificate for gRPC clients.");
@@ -584,6 +644,16 @@ public final class ServerSetting {
             MQTT_TOPICS_MAX,
             MQTT_TOPIC_MAP,
             MQTT_TOPIC_ALIASES_MAX,
+            MQTT_OUTBOUND_ALIASES_MAX,
+            MQTT_PACKET_SIZE_MAX,
+            MQTT_HEADER_SIZE_MAX,
+            MQTT_CLIENT_ID_LENGTH_MAX,
+            MQTT_RECEIVE_MAX,
+            MQTT_IN_FLIGHT_MAX,
+            MQTT_KEEP_ALIVE_MAX,
+            MQTT_CONNECT_TIMEOUT,
+            MQTT_WILL_GRACE,
+            MQTT_SYS_INTERVAL,
             CLUSTER_NAME,
             CLUSTER_NODES,
             CLUSTER_JOIN,

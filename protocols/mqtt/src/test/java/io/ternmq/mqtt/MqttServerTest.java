@@ -294,7 +294,7 @@ class MqttServerTest {
     void whatIsNotServedIsRefusedByItsReason() throws Exception {
         try (var client = TestClient.connect(server.uri(), "client")) {
             assertThat(client.client
-                            .subscribe(new MqttSubscription[] {new MqttSubscription("$SYS/#", 1)})
+                            .subscribe(new MqttSubscription[] {new MqttSubscription("$other/#", 1)})
                             .getReasonCodes())
                     .containsExactly(0x8F);
         }

@@ -6,6 +6,8 @@ import io.ternmq.shard.Shard;
 import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.AppendRule;
+import io.ternmq.shard.command.Command;
+import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.DeduplicationRule;
 import io.ternmq.shard.command.EncodedMessage;
 import io.ternmq.shard.command.ErrorCode;
@@ -164,8 +166,29 @@ final class Placement {
                 writer.change(properties -> TimerRule.addDestination(properties, topic, request.queueId(), dueMs));
         TimerKey key = new TimerKey(topic, updated.getOrDefault(PropertyNames.UNIQUE_KEY, ""), dueMs);
         EncodedMessage message = write(request, writer, Names.TIMER_TOPIC, 0);
-        AppendRule rule = deduplicated(request, writer, message, new PlaceTimer(key), dueMs);
+        AppendRule rule = writer.alongside() == AppendRule.NONE
+                ? deduplicated(request, writer, message, new PlaceTimer(key), dueMs)
+                : new TimerWithChanges(new PlaceTimer(key), writer.alongside());
         return command(request, writer, rule, request.queueNo(), key, message);
+    }
+
+    /** Stores a request's own changes atomically with its timed message. */
+    private record TimerWithChanges(PlaceTimer timer, AppendRule changes) implements AppendRule {
+        @Override
+        public boolean admits(Command command, Decision decision) {
+            return timer.admits(command, decision) && changes.admits(command, decision);
+        }
+
+        @Override
+        public void append(EncodedMessage message, int queueNo, Decision decision) {
+            timer.append(message, queueNo, decision);
+            appended(message, decision);
+        }
+
+        @Override
+        public void appended(EncodedMessage message, Decision decision) {
+            changes.appended(message, decision);
+        }
     }
 
     private SendCommand half(Request request, RecordWriter writer) {

@@ -67,7 +67,7 @@ public interface ProduceRequest {
         return false;
     }
 
-    /** Returns the changes to store atomically with a single, undelayed message. */
+    /** Returns the changes to store atomically with a single message that is undelayed or timed. */
     default AppendRule alongside() {
         return AppendRule.NONE;
     }

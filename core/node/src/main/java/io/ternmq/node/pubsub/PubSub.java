@@ -1,10 +1,13 @@
 package io.ternmq.node.pubsub;
 
 import io.ternmq.broker.request.MemoryLimit;
+import io.ternmq.log.index.QueueIndex;
 import io.ternmq.node.Caller;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.Node;
 import io.ternmq.node.tunnel.Tunnels;
+import io.ternmq.shard.ShardStats;
+import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.memory.MemoryAccount;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
@@ -114,6 +117,25 @@ public final class PubSub implements AutoCloseable {
 
     public ReceivingCaller newReceiver() {
         return new ReceivingCaller(context, received.newShare());
+    }
+
+    /** Returns the number of messages that the metadata shard holds in applications' topics. Visits every queue. */
+    public long storedMessages() {
+        QueueIndex queues = context.broker().shard().queues();
+        long count = 0;
+        for (Topic topic : context.catalog().topics()) {
+            int queueCount = MqttRecords.isForApplications(topic.name()) ? topic.queueCount() : 0;
+            for (int queueId = 0; queueId < queueCount; queueId++) {
+                count += queues.maxOffset(topic.queueNo(queueId)) - queues.minOffset(topic.queueNo(queueId));
+            }
+        }
+        return count;
+    }
+
+    /** Returns the size of the metadata shard's log. */
+    public long storedBytes() {
+        ShardStats stats = context.broker().stats();
+        return stats.committedPosition() - stats.startPosition();
     }
 
     public MemoryAccount memory() {

@@ -1,244 +1,201 @@
 package io.ternmq.mqtt.connection;
 
-import io.netty.handler.codec.mqtt.MqttConnectMessage;
-import io.netty.handler.codec.mqtt.MqttConnectReturnCode;
-import io.netty.handler.codec.mqtt.MqttConnectVariableHeader;
-import io.netty.handler.codec.mqtt.MqttProperties;
-import io.netty.handler.codec.mqtt.MqttProperties.IntegerProperty;
-import io.netty.handler.codec.mqtt.MqttProperties.StringProperty;
-import io.netty.handler.codec.mqtt.MqttVersion;
 import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.request.Callback;
+import io.ternmq.mqtt.session.MqttSession;
 import io.ternmq.mqtt.session.MqttSessions;
-import io.ternmq.node.pubsub.MqttRecords;
-import io.ternmq.protocol.mqtt.TopicName;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
-import io.ternmq.shard.memory.Charge;
 import io.ternmq.shard.memory.MemoryAccount;
 import io.ternmq.shard.memory.MemoryUse;
-import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
 import java.util.UUID;
-import org.jspecify.annotations.Nullable;
 
-/** Handles CONNECT: accepts the client or rejects it with a reason code. */
-final class ConnectHandler {
-    /**
-     * The upper limit on in-flight messages to a client. It is also the default if the client sets no Receive Maximum,
-     * which MQTT 3.1.1 clients cannot set.
-     */
-    private static final int IN_FLIGHT_DEFAULT = 1_000;
-
-    private static final int CLIENT_ID_CHARS_MAX = 1_024;
-    private static final long SECOND_MS = 1_000;
-
+/** Handles one CONNECT: checks it, authenticates, opens the session, stores the will, and responds. */
+final class ConnectHandler implements Callback<MqttSessions.ConnectResult> {
     private final MqttConnections mqttConnections;
     private final MqttConnection client;
+    private final ClientPacket.Connect packet;
+    private final MqttConnectionLimits limits;
+    private final String clientId;
 
-    ConnectHandler(MqttConnections mqttConnections, MqttConnection client) {
+    ConnectHandler(MqttConnections mqttConnections, MqttConnection client, ClientPacket.Connect packet) {
         this.mqttConnections = mqttConnections;
         this.client = client;
+        this.packet = packet;
+        this.limits = mqttConnections.limits();
+        this.clientId = packet.clientId().isEmpty()
+                ? "auto-" + UUID.randomUUID().toString().replace("-", "")
+                : packet.clientId();
     }
 
-    void connect(MqttConnectMessage packet) {
-        MqttConnectVariableHeader header = packet.variableHeader();
-        boolean isV5 = header.version() == MqttVersion.MQTT_5.protocolLevel();
-        long packetBytesMax = number(header.properties(), MqttProperties.MAXIMUM_PACKET_SIZE, Long.MAX_VALUE);
-        client.setProtocolOptions(
-                isV5, packetBytesMax, number(header.properties(), MqttProperties.REQUEST_PROBLEM_INFORMATION, 1) != 0);
+    /** @throws PacketRejection if the client is rejected before its authentication */
+    void connect() {
+        mqttConnections.admit(client);
         client.charge();
         MemoryAccount memory = mqttConnections.pubSub().memory();
         if (!memory.hasCapacity(MemoryUse.CONNECTIONS, 1)) {
-            reject(RejectedException.overBudget(memory, MemoryUse.CONNECTIONS));
+            onRejected(RejectedException.overBudget(memory, MemoryUse.CONNECTIONS));
             return;
         }
-        String given = packet.payload().clientIdentifier();
-        String clientId = given == null || given.isEmpty()
-                ? "auto-" + UUID.randomUUID().toString().replace("-", "")
-                : given;
-        String problem = validateClientId(header, clientId, given == null || given.isEmpty());
-        if (problem != null) {
-            reject(MqttConnectReturnCode.CONNECTION_REFUSED_CLIENT_IDENTIFIER_NOT_VALID, problem);
-            return;
-        }
-        if (header.properties().getProperty(MqttProperties.AUTHENTICATION_METHOD) != null) {
-            reject(
-                    MqttConnectReturnCode.CONNECTION_REFUSED_BAD_AUTHENTICATION_METHOD,
-                    "authentication method: set (expected: none; use a user name and password)");
-            return;
-        }
-        Will will = Will.of(packet);
-        String willProblem =
-                will == null ? null : TopicName.validate(will.content().topic());
-        if (willProblem != null) {
-            reject(MqttConnectReturnCode.CONNECTION_REFUSED_TOPIC_NAME_INVALID, willProblem);
-            return;
-        }
-        byte[] password = packet.payload().passwordInBytes();
-        login(
-                packet.payload().userName(),
-                password == null ? null : new String(password, StandardCharsets.UTF_8),
-                user -> openSession(header, clientId, given == null || given.isEmpty(), user, will));
+        checkClientId();
+        checkOptions();
+        login();
     }
 
-    private static @Nullable String validateClientId(
-            MqttConnectVariableHeader header, String clientId, boolean isAssignedId) {
-        if (clientId.length() > CLIENT_ID_CHARS_MAX || clientId.chars().anyMatch(Character::isISOControl)) {
-            return "client id: " + clientId.length() + " characters (expected: at most " + CLIENT_ID_CHARS_MAX
-                    + ", without control characters)";
+    private void checkClientId() {
+        int charsMax = limits.clientIdCharsMax();
+        if (packet.clientId().length() > charsMax) {
+            throw new PacketRejection(
+                    ReasonCode.CLIENT_ID_INVALID,
+                    "client id: " + clientId.length() + " characters (expected: at most " + charsMax
+                            + "; see mqtt.client-id-length-max)");
         }
-        boolean isV3 = header.version() != MqttVersion.MQTT_5.protocolLevel();
-        return isAssignedId && isV3 && !header.isCleanSession()
-                ? "client id: '' (expected: non-empty for a persistent session)"
-                : null;
+        if (clientId.chars().anyMatch(Character::isISOControl)) {
+            throw new PacketRejection(
+                    ReasonCode.CLIENT_ID_INVALID, "client id: '" + clientId + "' (expected: no control characters)");
+        }
+        boolean mayBeEmpty =
+                client.isV5() || (packet.isCleanStart() && client.options().level() == ClientOptions.MQTT_3_1_1);
+        if (packet.clientId().isEmpty() && !mayBeEmpty) {
+            throw new PacketRejection(
+                    ReasonCode.CLIENT_ID_INVALID,
+                    "client id: '' (expected: non-empty for a persistent session, and with MQTT 3.1)");
+        }
     }
 
-    private interface LoginCallback {
-        void onLogin(Principal user);
+    private void checkOptions() {
+        if (packet.authenticationMethod() != null) {
+            throw new PacketRejection(
+                    ReasonCode.BAD_AUTHENTICATION_METHOD,
+                    "authentication method: '" + packet.authenticationMethod()
+                            + "' (expected: none; use a user name and password)");
+        }
+        // MQTT 3 has no Server Keep Alive, and no code for this either. Mosquitto uses the same one.
+        if (keepAliveS() != packet.keepAliveS() && !client.isV5()) {
+            throw new PacketRejection(
+                    ReasonCode.CLIENT_ID_INVALID,
+                    "keep alive: " + packet.keepAliveS() + " s (expected: 1.." + keepAliveS()
+                            + "; see mqtt.keep-alive-max)");
+        }
+        int connAckBytes = connAck(false).length;
+        if (connAckBytes > client.options().packetBytesMax()) {
+            throw new PacketRejection(
+                    ReasonCode.PACKET_TOO_LARGE,
+                    "maximum packet size: " + client.options().packetBytesMax() + " (expected: at least " + connAckBytes
+                            + ", for the CONNACK)");
+        }
+    }
+
+    private int keepAliveS() {
+        int requestedS = packet.keepAliveS();
+        int secondsMax = limits.keepAliveSMax();
+        return secondsMax > 0 && (requestedS == 0 || requestedS > secondsMax) ? secondsMax : requestedS;
     }
 
     /** Authenticates off the event loop, because checking a password is slow. */
-    private void login(@Nullable String name, @Nullable String password, LoginCallback next) {
+    private void login() {
         X509Certificate certificate = client.certificate();
         mqttConnections.pubSub().offload(() -> {
             try {
-                Principal user = mqttConnections.pubSub().access().login(client.address(), name, password, certificate);
-                return () -> next.onLogin(user);
+                Principal user = mqttConnections
+                        .pubSub()
+                        .access()
+                        .login(client.address(), packet.userName(), packet.password(), certificate);
+                return () -> openSession(user);
             } catch (RejectedException rejection) {
-                return () -> reject(rejection);
+                return () -> onRejected(rejection);
             }
         });
     }
 
-    private void openSession(
-            MqttConnectVariableHeader header,
-            String clientId,
-            boolean isAssignedId,
-            Principal user,
-            @Nullable Will will) {
+    private void openSession(Principal user) {
         if (!client.isOpen()) {
             return;
         }
-        MqttProperties properties = header.properties();
-        long expiryS = client.isV5()
-                ? number(properties, MqttProperties.SESSION_EXPIRY_INTERVAL, 0)
-                : header.isCleanSession() ? 0 : mqttConnections.sessions().expirySMax();
-        long packetBytesMax = number(properties, MqttProperties.MAXIMUM_PACKET_SIZE, Long.MAX_VALUE);
-        int inFlightMax = (int)
-                Math.min(IN_FLIGHT_DEFAULT, number(properties, MqttProperties.RECEIVE_MAXIMUM, IN_FLIGHT_DEFAULT));
-        if (packetBytesMax == 0 || inFlightMax == 0) {
-            reject(MqttConnectReturnCode.CONNECTION_REFUSED_PROTOCOL_ERROR, "receive maximum or packet size: 0");
+        client.setAuthenticated(clientId, user, keepAliveS());
+        Will will = packet.will();
+        if (will != null) {
+            try {
+                client.attach(mqttConnections.wills().admit(clientId, user, client.address(), will));
+            } catch (PacketRejection rejection) {
+                client.reject(rejection.reason(), rejection.detail());
+                return;
+            }
+        }
+        MqttSessions sessions = mqttConnections.sessions();
+        long expiryS = client.isV5() || packet.isCleanStart() ? packet.expiryS() : sessions.expirySMax();
+        int inFlightMax = Math.min(limits.inFlightMax(), packet.receiveMax());
+        sessions.connect(
+                new MqttSessions.ConnectRequest(clientId, user, packet.isCleanStart(), expiryS, inFlightMax, client),
+                this);
+    }
+
+    /** The previous connection's will comes first, so that a retained "offline" cannot replace a later "online". */
+    @Override
+    public void onSuccess(MqttSessions.ConnectResult result) {
+        client.attach(result.session());
+        if (!client.isOpen()) {
+            // The client disconnected while the session was being opened, so detach it from the session.
+            client.closed();
             return;
         }
-        int keepAliveS = header.keepAliveTimeSeconds();
-        long keepAliveTimeoutMs = keepAliveS == 0 ? Long.MAX_VALUE : keepAliveS * SECOND_MS * 3 / 2;
-        client.setAuthenticated(clientId, user, keepAliveTimeoutMs);
-        if (will != null) {
-            String topic = TopicName.of(will.content().topic()).topic();
-            if (!client.principal().mayPublish(topic, will.content().topic(), clientId)
-                    || !MqttRecords.isForApplications(topic)) {
-                reject(new RejectedException(
-                        ErrorCode.NOT_PERMITTED, "the user may not send to the topic '" + topic + "'"));
-                return;
-            }
-            MemoryAccount memory = mqttConnections.pubSub().memory();
-            Charge charge = memory.newCharge(MemoryUse.SUBSCRIPTIONS);
-            if (!charge.tryAdd(will.heapBytes())) {
-                reject(RejectedException.overBudget(memory, MemoryUse.SUBSCRIPTIONS));
-                return;
-            }
-            client.attach(new LastWill(mqttConnections, client.loop(), user, client.address(), will, charge));
+        mqttConnections.wills().settle(clientId, client.principal(), result.sessionPresent(), () -> storeWill(result));
+    }
+
+    private void storeWill(MqttSessions.ConnectResult result) {
+        LastWill will = client.will();
+        if (will == null) {
+            accept(result.session(), result.sessionPresent());
+        } else {
+            mqttConnections
+                    .wills()
+                    .arm(will, result.session().expiryS(), () -> accept(result.session(), result.sessionPresent()));
         }
-        MqttSessions.ConnectRequest connectRequest =
-                new MqttSessions.ConnectRequest(clientId, user, header.isCleanSession(), expiryS, inFlightMax, client);
-        mqttConnections.sessions().connect(connectRequest, new Callback<>() {
-            @Override
-            public void onSuccess(MqttSessions.ConnectResult connectResult) {
-                client.attach(connectResult.session());
-                if (!client.isOpen()) {
-                    // The client disconnected while the session was being opened, so detach it from the session.
-                    client.closed();
-                    return;
-                }
-                client.reply(Packets.connAck(
-                        MqttConnectReturnCode.CONNECTION_ACCEPTED,
-                        connectResult.sessionPresent(),
-                        client.isV5()
-                                ? connAckProperties(expiryS, isAssignedId ? clientId : null)
-                                : MqttProperties.NO_PROPERTIES));
-                connectResult.session().pump();
-                client.resume();
-            }
-
-            @Override
-            public void onRejected(RejectedException rejection) {
-                reject(rejection);
-            }
-
-            @Override
-            public void onUnknown(String detail) {
-                client.close();
-            }
-        });
     }
 
-    private static long number(MqttProperties properties, int id, long missing) {
-        return properties.getProperty(id) instanceof IntegerProperty given
-                ? Integer.toUnsignedLong(given.value())
-                : missing;
+    private void accept(MqttSession session, boolean sessionPresent) {
+        if (client.isOpen()) {
+            client.accept(connAck(sessionPresent));
+            if (sessionPresent) {
+                mqttConnections.sys().update(client, session.systemSubscriptions());
+            }
+            session.pump();
+            client.resume();
+        }
     }
 
-    /** Returns the MQTT 5 CONNACK properties. */
-    private MqttProperties connAckProperties(long expiryS, @Nullable String assignedId) {
-        MqttProperties properties = new MqttProperties();
+    private byte[] connAck(boolean sessionPresent) {
         long expirySMax = mqttConnections.sessions().expirySMax();
-        if (expiryS > expirySMax) {
-            properties.add(new IntegerProperty(MqttProperties.SESSION_EXPIRY_INTERVAL, (int) expirySMax));
-        }
-        if (assignedId != null) {
-            properties.add(new StringProperty(MqttProperties.ASSIGNED_CLIENT_IDENTIFIER, assignedId));
-        }
-        MqttConnectionLimits limits = mqttConnections.limits();
-        properties.add(new IntegerProperty(MqttProperties.MAXIMUM_PACKET_SIZE, limits.packetBytesMax()));
-        properties.add(new IntegerProperty(MqttProperties.RECEIVE_MAXIMUM, limits.publishesMax()));
-        properties.add(new IntegerProperty(MqttProperties.TOPIC_ALIAS_MAXIMUM, limits.topicAliasesMax()));
-        return properties;
+        return Packets.connAck(
+                client.options(),
+                sessionPresent,
+                limits,
+                packet.expiryS() > expirySMax ? expirySMax : ClientPacket.ABSENT,
+                keepAliveS() == packet.keepAliveS() ? ClientPacket.ABSENT : keepAliveS(),
+                packet.clientId().isEmpty() ? clientId : null);
     }
 
-    private void reject(RejectedException rejection) {
+    @Override
+    public void onRejected(RejectedException rejection) {
         if (rejection.errorCode() == ErrorCode.STOPPED) {
             // Close without a reason code, so that the client reconnects and finds the leader. Some clients stop
             // permanently if they get a rejection.
             client.close();
             return;
         }
-        reject(
+        client.reject(
                 switch (rejection.errorCode()) {
-                    case UNAUTHENTICATED -> MqttConnectReturnCode.CONNECTION_REFUSED_BAD_USERNAME_OR_PASSWORD;
-                    case NOT_PERMITTED -> MqttConnectReturnCode.CONNECTION_REFUSED_NOT_AUTHORIZED_5;
-                    case BUSY -> MqttConnectReturnCode.CONNECTION_REFUSED_QUOTA_EXCEEDED;
-                    default -> MqttConnectReturnCode.CONNECTION_REFUSED_SERVER_UNAVAILABLE_5;
+                    case UNAUTHENTICATED -> ReasonCode.BAD_CREDENTIALS;
+                    case NOT_PERMITTED -> ReasonCode.NOT_AUTHORIZED;
+                    case BUSY -> ReasonCode.QUOTA_EXCEEDED;
+                    default -> ReasonCode.SERVER_UNAVAILABLE;
                 },
                 rejection.detail());
     }
 
-    private void reject(MqttConnectReturnCode code, String text) {
-        mqttConnections.warnings().warn("connect", "Rejected the MQTT client " + client.remoteAddress() + ": " + text);
-        client.reject(
-                client.isV5()
-                        ? Packets.connAck(code, false, Packets.reasonText(client.connectionReason(text, 0)))
-                        : Packets.connAck(toV3Code(code), false, MqttProperties.NO_PROPERTIES));
-    }
-
-    private static MqttConnectReturnCode toV3Code(MqttConnectReturnCode code) {
-        return switch (code) {
-            case CONNECTION_REFUSED_CLIENT_IDENTIFIER_NOT_VALID ->
-                MqttConnectReturnCode.CONNECTION_REFUSED_IDENTIFIER_REJECTED;
-            case CONNECTION_REFUSED_BAD_USERNAME_OR_PASSWORD ->
-                MqttConnectReturnCode.CONNECTION_REFUSED_BAD_USER_NAME_OR_PASSWORD;
-            case CONNECTION_REFUSED_NOT_AUTHORIZED_5 -> MqttConnectReturnCode.CONNECTION_REFUSED_NOT_AUTHORIZED;
-            default -> MqttConnectReturnCode.CONNECTION_REFUSED_SERVER_UNAVAILABLE;
-        };
+    @Override
+    public void onUnknown(String detail) {
+        client.close();
     }
 }

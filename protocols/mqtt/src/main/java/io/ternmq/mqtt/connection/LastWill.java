@@ -1,126 +1,73 @@
 package io.ternmq.mqtt.connection;
 
 import io.ternmq.broker.account.Principal;
-import io.ternmq.broker.request.Callback;
-import io.ternmq.mqtt.session.MqttSession;
-import io.ternmq.mqtt.session.PendingWill;
-import io.ternmq.mqtt.session.PublishService;
+import io.ternmq.mqtt.message.PublishContent;
 import io.ternmq.protocol.message.HostAddress;
-import io.ternmq.protocol.mqtt.TopicName;
-import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.memory.Charge;
-import java.util.Objects;
-import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection's Will Message, charged to the memory budget from CONNECT until it is published or discarded. Event
- * loop only.
+ * A will from its CONNECT until it is published or discarded; see {@link Wills}. Its stored form has four parts, on
+ * separate lines: the due time, the delay in seconds, the user's identity, and {@link PublishContent#text}.
  */
-final class LastWill implements PendingWill, Callback<Boolean> {
-    private final MqttConnections mqttConnections;
-    private final ScheduledExecutorService loop;
-    private final Principal login;
-    private final HostAddress address;
-    private final Charge charge;
-    private @Nullable Will will;
-    private @Nullable MqttSession mqttSession;
-    private @Nullable Future<?> timer;
+final class LastWill {
+    /** The due time while the client is connected. */
+    static final long NOT_DUE = Long.MAX_VALUE;
 
-    /**
-     * Creates the will.
-     *
-     * @param charge the will's memory, which this object releases
-     */
-    LastWill(
-            MqttConnections mqttConnections,
-            ScheduledExecutorService loop,
-            Principal login,
-            HostAddress address,
-            Will will,
-            Charge charge) {
-        this.loop = loop;
+    private static final int PARTS = 4;
+
+    final String clientId;
+    final String identity;
+    final HostAddress address;
+    final PublishContent content;
+    final Charge charge;
+
+    /** The connections that wait until it is published. */
+    final List<Runnable> waiting = new ArrayList<>(0);
+
+    /** Null after a restart; the user is then found by the identity. */
+    @Nullable
+    Principal login;
+
+    long delayS;
+    long dueMs = NOT_DUE;
+
+    /** Until when any new connection of its client discards it, because the server had ended the previous one. */
+    long graceEndMs;
+
+    int attempts;
+    boolean isStored;
+    boolean isPublishing;
+
+    LastWill(String clientId, String identity, HostAddress address, Will will, Charge charge) {
+        this.clientId = clientId;
+        this.identity = identity;
         this.address = address;
-        this.mqttConnections = mqttConnections;
-        this.login = login;
-        this.will = will;
+        this.content = will.content();
+        this.delayS = will.delayS();
         this.charge = charge;
     }
 
-    /** Called when the connection is lost. Publishes the will now or after the Will Delay Interval. */
-    void trigger(MqttSession ended) {
-        mqttSession = ended;
-        long delayS = will == null ? 0 : Math.min(will.delayS(), ended.expiryS());
-        if (delayS == 0) {
-            publish();
-        } else {
-            timer = loop.schedule(this::publish, delayS, TimeUnit.SECONDS);
-            ended.delayWill(this);
+    /** @throws IllegalArgumentException if the text is not from {@link #text} */
+    static LastWill parse(String clientId, String text, HostAddress address, Charge charge) {
+        String[] parts = text.split("\n", PARTS);
+        if (parts.length < PARTS) {
+            throw new IllegalArgumentException("lines: " + parts.length + " (expected: " + PARTS + ")");
         }
+        Will will = new Will(PublishContent.parse(parts[3]), Long.parseLong(parts[1]));
+        LastWill restored = new LastWill(clientId, parts[2], address, will, charge);
+        restored.dueMs = Long.parseLong(parts[0]);
+        restored.isStored = true;
+        return restored;
     }
 
-    /**
-     * Publishes the will if the user may send to its topic. The check uses the user's current permissions, not those
-     * at connect or disconnect time.
-     */
-    @Override
-    public void publish() {
-        Will due = will;
-        if (due == null || mqttSession == null) {
-            return;
-        }
-        Principal user = mqttConnections.pubSub().access().refresh(login);
-        if (user.mayPublish(
-                TopicName.of(due.content().topic()).topic(), due.content().topic(), mqttSession.clientId())) {
-            clear();
-            mqttConnections
-                    .publishing()
-                    .publish(new PublishService.Sender(mqttSession, user, address, true), due.content(), 0, this);
-        } else {
-            discard();
-        }
+    String text() {
+        return dueMs + "\n" + delayS + "\n" + identity + "\n" + content.text();
     }
 
-    @Override
-    public void discard() {
-        if (will != null) {
-            clear();
-            charge.resize(0);
-        }
-    }
-
-    private void clear() {
-        will = null;
-        if (timer != null) {
-            timer.cancel(false);
-            timer = null;
-        }
-    }
-
-    @Override
-    public void onSuccess(Boolean stored) {
-        charge.resize(0);
-    }
-
-    @Override
-    public void onRejected(RejectedException rejection) {
-        failed("Dropped", rejection.detail());
-    }
-
-    @Override
-    public void onUnknown(String detail) {
-        failed("May have lost", detail);
-    }
-
-    private void failed(String verb, String detail) {
-        charge.resize(0);
-        mqttConnections
-                .warnings()
-                .warn(
-                        "will",
-                        verb + " the will of the MQTT client '"
-                                + Objects.requireNonNull(mqttSession).clientId() + "': " + detail);
+    long heapBytes() {
+        return content.heapBytes() + (long) Character.BYTES * clientId.length();
     }
 }

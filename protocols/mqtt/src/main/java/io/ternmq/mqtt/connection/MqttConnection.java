@@ -1,9 +1,6 @@
 package io.ternmq.mqtt.connection;
 
-import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
-import io.netty.handler.codec.mqtt.MqttMessage;
-import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.netty.handler.ssl.SslHandler;
 import io.ternmq.broker.account.Principal;
 import io.ternmq.mqtt.memory.DeliveryMemory;
@@ -20,7 +17,6 @@ import io.ternmq.shard.memory.MemoryBudget;
 import io.ternmq.shard.memory.MemoryUse;
 import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
-import java.util.concurrent.ScheduledExecutorService;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 
@@ -33,13 +29,9 @@ final class MqttConnection implements SessionConnection {
     static final int HEAP_BYTES = 4 * 1024;
 
     private static final int TLS_HEAP_BYTES = 16 * 1024;
-    private static final int REASON_CHARS_MAX = 512;
 
-    /**
-     * The maximum size of a reply without its reason string: the fixed header, the packet id, the reason code, and the
-     * length fields that a reason string needs.
-     */
-    private static final int REPLY_BYTES_MAX = 14;
+    /** A client may be silent for one and a half times its Keep Alive. */
+    private static final long TIMEOUT_MS_PER_KEEP_ALIVE_S = 1_500;
 
     private final Channel channel;
     private final MqttConnections mqttConnections;
@@ -48,15 +40,14 @@ final class MqttConnection implements SessionConnection {
     private final PacketWriter writer;
     private final MqttMembership mqttMembership;
     private final Charge ownCharge;
-    private final Charge aliasCharge;
     private final long openedMs;
-    private boolean isV5;
+    private ClientOptions options = ClientOptions.UNKNOWN;
     private String id = "";
     private Principal login = Principal.UNAUTHENTICATED;
-    private boolean wantsReasons = true;
+    private boolean isAdmitted;
+    private boolean isAccepted;
     private boolean isEnded;
-    private long packetBytesMax = Long.MAX_VALUE;
-    private long keepAliveTimeoutMs = Long.MAX_VALUE;
+    private int keepAliveS;
     private long lastPacketMs;
     private long unreadSinceMs = Long.MAX_VALUE;
     private boolean isSuspended;
@@ -66,6 +57,7 @@ final class MqttConnection implements SessionConnection {
     private long publishBytes;
     private @Nullable MqttSession mqttSession;
     private @Nullable LastWill will;
+    private @Nullable TopicAliases aliases;
 
     MqttConnection(Channel channel, MqttConnections mqttConnections, PacketReader reader) {
         MemoryAccount account = mqttConnections.pubSub().memory();
@@ -76,7 +68,6 @@ final class MqttConnection implements SessionConnection {
                 mqttConnections.sessions().cache());
 
         this.ownCharge = account.newCharge(MemoryUse.CONNECTIONS);
-        this.aliasCharge = account.newCharge(MemoryUse.SUBSCRIPTIONS);
         this.channel = channel;
         this.mqttConnections = mqttConnections;
         this.address = HostAddress.of((InetSocketAddress) channel.remoteAddress());
@@ -126,9 +117,11 @@ final class MqttConnection implements SessionConnection {
                 + (channel.pipeline().get(SslHandler.class) == null ? 0 : TLS_HEAP_BYTES));
     }
 
-    /** Returns the charge for topic aliases, held until the connection closes. */
-    Charge aliasCharge() {
-        return aliasCharge;
+    TopicAliases aliases() {
+        if (aliases == null) {
+            aliases = new TopicAliases(mqttConnections.pubSub().memory());
+        }
+        return aliases;
     }
 
     MqttMembership presence() {
@@ -136,35 +129,57 @@ final class MqttConnection implements SessionConnection {
     }
 
     boolean isV5() {
-        return isV5;
+        return options.isV5();
     }
 
-    /**
-     * Applies the protocol options from CONNECT.
-     *
-     * @param packetBytes the Maximum Packet Size
-     * @param newWantsReasons the Request Problem Information flag
-     */
-    void setProtocolOptions(boolean newIsV5, long packetBytes, boolean newWantsReasons) {
-        isV5 = newIsV5;
-        packetBytesMax = packetBytes;
-        wantsReasons = newWantsReasons;
+    ClientOptions options() {
+        return options;
+    }
+
+    void setOptions(ClientOptions newOptions) {
+        options = newOptions;
+    }
+
+    /** Records that the client counts toward the connection limit. */
+    void markAdmitted() {
+        isAdmitted = true;
+    }
+
+    boolean isAdmitted() {
+        return isAdmitted;
     }
 
     /**
      * Records a successful login.
      *
-     * @param timeoutMs the keep-alive timeout
+     * @param newKeepAliveS the Keep Alive in seconds; 0 for none
      */
-    void setAuthenticated(String clientId, Principal newLogin, long timeoutMs) {
+    void setAuthenticated(String clientId, Principal newLogin, int newKeepAliveS) {
         id = clientId;
         login = newLogin;
-        keepAliveTimeoutMs = timeoutMs;
+        keepAliveS = newKeepAliveS;
         charge();
+    }
+
+    /** Sends the successful CONNACK, which precedes every other packet. */
+    void accept(byte[] connAck) {
+        isAccepted = true;
+        mqttConnections.traffic().clientAccepted();
+        markActive();
+        reply(connAck);
+    }
+
+    boolean isAccepted() {
+        return isAccepted;
     }
 
     void attach(LastWill newWill) {
         will = newWill;
+    }
+
+    @Nullable
+    LastWill will() {
+        return will;
     }
 
     /** Attaches the new or resumed session. */
@@ -194,10 +209,6 @@ final class MqttConnection implements SessionConnection {
         } catch (SSLPeerUnverifiedException none) {
             return null;
         }
-    }
-
-    ScheduledExecutorService loop() {
-        return channel.eventLoop();
     }
 
     void later(long delayMs, Runnable step) {
@@ -238,9 +249,8 @@ final class MqttConnection implements SessionConnection {
         publishes++;
         publishBytes += bytes;
         mqttConnections.requestBytesChanged(bytes);
-        MqttConnectionLimits limits = mqttConnections.limits();
-        isThrottled |= publishes >= limits.publishesMax()
-                || publishBytes >= limits.publishBytesMax()
+        isThrottled |= publishes >= MqttConnectionLimits.PUBLISHES_MAX
+                || publishBytes >= MqttConnectionLimits.PUBLISH_BYTES_MAX
                 || mqttConnections.isFull();
     }
 
@@ -253,10 +263,9 @@ final class MqttConnection implements SessionConnection {
     }
 
     void resumeIfUnthrottled() {
-        MqttConnectionLimits limits = mqttConnections.limits();
         if (isThrottled
-                && publishes <= limits.publishesMax() / 2
-                && publishBytes <= limits.publishBytesMax() / 2
+                && publishes <= MqttConnectionLimits.PUBLISHES_MAX / 2
+                && publishBytes <= MqttConnectionLimits.PUBLISH_BYTES_MAX / 2
                 && !mqttConnections.isFull()) {
             isThrottled = false;
             reader.resume();
@@ -272,50 +281,78 @@ final class MqttConnection implements SessionConnection {
 
     @Override
     public boolean isReady() {
-        return writer.isReady();
+        return isAccepted && writer.isReady();
     }
 
     @Override
     public boolean publish(MqttDelivery mqttDelivery, ApplicationMessage message, int packetId, boolean isDuplicate) {
         long nowMs = mqttConnections.pubSub().nowMs();
         long secondsLeft = message.secondsLeft(nowMs);
-        PublishEncoder packet = new PublishEncoder(mqttDelivery, message, packetId, isV5, secondsLeft);
-        if (secondsLeft == 0 || packet.packetBytes() > packetBytesMax) {
+        // Expiry applies only until delivery has begun. Other protocols can name a topic $SYS, but not speak for the
+        // server.
+        if ((secondsLeft == 0 && !isDuplicate) || SysTopics.covers(message.topic())) {
             return false;
         }
-        writer.publish(packet, message, isDuplicate, nowMs);
+        PublishEncoder packet = PublishEncoder.of(isV5(), mqttDelivery, message, packetId, isDuplicate, secondsLeft);
+        boolean fits = prepare(packet, message.payload().length);
+        if (fits) {
+            writer.publish(packet, message, nowMs);
+        }
+        return fits;
+    }
+
+    /** Writes a small QoS 0 message that is not from the log. Requires {@link #isReady}. */
+    void publish(String topic, byte[] payload, boolean isRetained, int... identifiers) {
+        PublishEncoder packet = new PublishEncoder(isV5(), topic, payload.length, isRetained, identifiers);
+        if (prepare(packet, payload.length)) {
+            writer.publish(packet, payload);
+        }
+    }
+
+    /** Applies a topic alias, and returns whether the packet is within the client's Maximum Packet Size. */
+    private boolean prepare(PublishEncoder packet, int payloadBytes) {
+        int aliasesMax =
+                Math.min(options.topicAliasesMax(), mqttConnections.limits().outboundAliasesMax());
+        if (aliasesMax > 0) {
+            aliases().assign(packet, aliasesMax, options.packetBytesMax());
+        }
+        int packetBytes = packet.packetBytes();
+        if (packetBytes > options.packetBytesMax()) {
+            mqttConnections.traffic().publishesDropped++;
+            mqttConnections.warn("too large", "Skipped a message for " + describe(), tooLarge(packetBytes));
+            return false;
+        }
+        mqttConnections.traffic().publishSent(packetBytes, payloadBytes);
         return true;
     }
 
-    /**
-     * Returns the reason string for an acknowledgement, or an empty string if the client wants none or the packet
-     * would be too large.
-     *
-     * @param otherBytes the size of the additional reason codes, if the packet has more than one
-     */
-    String reason(String text, int otherBytes) {
-        return wantsReasons ? connectionReason(text, otherBytes) : "";
+    private String tooLarge(int packetBytes) {
+        return "packet: " + packetBytes + " bytes (expected: at most " + options.packetBytesMax()
+                + ", the client's Maximum Packet Size)";
     }
 
-    /**
-     * Returns the reason string for CONNACK or DISCONNECT, which may carry one regardless of Request Problem
-     * Information.
-     */
-    String connectionReason(String text, int otherBytes) {
-        String shortened = text.length() > REASON_CHARS_MAX ? text.substring(0, REASON_CHARS_MAX) : text;
-        return (long) REPLY_BYTES_MAX + otherBytes + ByteBufUtil.utf8Bytes(shortened) <= packetBytesMax
-                ? shortened
-                : "";
+    private String describe() {
+        return "the MQTT client " + (id.isEmpty() ? "" : "'" + id + "' at ") + remoteAddress();
     }
 
     @Override
     public void release(int packetId) {
-        writer.write(Packets.reply(MqttMessageType.PUBREL, packetId, ReasonCode.SUCCESS, "", isV5));
+        write(Packets.reply(options, PacketType.PUBREL, packetId, ReasonCode.SUCCESS, ""));
     }
 
-    void reply(MqttMessage packet) {
+    /** Sends a packet other than PUBLISH, or closes the connection if the client cannot take one of that size. */
+    void reply(byte[] packet) {
+        if (packet.length > options.packetBytesMax()) {
+            reject(ReasonCode.PACKET_TOO_LARGE, tooLarge(packet.length));
+        } else {
+            write(packet);
+            writer.flush();
+        }
+    }
+
+    private void write(byte[] packet) {
+        mqttConnections.traffic().packetSent(packet.length);
         writer.write(packet);
-        writer.flush();
     }
 
     @Override
@@ -352,12 +389,16 @@ final class MqttConnection implements SessionConnection {
         if (reader.isPaused() && channel.isWritable()) {
             lastPacketMs = nowMs;
         } // The server has paused reading and cannot see the client's pings, so the keep-alive timeout must not run.
-        if (mqttSession == null && nowMs - openedMs > mqttConnections.limits().connectMs()) {
-            close();
-        } else if (nowMs - lastPacketMs > keepAliveTimeoutMs) {
-            end(ReasonCode.KEEP_ALIVE_TIMEOUT, "");
-        } else if (nowMs - unreadSinceMs > mqttConnections.limits().stalledMs()) {
-            close();
+        MqttConnectionLimits limits = mqttConnections.limits();
+        if (!isAccepted && nowMs - openedMs > limits.connectMs()) {
+            timedOut("mqtt.connect-timeout", "CONNECT: incomplete", limits.connectMs());
+        } else if (keepAliveS > 0 && nowMs - lastPacketMs > keepAliveS * TIMEOUT_MS_PER_KEEP_ALIVE_S) {
+            String see = keepAliveS == limits.keepAliveSMax() ? "; see mqtt.keep-alive-max" : "";
+            reject(
+                    ReasonCode.KEEP_ALIVE_TIMEOUT,
+                    "packets: none (expected: one every " + keepAliveS + " s" + see + ")");
+        } else if (nowMs - unreadSinceMs > limits.stalledMs()) {
+            timedOut("connection.stall-timeout", "data: unread", limits.stalledMs());
         } else if (mqttSession != null && !principal().isAuthenticated()) {
             end(
                     ReasonCode.NOT_AUTHORIZED,
@@ -371,6 +412,12 @@ final class MqttConnection implements SessionConnection {
             }
             reader.sweep(nowMs, requestsWait);
         }
+    }
+
+    private void timedOut(String setting, String problem, long timeoutMs) {
+        mqttConnections.warn(
+                setting, "Closed " + describe(), problem + " after " + timeoutMs + " ms (see " + setting + ")");
+        close();
     }
 
     /**
@@ -388,12 +435,10 @@ final class MqttConnection implements SessionConnection {
         long bytesBefore = mqttSession.deliveryBytes();
         boolean isBehind = mqttSession.shed(beforeMs) || unreadSinceMs < beforeMs || writer.isWritingSince(beforeMs);
         if (mqttSession.deliveryBytes() < bytesBefore) {
-            mqttConnections
-                    .warnings()
-                    .warn(
-                            "shed",
-                            "Dropped QoS 0 messages for the slow MQTT client '" + id + "': " + MemoryBudget.SETTING
-                                    + " is used up");
+            mqttConnections.warn(
+                    "shed",
+                    "Dropped QoS 0 messages for the slow MQTT client '" + id + "'",
+                    MemoryBudget.SETTING + " is used up");
         }
         return isBehind && unreadBytes + mqttSession.deliveryBytes() > shareBytes;
     }
@@ -406,10 +451,14 @@ final class MqttConnection implements SessionConnection {
         }
     }
 
-    /** Closes the connection, first sending the reason code to an MQTT 5 client. */
+    /** Closes the connection, first sending the reason code to an MQTT 5 client that has its CONNACK. */
     void end(int reason, String text) {
-        if (isV5 && !id.isEmpty()) {
-            reply(Packets.disconnect(reason, connectionReason(text, 0)));
+        closeAfter(isAccepted && isV5() ? Packets.disconnect(options, reason, text) : null);
+    }
+
+    private void closeAfter(byte @Nullable [] lastPacket) {
+        if (lastPacket != null && lastPacket.length <= options.packetBytesMax()) {
+            reply(lastPacket);
         }
         close();
     }
@@ -424,17 +473,22 @@ final class MqttConnection implements SessionConnection {
         }
     }
 
-    /** Rejects the CONNECT with the given CONNACK. */
-    void reject(MqttMessage cause) {
-        reply(cause);
-        close();
+    /** Logs the client's fault and closes the connection, with the CONNACK or DISCONNECT that its version has for it. */
+    void reject(int reason, String text) {
+        mqttConnections.warn("closed " + reason, (isAccepted ? "Closed " : "Rejected ") + describe(), text);
+        if (isAccepted) {
+            end(reason, text);
+        } else {
+            closeAfter(Packets.connectRejection(options, reason, text));
+        }
     }
 
     /** Discards the Will Message, for a normal disconnect. */
     void discardWill() {
         if (will != null) {
-            will.discard();
+            LastWill discarded = will;
             will = null;
+            mqttConnections.wills().discard(discarded);
         }
     }
 
@@ -447,12 +501,15 @@ final class MqttConnection implements SessionConnection {
         reader.release();
         releaseSuspension();
         ownCharge.resize(0);
-        aliasCharge.resize(0);
+        if (aliases != null) {
+            aliases.release();
+        }
         MqttSession ended = mqttSession;
         mqttSession = null;
-        if (ended != null && will != null) {
-            will.trigger(ended);
+        LastWill lost = will;
+        if (ended != null && lost != null && isAccepted) {
             will = null;
+            mqttConnections.wills().trigger(lost, ended.expiryS());
         }
         discardWill();
         if (ended != null) {

@@ -1,44 +1,72 @@
 package io.ternmq.mqtt.connection;
 
 /**
- * The limits of MQTT connections.
+ * The limits and timing of MQTT connections.
  *
- * @param connectionsMax the maximum number of connections; more are closed immediately
+ * @param connectionsMax the maximum number of clients; more are rejected with a CONNACK
  * @param packetBytesMax the largest packet that a client may send
- * @param publishesMax the messages per client awaiting storage at which reading pauses
- * @param publishBytesMax the heap size of those messages at which reading pauses
- * @param allPublishBytesMax the heap size of all clients' requests above which publishers are paused
- * @param writeHighBytes the write buffer high water mark, above which delivery pauses
+ * @param headerBytesMax the largest packet other than PUBLISH, and the largest properties of a PUBLISH
+ * @param clientIdCharsMax the longest client id
+ * @param receiveMax the server's Receive Maximum: unacknowledged QoS 1 and 2 messages from an MQTT 5 client
+ * @param inFlightMax the unacknowledged messages to a client, unless its own Receive Maximum is lower
+ * @param keepAliveSMax the longest Keep Alive in seconds; 0 for no limit
  * @param stalledMs how long a client may leave data unread before it is disconnected
  * @param connectMs how long a client may take to complete CONNECT
- * @param topicAliasesMax the Topic Alias Maximum; 0 disables aliases
+ * @param topicAliasesMax the server's Topic Alias Maximum; 0 disables the aliases of clients
+ * @param outboundAliasesMax the aliases that the server assigns per connection, if the client allows as many
+ * @param willGraceMs how long clients have to reconnect after a restart, before their wills are published
+ * @param sysIntervalMs the time between updates of {@code $SYS/broker/#}; 0 disables them
  */
 public record MqttConnectionLimits(
         int connectionsMax,
         int packetBytesMax,
-        int publishesMax,
-        long publishBytesMax,
-        long allPublishBytesMax,
-        int writeHighBytes,
+        int headerBytesMax,
+        int clientIdCharsMax,
+        int receiveMax,
+        int inFlightMax,
+        int keepAliveSMax,
         long stalledMs,
         long connectMs,
-        int topicAliasesMax) {
+        int topicAliasesMax,
+        int outboundAliasesMax,
+        long willGraceMs,
+        long sysIntervalMs) {
     private static final int KIB = 1024;
     private static final int MIB = 1024 * KIB;
 
+    /** Back-pressure: the messages per client awaiting storage at which reading pauses. */
+    static final int PUBLISHES_MAX = 1_000;
+
+    /** The heap size of those messages at which reading pauses. */
+    static final long PUBLISH_BYTES_MAX = 4L * MIB;
+
+    /** The heap size of all clients' requests above which publishers are paused. */
+    static final long ALL_PUBLISH_BYTES_MAX = 48L * MIB;
+
+    private static final int WRITE_HIGH_BYTES = 256 * KIB;
+
     public static final MqttConnectionLimits DEFAULT = new MqttConnectionLimits(
-            4_096, 4 * MIB + 64 * KIB, 1_000, 4 * MIB, 48L * MIB, 256 * KIB, 30_000, 10_000, 0);
+            4_096, 4 * MIB + 64 * KIB, 256 * KIB, 1_024, 1_000, 1_000, 0, 30_000, 10_000, 0, 16, 10_000, 10_000);
+
+    /** Returns the write buffer's high water mark, above which delivery pauses. */
+    public int writeHighBytes() {
+        return WRITE_HIGH_BYTES;
+    }
 
     public MqttConnectionLimits with(int newConnectionsMax, long newStalledMs, int newTopicAliasesMax) {
         return new MqttConnectionLimits(
                 newConnectionsMax,
                 packetBytesMax,
-                publishesMax,
-                publishBytesMax,
-                allPublishBytesMax,
-                writeHighBytes,
+                headerBytesMax,
+                clientIdCharsMax,
+                receiveMax,
+                inFlightMax,
+                keepAliveSMax,
                 newStalledMs,
                 connectMs,
-                newTopicAliasesMax);
+                newTopicAliasesMax,
+                outboundAliasesMax,
+                willGraceMs,
+                sysIntervalMs);
     }
 }

@@ -29,6 +29,9 @@ public final class MqttConnections {
      */
     private static final int LISTED_SUBSCRIBERS_MAX = 1_000;
 
+    /** How many sockets beyond the connection limit may wait for the CONNACK that rejects them. */
+    private static final int SURPLUS_SOCKETS_MAX = 1_024;
+
     private final PubSub pubSub;
     private final MqttSessions mqttSessions;
     private final PublishService publishService;
@@ -37,7 +40,11 @@ public final class MqttConnections {
     private final Charge requests;
     private final RateLimitedLog warnings;
     private final Set<MqttConnection> open = new LinkedHashSet<>();
+    private final MqttTraffic traffic = new MqttTraffic();
+    private final SysTopics sys;
+    private final Wills wills;
     private volatile MqttConnectionLimits limits;
+    private int admittedCount;
     private boolean requestsWait;
     private int listedSubscribers;
     private boolean isFull;
@@ -53,6 +60,9 @@ public final class MqttConnections {
         this.memory = pubSub.memory();
         this.requests = memory.newCharge(MemoryUse.REQUESTS);
         this.warnings = new RateLimitedLog(LOG, pubSub::nowMs);
+        this.sys = new SysTopics(this, pubSub, traffic);
+        this.wills = new Wills(this, pubSub);
+        wills.restore(limits.willGraceMs());
     }
 
     PubSub pubSub() {
@@ -94,17 +104,51 @@ public final class MqttConnections {
         listedSubscribers--;
     }
 
-    RateLimitedLog warnings() {
-        return warnings;
+    MqttTraffic traffic() {
+        return traffic;
     }
 
-    /** Registers a connection. Returns false if the connection or memory limit is reached. */
+    SysTopics sys() {
+        return sys;
+    }
+
+    Wills wills() {
+        return wills;
+    }
+
+    /**
+     * Logs a rate-limited warning.
+     *
+     * @param category from a small fixed set
+     * @param detail may quote a client's input
+     */
+    void warn(String category, String event, String detail) {
+        warnings.warn(category, Packets.abbreviate(event) + ": " + Packets.abbreviate(detail));
+    }
+
+    /**
+     * Counts a client toward the connection limit.
+     *
+     * @throws PacketRejection if the limit is reached
+     */
+    void admit(MqttConnection connection) {
+        if (admittedCount >= limits.connectionsMax()) {
+            throw new PacketRejection(ReasonCode.QUOTA_EXCEEDED, tooMany(admittedCount));
+        }
+        admittedCount++;
+        connection.markAdmitted();
+    }
+
+    private String tooMany(int count) {
+        return "connections: " + (count + 1) + " (expected: at most " + limits.connectionsMax()
+                + "; see connection.count-max)";
+    }
+
+    /** Registers a socket. Returns false if there is not even room to reject its CONNECT. */
     boolean opened(MqttConnection connection) {
-        if (open.size() >= limits.connectionsMax()) {
-            warnings.warn(
-                    "too many connections",
-                    "Rejected an MQTT client, open connections: " + open.size() + " (expected: at most "
-                            + limits.connectionsMax() + ")");
+        traffic.sockets++;
+        if (open.size() >= limits.connectionsMax() + SURPLUS_SOCKETS_MAX) {
+            warn("too many sockets", "Closed connection from " + connection.remoteAddress(), tooMany(open.size()));
             return false;
         }
         // A connection may use the headroom beyond the memory budget, so that it stays open long enough to get a
@@ -118,16 +162,20 @@ public final class MqttConnections {
     }
 
     void closed(MqttConnection connection) {
-        open.remove(connection);
+        if (open.remove(connection)) {
+            admittedCount -= connection.isAdmitted() ? 1 : 0;
+            traffic.clients -= connection.isAccepted() ? 1 : 0;
+            sys.update(connection, List.of());
+        }
     }
 
     /** Adjusts the memory of in-flight requests, and pauses or resumes publishers. */
     void requestBytesChanged(long bytes) {
         requests.add(bytes);
-        if (isFull && requests.bytes() <= limits.allPublishBytesMax() / 2) {
+        if (isFull && requests.bytes() <= MqttConnectionLimits.ALL_PUBLISH_BYTES_MAX / 2) {
             isFull = false;
             pubSub.later(0, () -> List.copyOf(open).forEach(MqttConnection::resumeIfUnthrottled));
-        } else if (requests.bytes() > limits.allPublishBytesMax()) {
+        } else if (requests.bytes() > MqttConnectionLimits.ALL_PUBLISH_BYTES_MAX) {
             isFull = true;
         }
     }
@@ -159,14 +207,15 @@ public final class MqttConnections {
         }
         requestsWait = false;
         mqttSessions.sweep();
+        wills.sweep();
+        sys.sweep();
     }
 
-    /** Shuts down without publishing Will Messages, because clients reconnect immediately. */
+    /** Shuts down without publishing wills. They stay stored, for clients that do not reconnect. */
     public void close() {
-        for (MqttConnection connection : List.copyOf(open)) {
-            connection.discardWill();
-            connection.close();
-        }
+        wills.close();
+        List.copyOf(open).forEach(MqttConnection::close);
+        sys.close();
         mqttSessions.close();
         pubSub.close();
     }

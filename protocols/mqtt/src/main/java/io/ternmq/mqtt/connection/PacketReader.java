@@ -3,24 +3,17 @@ package io.ternmq.mqtt.connection;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.DecoderException;
-import io.netty.handler.codec.mqtt.MqttDecoder;
-import io.netty.handler.codec.mqtt.MqttEncoder;
-import io.netty.handler.codec.mqtt.MqttMessage;
 import io.netty.util.ReferenceCountUtil;
 import io.ternmq.mqtt.memory.DeliveryMemory;
 import io.ternmq.shard.memory.Charge;
 import io.ternmq.shard.memory.MemoryAccount;
 import io.ternmq.shard.memory.MemoryUse;
 import java.io.IOException;
-import java.util.Objects;
 import javax.net.ssl.SSLException;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,10 +25,6 @@ import org.slf4j.LoggerFactory;
 @SuppressWarnings("FutureReturnValueIgnored") // A failed close surfaces as a closed connection.
 public final class PacketReader extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(PacketReader.class);
-    private static final int CLIENT_ID_BYTES_MAX = 65_535;
-
-    /** The size limit of non-PUBLISH packets and of a PUBLISH packet's properties. */
-    private static final int STRUCTURED_BYTES_MAX = 256 * 1024;
 
     /**
      * For a packet that needs more memory than this, the memory must be reserved before the rest of the packet is
@@ -48,27 +37,14 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
 
     private static final long RETRY_MS = 50;
 
-    /**
-     * Dummy CONNECT packets for initializing a new decoder, because Netty's decoder learns the protocol version only
-     * from a CONNECT packet.
-     */
-    private static final byte[] CONNECT_3 = {0x10, 13, 0, 4, 'M', 'Q', 'T', 'T', 4, 2, 0, 0, 0, 1, 'x'};
-
-    private static final byte[] CONNECT_5 = {0x10, 14, 0, 4, 'M', 'Q', 'T', 'T', 5, 2, 0, 0, 0, 0, 1, 'x'};
-
     private final MqttConnections mqttConnections;
     private final Channel channel;
     private final MqttConnection client;
     private final PacketHandler handler;
     private final MemoryAccount memory;
     private final Charge charge;
-    private @Nullable ChannelHandlerContext context;
-
-    /** Decodes the bytes that remain after the client has disconnected and the pipeline is gone. */
-    private @Nullable EmbeddedChannel lateDecoder;
-
+    private final PacketDecoder decoder = new PacketDecoder();
     private ByteBuf buffer = Unpooled.EMPTY_BUFFER;
-    private @Nullable Object decoded;
     private long admittedBytes;
     private long admittedMs;
     private long readMs;
@@ -86,19 +62,13 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
         this.charge = memory.newCharge(MemoryUse.REQUESTS);
     }
 
-    /** Appends the MQTT handlers to a new connection's pipeline. */
+    /** Appends the MQTT handler to a new connection's pipeline. */
     public static void addTo(Channel channel, MqttConnections mqttConnections) {
-        PacketReader reader = new PacketReader(mqttConnections, channel);
-        channel.pipeline().addLast(reader, reader.newDecoder(), MqttEncoder.INSTANCE, reader.new Tail());
-    }
-
-    private ChannelHandler newDecoder() {
-        return new MqttDecoder(mqttConnections.limits().packetBytesMax(), CLIENT_ID_BYTES_MAX);
+        channel.pipeline().addLast(new PacketReader(mqttConnections, channel));
     }
 
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
-        context = ctx;
         if (!mqttConnections.opened(client)) {
             client.close();
         }
@@ -114,10 +84,6 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
         buffer = ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(ctx.alloc(), buffer, (ByteBuf) message);
         resume();
     }
-
-    /** Not propagated, because the decoder would request more bytes while the connection is paused. */
-    @Override
-    public void channelReadComplete(ChannelHandlerContext ctx) {}
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
@@ -148,6 +114,9 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
         boolean isPaused = true;
         try {
             isPaused = handleBuffered();
+        } catch (PacketRejection rejection) {
+            client.setOptions(decoder.options());
+            client.reject(rejection.reason(), rejection.detail());
         } catch (RuntimeException failure) {
             LOG.warn("Closed connection from {} after an unexpected error", client.remoteAddress(), failure);
             client.close();
@@ -177,9 +146,10 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
                 return false;
             }
             PacketSizeEstimate header = PacketSizeEstimate.peek(buffer, client.isV5());
-            if (header.packetBytes() == PacketSizeEstimate.INCOMPLETE || !isWithinLimits(header)) {
+            if (header.packetBytes() == PacketSizeEstimate.INCOMPLETE) {
                 return false;
             }
+            checkLimits(header);
             boolean isComplete = buffer.readableBytes() >= header.packetBytes();
             if (!isComplete && isInputClosed) {
                 return false;
@@ -191,26 +161,31 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
                 return false;
             }
             admittedBytes = 0;
-            handle(buffer.readRetainedSlice(header.packetBytes()), header.heapBytes());
+            mqttConnections.traffic().packetReceived(header.packetBytes());
+            ClientPacket packet = decoder.decode(buffer.readSlice(header.packetBytes()));
+            client.setOptions(decoder.options());
+            handler.handle(packet, header.heapBytes());
         }
         return true;
     }
 
-    private boolean isWithinLimits(PacketSizeEstimate header) {
-        int packetBytesMax = mqttConnections.limits().packetBytesMax();
+    private void checkLimits(PacketSizeEstimate header) {
+        MqttConnectionLimits limits = mqttConnections.limits();
         if (header.packetBytes() == PacketSizeEstimate.MALFORMED) {
-            handler.reject(ReasonCode.MALFORMED_PACKET, "remaining length: more than 4 bytes");
-        } else if (header.packetBytes() > packetBytesMax) {
-            handler.reject(
+            throw PacketRejection.malformed("remaining length: more than 4 bytes");
+        }
+        if (header.packetBytes() > limits.packetBytesMax()) {
+            throw new PacketRejection(
                     ReasonCode.PACKET_TOO_LARGE,
-                    "packet: " + header.packetBytes() + " bytes (expected: at most " + packetBytesMax + ")");
-        } else if (header.structuredBytes() > STRUCTURED_BYTES_MAX) {
-            handler.reject(
+                    "packet: " + header.packetBytes() + " bytes (expected: at most " + limits.packetBytesMax()
+                            + "; see mqtt.packet-size-max)");
+        }
+        if (header.structuredBytes() > limits.headerBytesMax()) {
+            throw new PacketRejection(
                     ReasonCode.PACKET_TOO_LARGE,
                     "packet: " + header.structuredBytes() + " bytes besides its payload (expected: at most "
-                            + STRUCTURED_BYTES_MAX + ")");
+                            + limits.headerBytesMax() + "; see mqtt.header-size-max)");
         }
-        return client.isOpen();
     }
 
     /** Returns false if the packet must wait for memory; a retry is then scheduled. */
@@ -241,35 +216,6 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
             });
         }
         return false;
-    }
-
-    private void handle(ByteBuf frame, long heapBytes) {
-        Object packet = decode(frame);
-        try {
-            if (packet instanceof MqttMessage message) {
-                handler.handle(message, heapBytes);
-            } else if (client.isOpen()) {
-                handler.reject(ReasonCode.MALFORMED_PACKET, "packet: shorter than its content");
-            }
-        } finally {
-            ReferenceCountUtil.release(packet);
-        }
-    }
-
-    private @Nullable Object decode(ByteBuf frame) {
-        if (!isInputClosed) {
-            Objects.requireNonNull(context).fireChannelRead(frame);
-            Object packet = decoded;
-            decoded = null;
-            return packet;
-        }
-        if (lateDecoder == null) {
-            lateDecoder = new EmbeddedChannel(newDecoder());
-            lateDecoder.writeInbound(Unpooled.wrappedBuffer(client.isV5() ? CONNECT_5 : CONNECT_3));
-            lateDecoder.releaseInbound();
-        }
-        lateDecoder.writeInbound(frame);
-        return lateDecoder.readInbound();
     }
 
     private void chargeBuffer() {
@@ -321,37 +267,18 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
         buffer.release();
         buffer = Unpooled.EMPTY_BUFFER;
         charge.resize(0);
-        if (lateDecoder != null) {
-            lateDecoder.close();
-            lateDecoder = null;
-        }
     }
 
-    private final class Tail extends ChannelInboundHandlerAdapter {
-        @Override
-        public void channelRead(ChannelHandlerContext ctx, Object message) {
-            if (decoded == null) {
-                decoded = message;
-            } else { // The decoder found a second packet inside the first.
-                ReferenceCountUtil.release(message);
-                handler.reject(ReasonCode.MALFORMED_PACKET, "packet: longer than its content");
-            }
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        if (cause instanceof DecoderException && cause.getCause() instanceof SSLException handshake) {
+            mqttConnections.warn(
+                    "TLS", "Closed connection from " + client.remoteAddress(), String.valueOf(handshake.getMessage()));
+        } else if (cause instanceof IOException) {
+            LOG.debug("{} disconnected: {}", client.remoteAddress(), cause.getMessage());
+        } else {
+            LOG.warn("Closed connection from {} after an unexpected error", client.remoteAddress(), cause);
         }
-
-        @Override
-        public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-            if (cause instanceof DecoderException && cause.getCause() instanceof SSLException handshake) {
-                mqttConnections
-                        .warnings()
-                        .warn(
-                                "TLS",
-                                "Closed connection from " + client.remoteAddress() + ": " + handshake.getMessage());
-            } else if (cause instanceof IOException) {
-                LOG.debug("{} disconnected: {}", client.remoteAddress(), cause.getMessage());
-            } else {
-                LOG.warn("Closed connection from {} after an unexpected error", client.remoteAddress(), cause);
-            }
-            ctx.close();
-        }
+        ctx.close();
     }
 }

@@ -21,13 +21,6 @@ record PacketSizeEstimate(int packetBytes, int structuredBytes, int copyCount) {
     private static final int LENGTH_DIGITS_MAX = 4;
     private static final int DIGIT_BITS = 7;
     private static final int DIGIT_MASK = 0x7F;
-    private static final int TYPE_SHIFT = 4;
-    private static final int CONNECT = 1;
-    private static final int PUBLISH = 3;
-    private static final int SUBSCRIBE = 8;
-    private static final int UNSUBSCRIBE = 10;
-    private static final int RETAIN_FLAG = 0x01;
-    private static final int QOS_FLAGS = 0x06;
 
     /** Inspects the packet at the reader index without consuming it. */
     static PacketSizeEstimate peek(ByteBuf in, boolean isV5) {
@@ -41,10 +34,11 @@ record PacketSizeEstimate(int packetBytes, int structuredBytes, int copyCount) {
             bodyIndex++;
         }
         int packetBytes = bodyIndex - in.readerIndex() + remainingBytes;
-        int type = first >> TYPE_SHIFT;
-        if (type != PUBLISH) {
-            return new PacketSizeEstimate(
-                    packetBytes, remainingBytes, type == CONNECT || type == SUBSCRIBE || type == UNSUBSCRIBE ? 1 : 0);
+        PacketType type = PacketType.of(first);
+        if (type != PacketType.PUBLISH) {
+            boolean isHeld =
+                    type == PacketType.CONNECT || type == PacketType.SUBSCRIBE || type == PacketType.UNSUBSCRIBE;
+            return new PacketSizeEstimate(packetBytes, remainingBytes, isHeld ? 1 : 0);
         }
         int endIndex = (int) Math.min(in.writerIndex(), (long) bodyIndex + remainingBytes);
         int propertyBytes = 0;
@@ -52,10 +46,10 @@ record PacketSizeEstimate(int packetBytes, int structuredBytes, int copyCount) {
             int index = bodyIndex
                     + Short.BYTES
                     + in.getUnsignedShort(bodyIndex)
-                    + ((first & QOS_FLAGS) == 0 ? 0 : Short.BYTES);
+                    + ((first & PacketType.QOS_FLAGS) == 0 ? 0 : Short.BYTES);
             propertyBytes = Math.max(0, variableInteger(in, index, endIndex));
         }
-        return new PacketSizeEstimate(packetBytes, propertyBytes, (first & RETAIN_FLAG) == 0 ? 2 : 3);
+        return new PacketSizeEstimate(packetBytes, propertyBytes, (first & PacketType.RETAIN_FLAG) == 0 ? 2 : 3);
     }
 
     private static int variableInteger(ByteBuf in, int index, int endIndex) {

@@ -4,7 +4,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.WriteBufferWaterMark;
-import io.netty.handler.codec.mqtt.MqttMessage;
 import io.ternmq.mqtt.memory.ApplicationMessageCache;
 import io.ternmq.mqtt.memory.DeliveryMemory;
 import io.ternmq.mqtt.message.ApplicationMessage;
@@ -21,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class PacketWriter {
     private static final int CHUNK_BYTES_MAX = 64 * 1024;
     private static final WriteBufferWaterMark TIGHT = new WriteBufferWaterMark(512, 1_024);
-    private static final int CONTROL_PACKET_BYTES = 256;
+    private static final int CONTROL_PACKET_BYTES = 64;
 
     /**
      * The number of unread replies above which reading pauses. It leaves room to acknowledge a full window of
@@ -40,8 +39,9 @@ final class PacketWriter {
      * Control packets that wait until the payload of {@link #partial} is completely written, because they must not
      * land in the middle of it.
      */
-    private List<MqttMessage> deferred = List.of();
+    private List<byte[]> deferred = List.of();
 
+    private long deferredBytes;
     private @Nullable ApplicationMessage partial;
     private int partialOffset;
     private long partialSinceMs;
@@ -68,12 +68,12 @@ final class PacketWriter {
     }
 
     /** Writes a PUBLISH. Requires {@link #isReady}. */
-    void publish(PublishEncoder packet, ApplicationMessage message, boolean isDuplicate, long nowMs) {
+    void publish(PublishEncoder packet, ApplicationMessage message, long nowMs) {
         adaptWindow();
         byte[] payload = message.payload();
         int firstBytes = Math.min(payload.length, chunkBytes());
         ByteBuf out = channel.alloc().ioBuffer(packet.packetBytes() - payload.length + firstBytes);
-        packet.writeHeader(out, isDuplicate);
+        packet.writeHeader(out);
         channel.write(out.writeBytes(payload, 0, firstBytes), channel.voidPromise());
         if (firstBytes < payload.length) {
             cache.pin(message);
@@ -84,18 +84,30 @@ final class PacketWriter {
         }
     }
 
-    void write(MqttMessage packet) {
+    /** Writes a small PUBLISH that is not from the log. Requires {@link #isReady}. */
+    void publish(PublishEncoder packet, byte[] payload) {
+        ByteBuf out = channel.alloc().ioBuffer(packet.packetBytes());
+        packet.writeHeader(out);
+        channel.write(out.writeBytes(payload), channel.voidPromise());
+    }
+
+    void write(byte[] packet) {
         if (isClosed || !channel.isActive()) {
             return;
         }
         adaptWindow();
         unreadReplies = isReady() ? 0 : unreadReplies + 1;
         if (partial == null) {
-            channel.write(packet, channel.voidPromise());
+            send(packet);
         } else {
             deferred = deferred.isEmpty() ? new ArrayList<>() : deferred;
             deferred.add(packet);
+            deferredBytes += CONTROL_PACKET_BYTES + packet.length;
         }
+    }
+
+    private void send(byte[] packet) {
+        channel.write(channel.alloc().ioBuffer(packet.length).writeBytes(packet), channel.voidPromise());
     }
 
     /** Continues writing a large payload while the channel is writable. */
@@ -107,9 +119,9 @@ final class PacketWriter {
             partialOffset += length;
             channel.write(chunk, channel.voidPromise());
             if (partialOffset == message.payload().length) {
-                List<MqttMessage> packets = deferred;
+                List<byte[]> packets = deferred;
                 endPartial();
-                packets.forEach(packet -> channel.write(packet, channel.voidPromise()));
+                packets.forEach(this::send);
             }
         }
         if (partial == null && deferred.isEmpty()) {
@@ -148,6 +160,7 @@ final class PacketWriter {
         }
         partial = null;
         deferred = List.of();
+        deferredBytes = 0;
     }
 
     private int chunkBytes() {
@@ -163,8 +176,7 @@ final class PacketWriter {
 
     private void charge() {
         ChannelOutboundBuffer unsent = isClosed ? null : channel.unsafe().outboundBuffer();
-        long bytes =
-                unsent == null ? 0 : unsent.totalPendingWriteBytes() + (long) CONTROL_PACKET_BYTES * deferred.size();
+        long bytes = unsent == null ? 0 : unsent.totalPendingWriteBytes() + deferredBytes;
         memory.add(bytes - chargedBytes);
         chargedBytes = bytes;
     }

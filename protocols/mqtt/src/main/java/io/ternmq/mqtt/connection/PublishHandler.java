@@ -1,23 +1,13 @@
 package io.ternmq.mqtt.connection;
 
-import io.netty.buffer.ByteBufUtil;
-import io.netty.handler.codec.mqtt.MqttMessageType;
-import io.netty.handler.codec.mqtt.MqttProperties;
-import io.netty.handler.codec.mqtt.MqttProperties.IntegerProperty;
-import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import io.ternmq.broker.request.Callback;
 import io.ternmq.mqtt.message.PublishContent;
 import io.ternmq.mqtt.session.MqttSession;
 import io.ternmq.mqtt.session.PublishService;
-import io.ternmq.node.pubsub.MqttRecords;
-import io.ternmq.protocol.mqtt.TopicName;
 import io.ternmq.shard.command.ErrorCode;
 import io.ternmq.shard.command.RejectedException;
-import io.ternmq.shard.memory.MemoryUse;
 import java.util.ArrayDeque;
-import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -25,24 +15,23 @@ import org.jspecify.annotations.Nullable;
 /** Handles one client's PUBLISH and PUBREL packets and acknowledges them according to their QoS. */
 final class PublishHandler {
     private static final int EXACTLY_ONCE = 2;
-    private static final int ALIAS_HEAP_BYTES = 100;
 
     private final MqttConnections mqttConnections;
     private final MqttConnection client;
 
-    private final Map<Integer, String> aliases = new HashMap<>();
     /**
-     * The QoS 2 packet ids that are being processed. A retransmitted packet with one of these ids is ignored, because
-     * the response to the original also answers it.
+     * The QoS 2 packet ids whose message or release is being stored. A PUBREL with one of these ids is ignored, because
+     * it is early or repeated.
      */
-    private final Set<Integer> inFlightIds = new HashSet<>();
+    private final Set<Integer> storingIds = new HashSet<>();
+
+    /** The QoS 2 packet ids that count toward the Receive Maximum: from PUBLISH until PUBCOMP or a rejection. */
+    private final Set<Integer> openIds = new HashSet<>();
 
     /** Keeps acknowledgements in PUBLISH order, even if a later packet is rejected immediately. */
     private final Queue<Acknowledgement> acknowledgements = new ArrayDeque<>(0);
 
-    private static final class Acknowledgement {
-        private @Nullable Runnable send;
-    }
+    private int openQos1Count;
 
     PublishHandler(MqttConnections mqttConnections, MqttConnection client) {
         this.mqttConnections = mqttConnections;
@@ -53,187 +42,170 @@ final class PublishHandler {
      * Handles a PUBLISH.
      *
      * @param heapBytes charged until the message is stored
+     * @throws PacketRejection after which the connection must be closed
      */
-    void publish(MqttSession mqttSession, MqttPublishMessage packet, long heapBytes) {
-        String topic = resolveTopic(packet);
-        if (topic == null) {
+    void publish(MqttSession session, ClientPacket.Publish packet, long heapBytes) {
+        PublishContent sent = packet.content();
+        if (packet.alias() != ClientPacket.ABSENT) {
+            int aliasesMax = mqttConnections.limits().topicAliasesMax();
+            sent = sent.to(client.aliases().resolve(packet.alias(), sent.topic(), aliasesMax), 0);
+        }
+        countTowardReceiveMaximum(sent.qos(), packet.packetId());
+        mqttConnections.traffic().publishReceived(sent.payload().length);
+        client.presence().published(session);
+        client.publishStarted(heapBytes);
+        Acknowledgement acknowledgement = new Acknowledgement(sent.qos(), packet.packetId(), heapBytes);
+        acknowledgements.add(acknowledgement);
+        if (SysTopics.isBridgeState(client.id(), sent)) {
+            mqttConnections.sys().setBridgeState(sent);
+            acknowledgement.onSuccess(true);
             return;
         }
-        int qos = packet.fixedHeader().qosLevel().value();
-        int packetId = packet.variableHeader().packetId();
-        TopicName target = TopicName.of(topic);
-        String problem = TopicName.validate(topic);
-        if (problem == null && (topic.charAt(0) == '$' || !MqttRecords.isForApplications(target.topic()))) {
-            problem = "topic: '" + topic + "' (expected: not a system topic)";
+        PublishContent content;
+        try {
+            content = PublishTopics.resolve(sent, mqttConnections.pubSub().nowMs());
+        } catch (PacketRejection rejection) {
+            acknowledgement.reject(rejection.reason(), rejection.detail());
+            return;
         }
-        client.presence().published(mqttSession);
-        if (problem != null) {
-            client.publishStarted(heapBytes);
-            complete(
-                    enqueueAcknowledgement(),
-                    rejectAction(qos, packetId, ReasonCode.TOPIC_INVALID, problem),
-                    heapBytes);
-        } else if (qos != EXACTLY_ONCE || inFlightIds.add(packetId)) {
-            store(mqttSession, packet, topic, heapBytes);
+        store(session, content, acknowledgement);
+    }
+
+    private void countTowardReceiveMaximum(int qos, int packetId) {
+        if (qos == 1) {
+            openQos1Count++;
+        } else if (qos == EXACTLY_ONCE && client.isV5()) {
+            openIds.add(packetId);
+        }
+        int receiveMax = mqttConnections.limits().receiveMax();
+        if (client.isV5() && openQos1Count + openIds.size() > receiveMax) {
+            throw new PacketRejection(
+                    ReasonCode.RECEIVE_MAXIMUM_EXCEEDED,
+                    "unacknowledged messages: " + (receiveMax + 1) + " (expected: at most " + receiveMax
+                            + "; see mqtt.receive-max)");
         }
     }
 
-    private Acknowledgement enqueueAcknowledgement() {
-        Acknowledgement next = new Acknowledgement();
-        acknowledgements.add(next);
-        return next;
-    }
-
-    /**
-     * Completes an acknowledgement.
-     *
-     * @param send writes the acknowledgement; it runs once the acknowledgements of all earlier PUBLISH packets are
-     *     written
-     */
-    private void complete(Acknowledgement acknowledgement, Runnable send, long heapBytes) {
-        acknowledgement.send = () -> {
-            send.run();
-            client.publishCompleted(heapBytes);
-        };
-        for (Acknowledgement first = acknowledgements.peek();
-                first != null && first.send != null;
-                first = acknowledgements.peek()) {
-            acknowledgements.remove();
-            first.send.run();
-        }
-    }
-
-    /** Resolves the topic name or alias. Returns null after closing the connection if the alias cannot be used. */
-    private @Nullable String resolveTopic(MqttPublishMessage packet) {
-        String topic = packet.variableHeader().topicName();
-        if (!(packet.variableHeader().properties().getProperty(MqttProperties.TOPIC_ALIAS)
-                instanceof IntegerProperty alias)) {
-            return topic;
-        }
-        int number = alias.value();
-        int numberMax = mqttConnections.limits().topicAliasesMax();
-        String resolved = topic.isEmpty() ? aliases.get(number) : topic;
-        if (number < 1 || number > numberMax || resolved == null) {
-            String expected = numberMax == 0 ? "none" : "1.." + numberMax + ", with a name the first time";
-            client.end(ReasonCode.TOPIC_ALIAS_INVALID, "topic alias: " + number + " (expected: " + expected + ")");
-            return null;
-        }
-        if (!client.aliasCharge().tryAdd(aliasBytes(resolved) - aliasBytes(aliases.get(number)))) {
-            client.end(
-                    ReasonCode.QUOTA_EXCEEDED,
-                    mqttConnections.pubSub().memory().reportRejection(MemoryUse.SUBSCRIPTIONS));
-            return null;
-        }
-        aliases.put(number, resolved);
-        return resolved;
-    }
-
-    private static long aliasBytes(@Nullable String topic) {
-        return topic == null ? 0 : ALIAS_HEAP_BYTES + (long) Character.BYTES * topic.length();
-    }
-
-    private void store(MqttSession mqttSession, MqttPublishMessage packet, String topic, long heapBytes) {
-        int qos = packet.fixedHeader().qosLevel().value();
-        int packetId = packet.variableHeader().packetId();
-        byte[] payload = ByteBufUtil.getBytes(packet.payload());
-        PublishContent content = new PublishContent(
-                topic,
-                payload,
-                qos,
-                packet.fixedHeader().isRetain(),
-                packet.variableHeader().properties());
+    private void store(MqttSession session, PublishContent content, Acknowledgement acknowledgement) {
         // If this message creates its topic, packet processing is suspended until the message is stored, so that later
         // messages cannot overtake it.
-        boolean isFirst = mqttConnections.publishing().mayCreateTopic(topic);
-        client.publishStarted(heapBytes);
-        Acknowledgement acknowledgement = enqueueAcknowledgement();
-        if (isFirst) {
+        acknowledgement.suspends = mqttConnections.publishing().mayCreateTopic(content.topic());
+        if (acknowledgement.suspends) {
             client.suspend(0);
+        }
+        int exactlyOnceId = content.qos() == EXACTLY_ONCE ? acknowledgement.packetId : 0;
+        if (exactlyOnceId != 0) {
+            storingIds.add(exactlyOnceId);
         }
         mqttConnections
                 .publishing()
                 .publish(
-                        new PublishService.Sender(mqttSession, client.principal(), client.address(), false),
+                        new PublishService.Sender(client.id(), session, client.principal(), client.address()),
                         content,
-                        qos == EXACTLY_ONCE ? packetId : 0,
-                        new Callback<>() {
-                            @Override
-                            public void onSuccess(Boolean stored) {
-                                ended(() -> acknowledge(qos, packetId, ReasonCode.SUCCESS, ""));
-                            }
-
-                            @Override
-                            public void onRejected(RejectedException rejection) {
-                                if (rejection.errorCode() == ErrorCode.STOPPED) {
-                                    onUnknown(
-                                            rejection.detail()); // After reconnecting, the client may reach the leader.
-                                    return;
-                                }
-                                ended(rejectAction(
-                                        qos, packetId, ReasonCode.of(rejection.errorCode()), rejection.detail()));
-                                if (qos > 0 && !client.isV5() && !acknowledgements.isEmpty()) {
-                                    // The connection closes after the earlier acknowledgements, and the client then
-                                    // resends this
-                                    // message. No later one may be stored before it.
-                                    client.suspend(0);
-                                }
-                            }
-
-                            /** Closes without an acknowledgement, so the client resends the message. */
-                            @Override
-                            public void onUnknown(String detail) {
-                                client.close();
-                                ended(() -> {});
-                            }
-
-                            private void ended(Runnable send) {
-                                if (qos == EXACTLY_ONCE) {
-                                    inFlightIds.remove(packetId);
-                                }
-                                complete(acknowledgement, send, heapBytes);
-                                if (isFirst) {
-                                    client.resume();
-                                }
-                            }
-                        });
+                        exactlyOnceId,
+                        acknowledgement);
     }
 
-    /**
-     * Returns the action that reports a rejection. MQTT 3.1.1 has no negative acknowledgement, so the connection is
-     * closed. With QoS 0 the rejection is only logged.
-     */
-    private Runnable rejectAction(int qos, int packetId, int reason, String text) {
-        mqttConnections
-                .warnings()
-                .warn("refused", "Rejected a message from the MQTT client '" + client.id() + "': " + text);
-        return qos > 0 && !client.isV5()
-                ? () -> client.end(reason, text)
-                : () -> acknowledge(qos, packetId, reason, text);
-    }
+    /** The response to one PUBLISH. It is sent once the responses to all earlier ones have been sent. */
+    private final class Acknowledgement implements Callback<Boolean> {
+        private final int qos;
+        private final int packetId;
+        private final long heapBytes;
+        private boolean suspends;
+        private int reason;
 
-    private void acknowledge(int qos, int packetId, int reason, String text) {
-        if (qos > 0) {
-            reply(qos == EXACTLY_ONCE ? MqttMessageType.PUBREC : MqttMessageType.PUBACK, packetId, reason, text);
+        /** The reason string; null until the outcome is known. */
+        private @Nullable String text;
+
+        Acknowledgement(int qos, int packetId, long heapBytes) {
+            this.qos = qos;
+            this.packetId = packetId;
+            this.heapBytes = heapBytes;
         }
-    }
 
-    private void reply(MqttMessageType type, int packetId, int reason, String text) {
-        client.reply(Packets.reply(type, packetId, reason, client.reason(text, 0), client.isV5()));
+        @Override
+        public void onSuccess(Boolean stored) {
+            complete(ReasonCode.SUCCESS, "");
+        }
+
+        @Override
+        public void onRejected(RejectedException rejection) {
+            if (rejection.errorCode() == ErrorCode.STOPPED) {
+                onUnknown(rejection.detail()); // After reconnecting, the client may reach the leader.
+            } else {
+                reject(ReasonCode.of(rejection.errorCode()), rejection.detail());
+            }
+        }
+
+        /** Closes without an acknowledgement, so the client resends the message. */
+        @Override
+        public void onUnknown(String detail) {
+            client.close();
+            complete(ReasonCode.UNSPECIFIED, detail);
+        }
+
+        /** With QoS 0 a rejection is only logged. */
+        void reject(int rejectionReason, String detail) {
+            mqttConnections.warn(
+                    "refused " + rejectionReason,
+                    "Rejected a message from the MQTT client '" + client.id() + "'",
+                    detail);
+            if (qos > 0 && !client.isV5()) {
+                // The connection closes after the earlier acknowledgements, and the client then resends this message.
+                // No later one may be stored before it.
+                suspends = false;
+                client.suspend(0);
+            }
+            complete(rejectionReason, detail);
+        }
+
+        private void complete(int outcome, String detail) {
+            reason = outcome;
+            text = detail;
+            if (qos == EXACTLY_ONCE) {
+                storingIds.remove(packetId);
+            }
+            for (Acknowledgement first = acknowledgements.peek();
+                    first != null && first.text != null;
+                    first = acknowledgements.peek()) {
+                acknowledgements.remove().send(first.text);
+            }
+            if (suspends) {
+                client.resume();
+            }
+        }
+
+        /** MQTT 3 has no negative acknowledgement, so a rejection closes the connection. */
+        private void send(String reasonString) {
+            if (qos == 1) {
+                openQos1Count--;
+            } else if (qos == EXACTLY_ONCE && reason != ReasonCode.SUCCESS) {
+                openIds.remove(packetId);
+            }
+            if (qos > 0 && reason != ReasonCode.SUCCESS && !client.isV5()) {
+                client.close();
+            } else if (qos > 0) {
+                PacketType type = qos == 1 ? PacketType.PUBACK : PacketType.PUBREC;
+                client.reply(Packets.reply(client.options(), type, packetId, reason, reasonString));
+            }
+            client.publishCompleted(heapBytes);
+        }
     }
 
     /**
      * Handles PUBREL. An unknown packet id also gets a success code, because it means that the id was already released
      * and the PUBCOMP was lost. Clients would treat 'Packet Identifier not found' as a failed publish.
      */
-    void release(MqttSession mqttSession, int packetId) {
-        if (!inFlightIds.add(packetId)) {
+    void release(MqttSession session, int packetId) {
+        if (!storingIds.add(packetId)) {
             return;
         }
-        mqttConnections.publishing().release(mqttSession, packetId, new Callback<>() {
+        mqttConnections.publishing().release(session, packetId, new Callback<>() {
             @Override
             public void onSuccess(Boolean isKnown) {
-                inFlightIds.remove(packetId);
-                reply(MqttMessageType.PUBCOMP, packetId, ReasonCode.SUCCESS, "");
+                storingIds.remove(packetId);
+                openIds.remove(packetId);
+                client.reply(Packets.reply(client.options(), PacketType.PUBCOMP, packetId, ReasonCode.SUCCESS, ""));
             }
 
             /** The client resends the PUBREL after reconnecting. */

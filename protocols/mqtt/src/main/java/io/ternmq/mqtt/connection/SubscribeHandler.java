@@ -1,11 +1,5 @@
 package io.ternmq.mqtt.connection;
 
-import io.netty.handler.codec.mqtt.MqttProperties;
-import io.netty.handler.codec.mqtt.MqttProperties.IntegerProperty;
-import io.netty.handler.codec.mqtt.MqttSubscribeMessage;
-import io.netty.handler.codec.mqtt.MqttSubscriptionOption;
-import io.netty.handler.codec.mqtt.MqttTopicSubscription;
-import io.netty.handler.codec.mqtt.MqttUnsubscribeMessage;
 import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.request.Callback;
 import io.ternmq.mqtt.session.MqttSession;
@@ -15,8 +9,9 @@ import io.ternmq.node.pubsub.MqttRecords;
 import io.ternmq.protocol.mqtt.TopicFilter;
 import io.ternmq.shard.command.RejectedException;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Handles SUBSCRIBE and UNSUBSCRIBE. */
@@ -31,26 +26,20 @@ final class SubscribeHandler {
 
     private record FilterError(int code, String text) {}
 
-    void subscribe(MqttSession mqttSession, MqttSubscribeMessage packet) {
-        int packetId = packet.variableHeader().messageId();
-        int identifier =
-                packet.idAndPropertiesVariableHeader().properties().getProperty(MqttProperties.SUBSCRIPTION_IDENTIFIER)
-                                instanceof IntegerProperty given
-                        ? given.value()
-                        : 0;
-        List<MqttTopicSubscription> requested = packet.payload().topicSubscriptions();
+    void subscribe(MqttSession mqttSession, ClientPacket.Subscribe packet) {
         List<Integer> codes = new ArrayList<>();
         List<SubscriptionRequest> accepted = new ArrayList<>();
         String[] text = {""};
-        for (MqttTopicSubscription each : requested) {
-            FilterError error = validateFilter(each.topicFilter());
+        for (SubscriptionRequest each : packet.requests()) {
+            FilterError error = validateFilter(each.filter());
             codes.add(error == null ? grantedQos(each) : error.code);
             if (error == null) {
-                accepted.add(toRequest(each, identifier));
+                accepted.add(each);
             } else {
                 text[0] = error.text;
             }
         }
+        List<String> sysRetained = sysFiltersForRetained(mqttSession, accepted);
         mqttConnections.subscribing().subscribe(mqttSession, accepted, new Callback<>() {
             @Override
             public void onSuccess(List<String> rejections) {
@@ -62,8 +51,17 @@ final class SubscribeHandler {
                         text[0] = rejection;
                     }
                 }
+                if (!text[0].isEmpty()) {
+                    mqttConnections.warn(
+                            "filter", "Rejected a subscription of the MQTT client '" + client.id() + "'", text[0]);
+                }
                 client.presence().renew(mqttSession);
-                client.reply(Packets.subAck(packetId, codes, client.reason(text[0], codes.size()), client.isV5()));
+                client.reply(
+                        Packets.filterResults(client.options(), PacketType.SUBACK, packet.packetId(), codes, text[0]));
+                if (accepted.stream().anyMatch(each -> SysTopics.covers(each.filter()))) {
+                    mqttConnections.sys().update(client, mqttSession.systemSubscriptions());
+                    mqttConnections.sys().sendRetained(client, sysRetained);
+                }
                 mqttSession.pump();
                 client.resume();
             }
@@ -87,25 +85,28 @@ final class SubscribeHandler {
      * Returns the QoS to grant. Shared subscriptions are capped at QoS 1, because with QoS 2 a message in flight to a
      * member that never reconnects could not be given to another member.
      */
-    private static int grantedQos(MqttTopicSubscription each) {
-        int qos = each.qualityOfService().value();
-        return each.topicFilter().startsWith(SharedFilter.PREFIX) ? Math.min(1, qos) : qos;
+    private static int grantedQos(SubscriptionRequest request) {
+        return request.filter().startsWith(SharedFilter.PREFIX) ? Math.min(1, request.qos()) : request.qos();
     }
 
-    private static SubscriptionRequest toRequest(MqttTopicSubscription each, int identifier) {
-        MqttSubscriptionOption option = each.option();
-        SubscriptionRequest.RetainHandling retainHandling = switch (option.retainHandling()) {
-            case SEND_AT_SUBSCRIBE -> SubscriptionRequest.RetainHandling.ALWAYS;
-            case SEND_AT_SUBSCRIBE_IF_NOT_YET_EXISTS -> SubscriptionRequest.RetainHandling.WHEN_NEW;
-            case DONT_SEND_AT_SUBSCRIBE -> SubscriptionRequest.RetainHandling.NEVER;
-        };
-        return new SubscriptionRequest(
-                each.topicFilter(),
-                option.qos().value(),
-                option.isNoLocal(),
-                option.isRetainAsPublished(),
-                retainHandling,
-                identifier);
+    /** Returns the requested {@code $SYS} filters that get the current values. Call before subscribing. */
+    private static List<String> sysFiltersForRetained(MqttSession mqttSession, List<SubscriptionRequest> requests) {
+        List<SubscriptionRequest> requested = requests.stream()
+                .filter(each -> SysTopics.covers(each.filter()))
+                .toList();
+        if (requested.isEmpty()) {
+            return List.of();
+        }
+        Set<String> known = new HashSet<>();
+        mqttSession.systemSubscriptions().forEach(each -> known.add(each.filter()));
+        return requested.stream()
+                .filter(each -> switch (each.retainHandling()) {
+                    case ALWAYS -> true;
+                    case WHEN_NEW -> !known.contains(each.filter());
+                    case NEVER -> false;
+                })
+                .map(SubscriptionRequest::filter)
+                .toList();
     }
 
     /** Returns why the filter is rejected, or null if it is allowed. */
@@ -118,12 +119,19 @@ final class SubscribeHandler {
         if (problem != null) {
             return new FilterError(ReasonCode.FILTER_INVALID, problem);
         }
-        if (!isShared && text.startsWith("$")) {
+        Principal principal = client.principal();
+        if (SysTopics.covers(text)) {
+            return principal.mayRead() || principal.mayReceiveSome(text, client.id())
+                    ? null
+                    : new FilterError(
+                            ReasonCode.NOT_AUTHORIZED,
+                            "the user may not receive '" + text + "' (expected: the role reader, or a grant on it)");
+        }
+        if (isShared ? SysTopics.covers(SharedFilter.of(text).filter().toString()) : text.startsWith("$")) {
             return new FilterError(
                     ReasonCode.FILTER_INVALID,
-                    "filter: '" + text + "' (expected: none with $, the server has no such topics)");
+                    "filter: '" + text + "' (expected: no first level with $, other than an unshared $SYS)");
         }
-        Principal principal = client.principal();
         if (isShared && !principal.mayReceive(SharedFilter.of(text).group())) {
             return new FilterError(
                     ReasonCode.NOT_AUTHORIZED,
@@ -146,19 +154,19 @@ final class SubscribeHandler {
         return null;
     }
 
-    void unsubscribe(MqttSession mqttSession, MqttUnsubscribeMessage packet) {
-        int packetId = packet.variableHeader().messageId();
-        mqttConnections.subscribing().unsubscribe(mqttSession, packet.payload().topics(), new Callback<>() {
+    void unsubscribe(MqttSession mqttSession, ClientPacket.Unsubscribe packet) {
+        mqttConnections.subscribing().unsubscribe(mqttSession, packet.filters(), new Callback<>() {
             @Override
             public void onSuccess(List<Boolean> existed) {
-                List<Short> codes = new ArrayList<>(Collections.nCopies(existed.size(), (short) ReasonCode.SUCCESS));
-                for (int i = 0; i < codes.size(); i++) {
-                    if (!existed.get(i)) {
-                        codes.set(i, (short) ReasonCode.NO_SUBSCRIPTION);
-                    }
+                List<Integer> codes = existed.stream()
+                        .map(each -> each ? ReasonCode.SUCCESS : ReasonCode.NO_SUBSCRIPTION)
+                        .toList();
+                if (packet.filters().stream().anyMatch(SysTopics::covers)) {
+                    mqttConnections.sys().update(client, mqttSession.systemSubscriptions());
                 }
                 client.presence().renew(mqttSession);
-                client.reply(Packets.unsubAck(packetId, codes));
+                client.reply(
+                        Packets.filterResults(client.options(), PacketType.UNSUBACK, packet.packetId(), codes, ""));
                 client.resume();
             }
 

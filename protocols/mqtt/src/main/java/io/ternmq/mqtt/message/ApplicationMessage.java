@@ -45,15 +45,17 @@ public final class ApplicationMessage implements TailedMessage {
         this.storedTopic = originalTopic;
         this.brokerTopic = topic.equals(claimed) ? TopicName.of(topic).topic() : originalTopic;
         this.publisher = recordProperties.get(MqttRecordProperties.CLIENT);
-        this.qos = publisher == null ? QOS_MAX : (int) number(recordProperties.get(MqttRecordProperties.QOS), QOS_MAX);
+        this.qos = publisher == null
+                ? QOS_MAX
+                : (int) MqttRecordProperties.number(recordProperties.get(MqttRecordProperties.QOS), QOS_MAX);
         this.retained = recordProperties.containsKey(MqttRecordProperties.RETAIN);
         this.location = location;
         this.queueOffset = record.queueOffset();
-        String expiry = recordProperties.get(MqttRecordProperties.EXPIRY);
-        this.expiresMs = expiry == null
+        PublishProperties published = MqttRecordProperties.restore(recordProperties);
+        this.expiresMs = published.expiryS() == PublishProperties.ABSENT
                 ? Long.MAX_VALUE
-                : record.storeTimestamp() + SECOND_MS * number(expiry, Integer.toUnsignedLong(-1));
-        this.properties = PropertyEncoder.encode(MqttRecordProperties.restore(recordProperties));
+                : record.storeTimestamp() + SECOND_MS * published.expiryS();
+        this.properties = PropertyEncoder.encode(published);
     }
 
     /**
@@ -66,15 +68,6 @@ public final class ApplicationMessage implements TailedMessage {
                 location,
                 MessageProperties.parse(record.buffer(), record.propertiesIndex(), record.propertiesLength()),
                 mapping);
-    }
-
-    /** Tolerates invalid values, because any client can set the property. */
-    private static long number(@Nullable String text, long max) {
-        try {
-            return text == null ? 0 : Math.max(0, Math.min(max, Long.parseLong(text)));
-        } catch (NumberFormatException malformed) {
-            return max;
-        }
     }
 
     /** Returns the MQTT topic name. */

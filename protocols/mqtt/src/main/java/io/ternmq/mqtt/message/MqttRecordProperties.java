@@ -1,21 +1,17 @@
 package io.ternmq.mqtt.message;
 
-import io.netty.handler.codec.mqtt.MqttProperties;
-import io.netty.handler.codec.mqtt.MqttProperties.BinaryProperty;
-import io.netty.handler.codec.mqtt.MqttProperties.IntegerProperty;
-import io.netty.handler.codec.mqtt.MqttProperties.MqttProperty;
-import io.netty.handler.codec.mqtt.MqttProperties.StringPair;
-import io.netty.handler.codec.mqtt.MqttProperties.StringProperty;
 import io.ternmq.protocol.message.ReservedProperties;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,52 +35,45 @@ final class MqttRecordProperties {
     private static final String RESPONSE_TOPIC = PREFIX + "RESPONSE_TOPIC";
     private static final String CORRELATION = PREFIX + "CORRELATION_DATA";
     private static final String USER = PREFIX + "USER_PROPERTIES";
+
+    /** Appended to the name of a property whose value is empty or has a separator, and is therefore form-encoded. */
+    private static final String ESCAPED = "_ESCAPED";
+
+    private static final long EXPIRY_S_MAX = 0xFFFF_FFFFL;
     private static final char ENTRY_SEPARATOR = 2;
 
     private MqttRecordProperties() {}
 
     /** Adds a message's MQTT properties to the record properties. */
-    static void store(MqttProperties source, Map<String, String> stored) {
-        putNumber(source, MqttProperties.PAYLOAD_FORMAT_INDICATOR, FORMAT, stored);
-        putNumber(source, MqttProperties.PUBLICATION_EXPIRY_INTERVAL, EXPIRY, stored);
-        putText(source, MqttProperties.CONTENT_TYPE, CONTENT_TYPE, stored);
-        putText(source, MqttProperties.RESPONSE_TOPIC, RESPONSE_TOPIC, stored);
-        if (source.getProperty(MqttProperties.CORRELATION_DATA) instanceof BinaryProperty data
-                && data.value().length > 0) {
-            stored.put(CORRELATION, Base64.getEncoder().encodeToString(data.value()));
+    static void store(PublishProperties source, Map<String, String> stored) {
+        if (source.payloadFormat() != PublishProperties.ABSENT) {
+            stored.put(FORMAT, Integer.toString(source.payloadFormat()));
         }
-        List<StringPair> pairs = userProperties(source);
-        if (!pairs.isEmpty()) {
-            storeUserProperties(pairs, stored);
+        if (source.expiryS() != PublishProperties.ABSENT) {
+            stored.put(EXPIRY, Long.toString(source.expiryS()));
+        }
+        byte[] correlation = source.correlationData();
+        putText(CONTENT_TYPE, source.contentType(), stored);
+        putText(RESPONSE_TOPIC, source.responseTopic(), stored);
+        putText(CORRELATION, correlation == null ? null : Base64.getEncoder().encodeToString(correlation), stored);
+        if (!source.userProperties().isEmpty()) {
+            storeUserProperties(source.userProperties(), stored);
         }
     }
 
-    @SuppressWarnings("unchecked") // Netty's codec decodes user properties as a list of pairs.
-    static List<StringPair> userProperties(MqttProperties source) {
-        MqttProperty<?> user = source.getProperty(MqttProperties.USER_PROPERTY);
-        return user == null ? List.of() : (List<StringPair>) user.value();
-    }
-
-    private static void storeUserProperties(List<StringPair> pairs, Map<String, String> stored) {
+    private static void storeUserProperties(List<Map.Entry<String, String>> pairs, Map<String, String> stored) {
         Set<String> names = new HashSet<>();
         boolean isLossless = true;
-        for (StringPair pair : pairs) {
-            boolean isMapped =
-                    names.add(pair.key) && isUserProperty(pair.key) && isText(pair.key) && isText(pair.value);
+        for (Map.Entry<String, String> pair : pairs) {
+            String name = pair.getKey();
+            boolean isMapped = names.add(name) && isUserProperty(name) && isText(name) && isText(pair.getValue());
             if (isMapped) {
-                stored.put(pair.key, pair.value);
+                stored.put(name, pair.getValue());
             }
             isLossless &= isMapped;
         }
         if (!isLossless) {
-            StringBuilder form = new StringBuilder();
-            for (StringPair pair : pairs) {
-                form.append(form.isEmpty() ? "" : "&")
-                        .append(URLEncoder.encode(pair.key, StandardCharsets.UTF_8))
-                        .append('=')
-                        .append(URLEncoder.encode(pair.value, StandardCharsets.UTF_8));
-            }
-            stored.put(USER, form.toString());
+            stored.put(USER, toForm(pairs));
         }
     }
 
@@ -96,43 +85,42 @@ final class MqttRecordProperties {
         return !text.isEmpty() && text.chars().noneMatch(c -> c <= ENTRY_SEPARATOR);
     }
 
-    private static void putNumber(MqttProperties source, int id, String name, Map<String, String> stored) {
-        if (source.getProperty(id) instanceof IntegerProperty number) {
-            stored.put(name, Integer.toUnsignedString(number.value()));
+    private static void putText(String name, @Nullable String text, Map<String, String> stored) {
+        if (text != null && isText(text)) {
+            stored.put(name, text);
+        } else if (text != null) {
+            stored.put(name + ESCAPED, toForm(List.of(Map.entry("", text))));
         }
     }
 
-    private static void putText(MqttProperties source, int id, String name, Map<String, String> stored) {
-        if (source.getProperty(id) instanceof StringProperty text && isText(text.value())) {
-            stored.put(name, text.value());
+    /** Returns the MQTT 5 properties of a record. Tolerates invalid values, because any client can set them. */
+    static PublishProperties restore(Map<String, String> stored) {
+        String format = stored.get(FORMAT);
+        String expiry = stored.get(EXPIRY);
+        String responseTopic = text(stored.get(RESPONSE_TOPIC), stored.get(RESPONSE_TOPIC + ESCAPED));
+        String correlation = text(stored.get(CORRELATION), stored.get(CORRELATION + ESCAPED));
+        return new PublishProperties(
+                "0".equals(format) || "1".equals(format) ? Integer.parseInt(format) : PublishProperties.ABSENT,
+                expiry == null ? PublishProperties.ABSENT : number(expiry, EXPIRY_S_MAX),
+                text(stored.get(CONTENT_TYPE), stored.get(CONTENT_TYPE + ESCAPED)),
+                responseTopic != null && PublishProperties.isResponseTopic(responseTopic) ? responseTopic : null,
+                correlation == null ? null : bytes(correlation),
+                userProperties(stored));
+    }
+
+    /** Returns a stored number within 0 and the maximum: 0 if it is missing, and the maximum if it is invalid. */
+    static long number(@Nullable String text, long max) {
+        try {
+            return text == null ? 0 : Math.max(0, Math.min(max, Long.parseLong(text)));
+        } catch (NumberFormatException malformed) {
+            return max;
         }
     }
 
-    /** Returns the MQTT 5 properties that are the same for all subscribers. */
-    static List<MqttProperty<?>> restore(Map<String, String> stored) {
-        List<MqttProperty<?>> all = new ArrayList<>();
-        if ("1".equals(stored.get(FORMAT))) {
-            all.add(new IntegerProperty(MqttProperties.PAYLOAD_FORMAT_INDICATOR, 1));
-        }
-        addText(MqttProperties.CONTENT_TYPE, stored.get(CONTENT_TYPE), all);
-        addText(MqttProperties.RESPONSE_TOPIC, stored.get(RESPONSE_TOPIC), all);
-        String correlation = stored.get(CORRELATION);
-        if (correlation != null) {
-            all.add(new BinaryProperty(MqttProperties.CORRELATION_DATA, bytes(correlation)));
-        }
-        for (StringPair pair : userProperties(stored)) {
-            all.add(new MqttProperties.UserProperty(pair.key, pair.value));
-        }
-        return all;
+    private static @Nullable String text(@Nullable String plain, @Nullable String escaped) {
+        return escaped == null ? plain : unescape(escaped.substring(escaped.indexOf('=') + 1));
     }
 
-    private static void addText(int id, @Nullable String value, List<MqttProperty<?>> all) {
-        if (value != null) {
-            all.add(new StringProperty(id, value));
-        }
-    }
-
-    /** Tolerates invalid Base64, because any client can set the property. */
     private static byte[] bytes(String base64) {
         try {
             return Base64.getDecoder().decode(base64);
@@ -141,21 +129,34 @@ final class MqttRecordProperties {
         }
     }
 
-    private static List<StringPair> userProperties(Map<String, String> stored) {
-        List<StringPair> pairs = new ArrayList<>();
+    private static List<Map.Entry<String, String>> userProperties(Map<String, String> stored) {
         String form = stored.get(USER);
-        if (form == null) {
-            stored.forEach((name, value) -> {
-                if (isUserProperty(name)) {
-                    pairs.add(new StringPair(name, value));
-                }
-            });
-            return pairs;
+        if (form != null) {
+            return fromForm(form);
         }
+        List<Map.Entry<String, String>> pairs = new ArrayList<>();
+        stored.forEach((name, value) -> {
+            if (isUserProperty(name)) {
+                pairs.add(Map.entry(name, value));
+            }
+        });
+        return pairs;
+    }
+
+    static String toForm(Collection<Map.Entry<String, String>> pairs) {
+        StringJoiner form = new StringJoiner("&");
+        pairs.forEach(pair -> form.add(URLEncoder.encode(pair.getKey(), StandardCharsets.UTF_8)
+                + '='
+                + URLEncoder.encode(pair.getValue(), StandardCharsets.UTF_8)));
+        return form.toString();
+    }
+
+    static List<Map.Entry<String, String>> fromForm(String form) {
+        List<Map.Entry<String, String>> pairs = new ArrayList<>();
         for (String pair : form.split("&", -1)) {
             int equals = pair.indexOf('=');
             if (equals >= 0) {
-                pairs.add(new StringPair(unescape(pair.substring(0, equals)), unescape(pair.substring(equals + 1))));
+                pairs.add(Map.entry(unescape(pair.substring(0, equals)), unescape(pair.substring(equals + 1))));
             }
         }
         return pairs;

@@ -1,52 +1,57 @@
 package io.ternmq.mqtt.message;
 
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.Unpooled;
-import io.netty.handler.codec.mqtt.MqttProperties;
-import io.netty.handler.codec.mqtt.MqttProperties.MqttProperty;
-import io.netty.handler.codec.mqtt.MqttProperties.StringPair;
+import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Encodes the properties of a PUBLISH packet that are the same for all subscribers (MQTT 5, section 2.2.2). */
 final class PropertyEncoder {
     private static final byte[] NONE = {};
+    private static final int PAYLOAD_FORMAT = 0x01;
+    private static final int CONTENT_TYPE = 0x03;
+    private static final int RESPONSE_TOPIC = 0x08;
+    private static final int CORRELATION_DATA = 0x09;
+    private static final int USER_PROPERTY = 0x26;
 
     private PropertyEncoder() {}
 
-    /** Returns the properties in wire format, without the length prefix. */
-    static byte[] encode(List<MqttProperty<?>> properties) {
-        if (properties.isEmpty()) {
-            return NONE;
+    /** Returns the properties in wire format, without the length prefix and without the expiry. */
+    static byte[] encode(PublishProperties properties) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream(0);
+        if (properties.payloadFormat() != PublishProperties.ABSENT) {
+            out.write(PAYLOAD_FORMAT);
+            out.write(properties.payloadFormat());
         }
-        ByteBuf out = Unpooled.buffer();
-        try {
-            properties.forEach(property -> encode(property, out));
-            return ByteBufUtil.getBytes(out);
-        } finally {
-            out.release();
+        write(CONTENT_TYPE, properties.contentType(), out);
+        write(RESPONSE_TOPIC, properties.responseTopic(), out);
+        byte[] correlationData = properties.correlationData();
+        if (correlationData != null) {
+            out.write(CORRELATION_DATA);
+            write(correlationData, out);
+        }
+        for (Map.Entry<String, String> pair : properties.userProperties()) {
+            write(USER_PROPERTY, pair.getKey(), out);
+            write(utf8(pair.getValue()), out);
+        }
+        return out.size() == 0 ? NONE : out.toByteArray();
+    }
+
+    private static void write(int id, @Nullable String text, ByteArrayOutputStream out) {
+        if (text != null) {
+            out.write(id);
+            write(utf8(text), out);
         }
     }
 
-    private static void encode(MqttProperty<?> property, ByteBuf out) {
-        out.writeByte(property.propertyId());
-        if (property.value() instanceof StringPair pair) {
-            write(pair.key.getBytes(StandardCharsets.UTF_8), out);
-            write(pair.value.getBytes(StandardCharsets.UTF_8), out);
-        } else if (property.value() instanceof String text) {
-            write(text.getBytes(StandardCharsets.UTF_8), out);
-        } else if (property.value() instanceof byte[] bytes) {
-            write(bytes, out);
-        } else if (property.propertyId() == MqttProperties.PAYLOAD_FORMAT_INDICATOR) {
-            out.writeByte((Integer) property.value());
-        } else {
-            throw new IllegalArgumentException(
-                    "property: " + property.propertyId() + " (expected: one that is stored with a message)");
-        }
+    /** Other protocols allow U+0000, on which an MQTT client must close its connection. */
+    private static byte[] utf8(String text) {
+        return text.replace('\0', '?').getBytes(StandardCharsets.UTF_8);
     }
 
-    private static void write(byte[] bytes, ByteBuf out) {
-        out.writeShort(bytes.length).writeBytes(bytes);
+    private static void write(byte[] bytes, ByteArrayOutputStream out) {
+        out.write(bytes.length >> Byte.SIZE);
+        out.write(bytes.length);
+        out.writeBytes(bytes);
     }
 }

@@ -1,9 +1,9 @@
 package io.ternmq.mqtt.message;
 
-import io.netty.handler.codec.mqtt.MqttProperties;
 import io.ternmq.node.pubsub.MqttRecords;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.mqtt.TopicName;
+import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -15,9 +15,58 @@ import java.util.Map;
  * @param qos 0 to 2
  * @param isRetained the RETAIN flag
  * @param properties the MQTT 5 properties
+ * @param delayMs how long after it is stored the message reaches its topic
  */
 @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
-public record PublishContent(String topic, byte[] payload, int qos, boolean isRetained, MqttProperties properties) {
+public record PublishContent(
+        String topic, byte[] payload, int qos, boolean isRetained, PublishProperties properties, long delayMs) {
+    private static final int OBJECT_BYTES = 512;
+    private static final int TEXT_LINES = 5;
+
+    /** Returns the same message for another topic and delay. */
+    public PublishContent to(String newTopic, long newDelayMs) {
+        return new PublishContent(newTopic, payload, qos, isRetained, properties, newDelayMs);
+    }
+
+    /** Returns the estimated heap size. */
+    public long heapBytes() {
+        return OBJECT_BYTES + (long) payload.length + (long) Character.BYTES * topic.length() + properties.heapBytes();
+    }
+
+    /** Returns an undelayed message as lines: QoS, RETAIN flag, Base64 payload, form-encoded properties and topic. */
+    public String text() {
+        Map<String, String> stored = new LinkedHashMap<>();
+        MqttRecordProperties.store(properties, stored);
+        return String.join(
+                "\n",
+                Integer.toString(qos),
+                Boolean.toString(isRetained),
+                Base64.getEncoder().encodeToString(payload),
+                MqttRecordProperties.toForm(stored.entrySet()),
+                topic);
+    }
+
+    /**
+     * Parses the result of {@link #text}.
+     *
+     * @throws IllegalArgumentException if it is another text
+     */
+    public static PublishContent parse(String text) {
+        String[] lines = text.split("\n", TEXT_LINES);
+        if (lines.length < TEXT_LINES) {
+            throw new IllegalArgumentException("lines: " + lines.length + " (expected: " + TEXT_LINES + ")");
+        }
+        Map<String, String> stored = new LinkedHashMap<>();
+        MqttRecordProperties.fromForm(lines[3]).forEach(pair -> stored.put(pair.getKey(), pair.getValue()));
+        return new PublishContent(
+                lines[4],
+                Base64.getDecoder().decode(lines[2]),
+                Integer.parseInt(lines[0]),
+                Boolean.parseBoolean(lines[1]),
+                MqttRecordProperties.restore(stored),
+                0);
+    }
+
     /**
      * Returns the properties of the message's log record.
      *
@@ -38,6 +87,9 @@ public record PublishContent(String topic, byte[] payload, int qos, boolean isRe
         }
         if (isRetained) {
             stored.put(MqttRecordProperties.RETAIN, "true");
+        }
+        if (delayMs > 0) {
+            stored.put(PropertyNames.TIMER_DELAY_MS, Long.toString(delayMs));
         }
         if (!clientId.isEmpty()) {
             stored.put(MqttRecordProperties.CLIENT, clientId);

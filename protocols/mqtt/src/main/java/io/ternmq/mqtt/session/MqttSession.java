@@ -23,7 +23,6 @@ public final class MqttSession {
     private @Nullable PendingPublishes pendingPublishes;
     private Map<String, SharedSubscriptionMember> sharedMembers = Map.of();
     private @Nullable Outbox outbox;
-    private @Nullable PendingWill will;
     private String owner;
     private long expiryS;
     private long expiresMs;
@@ -128,23 +127,6 @@ public final class MqttSession {
             queue.end();
         }
         closeOutbox();
-        if (will != null) {
-            will.publish();
-            will = null;
-        }
-    }
-
-    /** Keeps a delayed will until the client resumes the session, or the session ends. */
-    public void delayWill(PendingWill newWill) {
-        discardWill();
-        will = newWill;
-    }
-
-    void discardWill() {
-        if (will != null) {
-            will.discard();
-            will = null;
-        }
     }
 
     /** Sets the Session Expiry Interval in seconds. */
@@ -178,6 +160,21 @@ public final class MqttSession {
     /** Returns whether it has a non-shared subscription. */
     public boolean hasPlainSubscription() {
         return subscribers.values().stream().anyMatch(subscriber -> !subscriber.isShared());
+    }
+
+    /** Returns its subscriptions whose filters begin with {@code $SYS}, which the connection serves. */
+    public List<SubscriptionRequest> systemSubscriptions() {
+        return subscribers.values().stream()
+                .map(Subscriber::options)
+                .filter(each -> each.filter().startsWith("$SYS"))
+                .map(each -> new SubscriptionRequest(
+                        each.filter(),
+                        each.qos(),
+                        each.isNoLocal(),
+                        each.isRetainAsPublished(),
+                        SubscriptionRequest.RetainHandling.NEVER,
+                        each.identifier()))
+                .toList();
     }
 
     public boolean hasSubscription() {

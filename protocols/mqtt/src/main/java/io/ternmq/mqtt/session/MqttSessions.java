@@ -64,6 +64,7 @@ public final class MqttSessions {
     private final Charge trackedByPersistent;
     private final Charge trackedByOthers;
     private int persistentCount;
+    private long expiredCount;
     private long lastQueue;
 
     /** Recovers the persistent sessions and retained messages from the log. */
@@ -237,7 +238,6 @@ public final class MqttSessions {
         }
         MqttSession found = mqttSession;
         found.bindTo(connectRequest.user());
-        found.discardWill();
         SessionQueue sessionQueue = found.queue();
         if (sessionQueue != null) {
             rows.putSession(atomicBatch, connectRequest.clientId(), found.row(expiryS), Integer.MAX_VALUE);
@@ -298,7 +298,6 @@ public final class MqttSessions {
                             // end together with the old connection.
                             .TAKEN_OVER);
         }
-        mqttSession.discardWill();
         callback.onSuccess(new ConnectResult(mqttSession, sessionPresent));
     }
 
@@ -427,6 +426,7 @@ public final class MqttSessions {
         for (MqttSession mqttSession : List.copyOf(sessions.values())) {
             SessionQueue sessionQueue = mqttSession.queue();
             if (mqttSession.isExpired(nowMs) && endedCount++ < ENDED_PER_SWEEP_MAX) {
+                expiredCount++;
                 endNow(mqttSession);
             } else if (sessionQueue != null) {
                 sessionQueue.persist();
@@ -487,6 +487,15 @@ public final class MqttSessions {
         return reserved.tryAdd(RetainedIndex.heapBytes(topic) + MqttSessionStore.heapBytesMax(topic))
                 ? null
                 : RejectedException.overBudget(context.account(), MemoryUse.METADATA);
+    }
+
+    public SessionCounts counts() {
+        return new SessionCounts(
+                count(),
+                expiredCount,
+                subscriptions.count(),
+                subscriptions.sharedCount(),
+                retained().count());
     }
 
     /** Returns the number of sessions, connected or offline. */

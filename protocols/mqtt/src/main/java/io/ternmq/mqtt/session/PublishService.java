@@ -43,9 +43,13 @@ public final class PublishService {
     /**
      * Who publishes.
      *
-     * @param isWill whether the message is a will, whose rejection cannot be reported
+     * @param session null for a will, which may outlive its session and whose rejection cannot be reported
      */
-    public record Sender(MqttSession session, Principal user, HostAddress address, boolean isWill) {}
+    public record Sender(String clientId, @Nullable MqttSession session, Principal user, HostAddress address) {
+        boolean isWill() {
+            return session == null;
+        }
+    }
 
     /**
      * Stores a message. QoS 2 messages are deduplicated, because the client resends them until acknowledged, possibly
@@ -55,7 +59,7 @@ public final class PublishService {
      */
     public void publish(Sender from, PublishContent content, int packetId, Callback<Boolean> callback) {
         MqttSession mqttSession = from.session();
-        if (packetId == 0) {
+        if (packetId == 0 || mqttSession == null) {
             store(from, content, packetId, callback);
         } else if (mqttSession.received().containsKey(packetId)) {
             callback.onSuccess(true); // A duplicate: the client missed the PUBREC.
@@ -69,7 +73,7 @@ public final class PublishService {
 
     private void store(Sender from, PublishContent content, int packetId, Callback<Boolean> callback) {
         MqttSession mqttSession = from.session();
-        RejectedException error = packetId == 0 ? null : checkPacketIdMemory(mqttSession);
+        RejectedException error = packetId == 0 || mqttSession == null ? null : checkPacketIdMemory(mqttSession);
         Charge reserved = pubSub.memory().newCharge(MemoryUse.METADATA);
         if (error == null && content.isRetained() && content.payload().length > 0) {
             error = mqttSessions.reserveRetained(content.topic(), reserved);
@@ -81,7 +85,7 @@ public final class PublishService {
             // subscribers.
             warnings.warn(
                     "not retained",
-                    "Delivered a message of the MQTT client '" + mqttSession.clientId() + "' without retaining it: "
+                    "Delivered a message of the MQTT client '" + from.clientId() + "' without retaining it: "
                             + error.detail());
             store(from, content, packetId, false, callback);
         } else {
@@ -99,13 +103,13 @@ public final class PublishService {
 
     private void store(Sender from, PublishContent content, int packetId, boolean retains, Callback<Boolean> callback) {
         MqttSession mqttSession = from.session();
-        SessionQueue sessionQueue = mqttSession.queue();
+        SessionQueue sessionQueue = mqttSession == null ? null : mqttSession.queue();
         TopicName target = place(content.topic());
         Publication publication = new Publication(
                 content.topic(),
                 target.topic(),
                 content.payload(),
-                content.recordProperties(target, mqttSession.clientId()),
+                content.recordProperties(target, from.clientId()),
                 retains,
                 packetId > 0 && sessionQueue != null ? Receipts.key(sessionQueue, packetId) : null,
                 from.address(),
@@ -113,12 +117,12 @@ public final class PublishService {
         pubSub.publisher()
                 .publish(
                         from.user(),
-                        mqttSession.clientId(),
+                        from.clientId(),
                         from.isWill(),
                         publication,
-                        () -> !mqttSession.received().containsKey(packetId),
+                        () -> mqttSession == null || !mqttSession.received().containsKey(packetId),
                         callback.after(published -> {
-                            if (packetId > 0 && !published.isDuplicate()) {
+                            if (packetId > 0 && mqttSession != null && !published.isDuplicate()) {
                                 mqttSessions.received(mqttSession, packetId, published.shard());
                             }
                             if (retains && !published.isDuplicate()) {

@@ -27,6 +27,7 @@ final class Subscriptions {
     private final Kind transitory;
     private final Map<String, Integer> sharedCounts = new HashMap<>();
     private final Map<String, Integer> sharedCountsByFirstLevel = new HashMap<>();
+    private long count;
 
     private static final class Kind {
         private final FilterTree<Subscriber> tree = new FilterTree<>();
@@ -74,19 +75,29 @@ final class Subscriptions {
         } else {
             kind.tree.add(subscriber.filter(), subscriber);
         }
+        count++;
         kind.changed(ownBytes(subscriber));
     }
 
     void remove(Subscriber subscriber) {
         Kind kind = kindOf(subscriber);
         if (subscriber.isShared()) {
-            sharedCounts.computeIfPresent(groupOf(subscriber), (group, count) -> count == 1 ? null : count - 1);
+            sharedCounts.computeIfPresent(groupOf(subscriber), (group, members) -> members == 1 ? null : members - 1);
             sharedCountsByFirstLevel.computeIfPresent(
-                    firstLevelOf(subscriber), (topic, count) -> count == 1 ? null : count - 1);
+                    firstLevelOf(subscriber), (topic, members) -> members == 1 ? null : members - 1);
         } else {
             kind.tree.remove(subscriber.filter(), subscriber);
         }
+        count--;
         kind.changed(-ownBytes(subscriber));
+    }
+
+    long count() {
+        return count;
+    }
+
+    long sharedCount() {
+        return sharedCounts.values().stream().mapToLong(Integer::longValue).sum();
     }
 
     /** Returns whether any session, connected or not, has a shared subscription of the group. */

@@ -1,0 +1,223 @@
+package io.ternmq.mqtt.connection;
+
+import io.ternmq.admin.Right;
+import io.ternmq.broker.account.Principal;
+import io.ternmq.mqtt.message.PublishContent;
+import io.ternmq.mqtt.session.SubscriptionRequest;
+import io.ternmq.node.pubsub.PubSub;
+import io.ternmq.protocol.mqtt.TopicFilter;
+import io.ternmq.protocol.mqtt.TopicName;
+import io.ternmq.shard.memory.Charge;
+import io.ternmq.shard.memory.MemoryUse;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/**
+ * The topics below {@code $SYS/}: the server's statistics, and the states that bridges report. As in Mosquitto, each
+ * has a retained value in memory only, and is published when it changes. Statistics are computed only while a client
+ * subscribes.
+ *
+ * <p>Every change gets the next version, and each subscriber has a cursor in the versions. A slow subscriber therefore
+ * skips outdated values, and nothing is queued for it. Event loop only.
+ */
+final class SysTopics {
+    private static final String ROOT = "$SYS";
+    private static final String BROKER = ROOT + "/broker/";
+    private static final String CONNECTION = BROKER + "connection/";
+    private static final int STATE_HEAP_BYTES = 300;
+
+    private final MqttConnections connections;
+    private final PubSub pubSub;
+    private final SysStatistics statistics;
+    private final Map<String, Value> byTopic = new HashMap<>();
+    private final NavigableMap<Long, Value> byVersion = new TreeMap<>();
+    private final Map<MqttConnection, Cursor> cursors = new LinkedHashMap<>();
+
+    /** The topics of bridge states, least recently changed first. */
+    private final Set<String> bridges = new LinkedHashSet<>();
+
+    private final Charge bridgeCharge;
+    private long version;
+    private long nextSampleMs;
+
+    private record Value(String topic, String text, long version) {}
+
+    /** A subscriber's position. Versions up to {@code retainedTo} are sent only as retained values of new filters. */
+    private static final class Cursor {
+        private final Set<String> newFilters = new HashSet<>();
+        private List<SubscriptionRequest> subscriptions = List.of();
+        private long sentTo;
+        private long retainedTo;
+    }
+
+    SysTopics(MqttConnections connections, PubSub pubSub, MqttTraffic traffic) {
+        this.connections = connections;
+        this.pubSub = pubSub;
+        this.statistics = new SysStatistics(traffic, pubSub.nowMs(), (topic, text) -> put(BROKER + topic, text));
+        this.bridgeCharge = pubSub.memory().newCharge(MemoryUse.SUBSCRIPTIONS);
+    }
+
+    /** Returns whether the first level of a topic name or filter is {@code $SYS}. */
+    static boolean covers(String name) {
+        return name.startsWith(ROOT)
+                && (name.length() == ROOT.length() || name.charAt(ROOT.length()) == TopicName.SEPARATOR);
+    }
+
+    /** Returns whether the message is a bridge's notice of its own state, 0 or 1, which needs no permission. */
+    static boolean isBridgeState(String clientId, PublishContent content) {
+        byte[] payload = content.payload();
+        return content.topic().startsWith(CONNECTION)
+                && content.topic().equals(CONNECTION + clientId + "/state")
+                && TopicName.validate(content.topic()) == null
+                && payload.length == 1
+                && (payload[0] == '0' || payload[0] == '1');
+    }
+
+    /** Keeps as many states as there may be connections, and forgets the oldest beyond that or the memory budget. */
+    void setBridgeState(PublishContent content) {
+        String topic = content.topic();
+        if (!bridges.remove(topic)) {
+            while (!bridges.isEmpty()
+                    && (bridges.size() >= connections.limits().connectionsMax()
+                            || !pubSub.memory().hasCapacity(MemoryUse.SUBSCRIPTIONS, stateBytes(topic)))) {
+                String oldest = bridges.iterator().next();
+                bridges.remove(oldest);
+                byVersion.remove(Objects.requireNonNull(byTopic.remove(oldest)).version());
+                bridgeCharge.add(-stateBytes(oldest));
+            }
+            bridgeCharge.add(stateBytes(topic));
+        }
+        bridges.add(topic);
+        put(topic, new String(content.payload(), StandardCharsets.UTF_8));
+        pumpAll();
+    }
+
+    private static long stateBytes(String topic) {
+        return STATE_HEAP_BYTES + (long) Character.BYTES * topic.length();
+    }
+
+    private void put(String topic, String text) {
+        Value previous = byTopic.get(topic);
+        if (previous != null && previous.text().equals(text)) {
+            return;
+        }
+        if (previous != null) {
+            byVersion.remove(previous.version());
+        }
+        Value value = new Value(topic, text, ++version);
+        byTopic.put(topic, value);
+        byVersion.put(value.version(), value);
+    }
+
+    /** Replaces the client's subscriptions to these topics. */
+    void update(MqttConnection client, List<SubscriptionRequest> subscriptions) {
+        if (subscriptions.isEmpty() || !client.isOpen()) {
+            cursors.remove(client);
+            return;
+        }
+        if (!cursors.containsKey(client)) {
+            sampleIfDue();
+            Cursor cursor = new Cursor();
+            cursor.sentTo = version;
+            cursors.put(client, cursor);
+        }
+        Cursor cursor = Objects.requireNonNull(cursors.get(client));
+        cursor.subscriptions = subscriptions;
+        if (!cursor.newFilters.isEmpty()) {
+            cursor.newFilters.retainAll(new HashSet<>(
+                    subscriptions.stream().map(SubscriptionRequest::filter).toList()));
+        }
+    }
+
+    /** Sends the current values that match the given filters of the client's subscriptions. */
+    void sendRetained(MqttConnection client, List<String> filters) {
+        Cursor cursor = cursors.get(client);
+        if (cursor != null && !filters.isEmpty()) {
+            cursor.newFilters.addAll(filters);
+            cursor.retainedTo = Math.max(cursor.retainedTo, cursor.sentTo);
+            cursor.sentTo = 0;
+            pump(client);
+        }
+    }
+
+    /** Publishes new statistics if they are due and subscribed to. Call once per second. */
+    void sweep() {
+        if (!cursors.isEmpty()) {
+            sampleIfDue();
+            pumpAll();
+        }
+    }
+
+    private void sampleIfDue() {
+        long intervalMs = connections.limits().sysIntervalMs();
+        long nowMs = pubSub.nowMs();
+        if (intervalMs > 0 && nowMs >= nextSampleMs) {
+            nextSampleMs = nowMs + intervalMs;
+            statistics.sample(connections.sessions().counts(), nowMs);
+            statistics.sampleStore(pubSub.storedMessages(), pubSub.storedBytes());
+        }
+    }
+
+    private void pumpAll() {
+        List.copyOf(cursors.keySet()).forEach(this::pump);
+    }
+
+    /** Sends the changed values while the client accepts them, each after checking its current permissions. */
+    private void pump(MqttConnection client) {
+        Cursor cursor = cursors.get(client);
+        if (cursor == null || cursor.sentTo == version) {
+            return;
+        }
+        Principal user = client.principal();
+        for (Map.Entry<Long, Value> next = byVersion.higherEntry(cursor.sentTo);
+                next != null && client.isReady();
+                next = byVersion.higherEntry(cursor.sentTo)) {
+            Value value = next.getValue();
+            cursor.sentTo = value.version();
+            if (mayReceive(user, client.id(), value.topic())) {
+                send(client, cursor, value);
+            }
+        }
+        if (cursor.sentTo >= cursor.retainedTo) {
+            cursor.newFilters.clear();
+        }
+        client.flush();
+    }
+
+    private static boolean mayReceive(Principal user, String clientId, String topic) {
+        return user.mayRead() || user.hasMqttRight(Right.RECEIVE, topic, clientId);
+    }
+
+    private static void send(MqttConnection client, Cursor cursor, Value value) {
+        boolean isRetained = value.version() <= cursor.retainedTo;
+        Predicate<SubscriptionRequest> applies = each -> !isRetained || cursor.newFilters.contains(each.filter());
+        List<SubscriptionRequest> matches = cursor.subscriptions.stream()
+                .filter(applies)
+                .filter(each -> TopicFilter.of(each.filter()).matches(value.topic()))
+                .toList();
+        if (!matches.isEmpty()) {
+            client.publish(
+                    value.topic(),
+                    value.text().getBytes(StandardCharsets.UTF_8),
+                    isRetained || matches.stream().anyMatch(SubscriptionRequest::isRetainAsPublished),
+                    matches.stream()
+                            .mapToInt(SubscriptionRequest::identifier)
+                            .filter(identifier -> identifier > 0)
+                            .toArray());
+        }
+    }
+
+    void close() {
+        bridgeCharge.resize(0);
+    }
+}

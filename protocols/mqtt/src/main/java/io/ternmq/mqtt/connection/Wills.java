@@ -1,0 +1,326 @@
+package io.ternmq.mqtt.connection;
+
+import io.netty.buffer.ByteBufUtil;
+import io.ternmq.broker.account.Principal;
+import io.ternmq.broker.request.Callback;
+import io.ternmq.mqtt.message.PublishContent;
+import io.ternmq.mqtt.session.PublishService;
+import io.ternmq.node.pubsub.AtomicBatch;
+import io.ternmq.node.pubsub.PubSub;
+import io.ternmq.protocol.message.HostAddress;
+import io.ternmq.protocol.mqtt.TopicName;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.memory.Charge;
+import io.ternmq.shard.memory.MemoryUse;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The wills of all clients. Each is stored as the row {@code will/CLIENT} before the CONNACK, so the next leader or the
+ * restarted server publishes it if the client does not return. The row is removed after the will is published, so a
+ * crash in between publishes it twice. Event loop only.
+ */
+final class Wills {
+    private static final Logger LOG = LoggerFactory.getLogger(Wills.class);
+    private static final String ROW_PREFIX = "will/";
+
+    /** Upper bounds of the memory that the shard charges for a row. */
+    private static final int ROW_HEAP_BYTES = 500;
+
+    private static final int HEAP_BYTES_PER_STORED_BYTE = 12;
+
+    /** After a restart, all wills may be due in the same second. */
+    private static final int PER_SWEEP_MAX = 2_000;
+
+    private static final long RETRY_MS = 2_000;
+    private static final int ATTEMPTS_MAX = 150;
+
+    private final MqttConnections connections;
+    private final PubSub pubSub;
+    private final Map<String, LastWill> byClientId = new HashMap<>();
+    private final NavigableSet<LastWill> byDueTime =
+            new TreeSet<>(Comparator.<LastWill>comparingLong(will -> will.dueMs).thenComparing(will -> will.clientId));
+
+    /** The client ids whose rows are out of date. */
+    private final Set<String> unsaved = new LinkedHashSet<>();
+
+    private boolean isClosed;
+
+    Wills(MqttConnections connections, PubSub pubSub) {
+        this.connections = connections;
+        this.pubSub = pubSub;
+    }
+
+    /** Loads the stored wills. Their clients could not connect while the server was down, so none is due at once. */
+    void restore(long graceMs) {
+        long nowMs = pubSub.nowMs();
+        pubSub.state().forEach(ROW_PREFIX, (clientId, text) -> {
+            LastWill will;
+            try {
+                will = LastWill.parse(clientId, text, pubSub.caller().address(), newCharge());
+            } catch (IllegalArgumentException corrupt) {
+                LOG.warn(
+                        "Ignoring the corrupt stored will of the MQTT client '{}': {}", clientId, corrupt.getMessage());
+                return;
+            }
+            will.charge.add(will.heapBytes());
+            byClientId.put(clientId, will);
+            if (will.dueMs > nowMs && will.dueMs != LastWill.NOT_DUE) {
+                schedule(will, will.dueMs);
+                return;
+            }
+            long delayMs = will.dueMs == LastWill.NOT_DUE ? TimeUnit.SECONDS.toMillis(will.delayS) : 0;
+            will.graceEndMs = nowMs + graceMs;
+            schedule(will, nowMs + Math.max(graceMs, delayMs));
+            if (delayMs > graceMs) {
+                unsaved.add(clientId); // Otherwise each restart would begin the delay again.
+            }
+        });
+    }
+
+    private Charge newCharge() {
+        return pubSub.memory().newCharge(MemoryUse.SUBSCRIPTIONS);
+    }
+
+    /**
+     * Checks the will of a CONNECT and charges its memory. The caller must {@link #trigger} or {@link #discard} it.
+     *
+     * @throws PacketRejection if the CONNECT is to be rejected
+     */
+    LastWill admit(String clientId, Principal login, HostAddress address, Will requested) {
+        LastWill will = new LastWill(clientId, login.identity(), address, requested, newCharge());
+        will.login = login;
+        if (!SysTopics.isBridgeState(clientId, will.content)) {
+            PublishContent unused = authorize(will, user(will));
+        }
+        if (!will.charge.tryAdd(will.heapBytes())) {
+            throw new PacketRejection(
+                    ReasonCode.QUOTA_EXCEEDED, pubSub.memory().reportRejection(MemoryUse.SUBSCRIPTIONS));
+        }
+        return will;
+    }
+
+    /** Returns the will's user with its current permissions, not those at connect time. */
+    private Principal user(LastWill will) {
+        return pubSub.access().refresh(will.login == null ? pubSub.access().restore(will.identity) : will.login);
+    }
+
+    private PublishContent authorize(LastWill will, Principal user) {
+        PublishContent content = PublishTopics.resolve(will.content, pubSub.nowMs());
+        String topic = TopicName.of(content.topic()).topic();
+        if (!user.mayPublish(topic, content.topic(), will.clientId)) {
+            throw new PacketRejection(ReasonCode.NOT_AUTHORIZED, "the user may not send to the topic '" + topic + "'");
+        }
+        return content;
+    }
+
+    /**
+     * Ends the will of a client's previous connection, and then continues. The will is discarded if the client has
+     * returned in time, and published if its session has ended.
+     */
+    void settle(String clientId, Principal user, boolean resumesSession, Runnable next) {
+        LastWill will = byClientId.get(clientId);
+        if (will == null) {
+            next.run();
+            return;
+        }
+        will.waiting.add(next);
+        long nowMs = pubSub.nowMs();
+        boolean isInGrace = nowMs < will.graceEndMs && user.identity().equals(will.identity);
+        if (will.attempts == 0 && nowMs < will.dueMs && (resumesSession || isInGrace)) {
+            discard(will);
+        } else if (!will.isPublishing) {
+            publish(will);
+        }
+    }
+
+    /**
+     * Stores an admitted will, and then continues. A will that cannot be stored is kept in memory, so that a full
+     * server does not lock its devices out.
+     */
+    void arm(LastWill will, long sessionExpiryS, Runnable next) {
+        will.delayS = Math.min(will.delayS, sessionExpiryS);
+        byClientId.put(will.clientId, will);
+        String text = will.text();
+        long rowBytes = ROW_HEAP_BYTES
+                + (long) HEAP_BYTES_PER_STORED_BYTE * (ByteBufUtil.utf8Bytes(will.clientId) + text.length());
+        Charge reserved = pubSub.memory().newCharge(MemoryUse.METADATA);
+        Consumer<@Nullable String> done = problem -> {
+            reserved.resize(0);
+            if (problem != null) {
+                connections.warn(
+                        "will not stored",
+                        "The will of the MQTT client '" + will.clientId + "' may not survive a restart",
+                        problem);
+            }
+            next.run();
+        };
+        if (reserved.tryAdd(rowBytes)) {
+            will.isStored = true;
+            write(will.clientId, text, done);
+        } else {
+            done.accept(pubSub.memory().reportRejection(MemoryUse.METADATA));
+        }
+    }
+
+    /** Publishes the will of a lost connection after its delay, or when its session ends if that is earlier. */
+    void trigger(LastWill will, long sessionExpiryS) {
+        long delayMs = TimeUnit.SECONDS.toMillis(Math.min(will.delayS, sessionExpiryS));
+        if (isClosed) {
+            discard(will);
+        } else if (delayMs == 0) {
+            publish(will);
+        } else {
+            schedule(will, pubSub.nowMs() + delayMs);
+            if (will.isStored) {
+                save(will.clientId);
+            }
+        }
+    }
+
+    private void schedule(LastWill will, long dueMs) {
+        byDueTime.remove(will);
+        will.dueMs = dueMs;
+        byDueTime.add(will);
+    }
+
+    private void publish(LastWill will) {
+        byDueTime.remove(will);
+        if (SysTopics.isBridgeState(will.clientId, will.content)) {
+            connections.sys().setBridgeState(will.content);
+            discard(will);
+            return;
+        }
+        Principal user = user(will);
+        PublishContent content;
+        try {
+            content = authorize(will, user);
+        } catch (PacketRejection rejection) {
+            drop(will, rejection.detail());
+            return;
+        }
+        will.isPublishing = true;
+        will.attempts++;
+        PublishService.Sender sender = new PublishService.Sender(will.clientId, null, user, will.address);
+        connections.publishing().publish(sender, content, 0, new Callback<>() {
+            @Override
+            public void onSuccess(Boolean stored) {
+                discard(will);
+            }
+
+            @Override
+            public void onRejected(RejectedException rejection) {
+                switch (rejection.errorCode().kind()) {
+                    case BUSY, READ_ONLY, UNAVAILABLE -> retry(will, rejection.detail());
+                    default -> drop(will, rejection.detail());
+                }
+            }
+
+            @Override
+            public void onUnknown(String detail) {
+                retry(will, detail);
+            }
+        });
+    }
+
+    /** Gives up if the client is back, because the will would then contradict the client's later messages. */
+    private void retry(LastWill will, String problem) {
+        will.isPublishing = false;
+        if (isClosed) {
+            discard(will);
+        } else if (will.attempts >= ATTEMPTS_MAX || !will.waiting.isEmpty()) {
+            drop(will, problem);
+        } else {
+            schedule(will, pubSub.nowMs() + RETRY_MS);
+        }
+    }
+
+    private void drop(LastWill will, String problem) {
+        connections.warn("will", "Dropped the will of the MQTT client '" + will.clientId + "'", problem);
+        discard(will);
+    }
+
+    /** Forgets the will. Once this registry is closed, its row stays for the next leader. */
+    void discard(LastWill will) {
+        byDueTime.remove(will);
+        will.charge.resize(0);
+        if (byClientId.remove(will.clientId, will) && will.isStored) {
+            save(will.clientId);
+        }
+        List<Runnable> waiting = List.copyOf(will.waiting);
+        will.waiting.clear();
+        waiting.forEach(Runnable::run);
+    }
+
+    /** Brings the client's row up to date. */
+    private void save(String clientId) {
+        if (isClosed) {
+            return;
+        }
+        LastWill will = byClientId.get(clientId);
+        write(clientId, will == null || !will.isStored ? null : will.text(), problem -> {});
+    }
+
+    /**
+     * Writes a row. If that fails, the next sweep tries again.
+     *
+     * @param text null to remove the row
+     * @param done receives null on success, or else the problem
+     */
+    private void write(String clientId, @Nullable String text, Consumer<@Nullable String> done) {
+        unsaved.remove(clientId);
+        AtomicBatch batch = pubSub.state().newBatch();
+        if (text == null) {
+            batch.remove(ROW_PREFIX + clientId);
+        } else {
+            batch.putForClient(ROW_PREFIX + clientId, text);
+        }
+        pubSub.state().store(batch, new Callback<>() {
+            @Override
+            public void onSuccess(AtomicBatch stored) {
+                done.accept(null);
+            }
+
+            @Override
+            public void onRejected(RejectedException rejection) {
+                unsaved.add(clientId);
+                done.accept(rejection.detail());
+            }
+
+            @Override
+            public void onUnknown(String detail) {
+                unsaved.add(clientId);
+                done.accept(detail);
+            }
+        });
+    }
+
+    /** Publishes the wills that are due. Call once per second. */
+    void sweep() {
+        long nowMs = pubSub.nowMs();
+        for (int i = 0; i < PER_SWEEP_MAX && !byDueTime.isEmpty() && byDueTime.first().dueMs <= nowMs; i++) {
+            publish(byDueTime.first());
+        }
+        if (!unsaved.isEmpty()) {
+            unsaved.stream().limit(PER_SWEEP_MAX).toList().forEach(this::save);
+        }
+    }
+
+    /** Publishes nothing more, and leaves all rows as they are. */
+    void close() {
+        isClosed = true;
+        byClientId.values().forEach(will -> will.charge.resize(0));
+        byDueTime.clear();
+    }
+}
