@@ -38,6 +38,7 @@
     <module>spring/test</module>
     <module>spring/cloud-stream</module>
     <module>integrations/alert</module>
+    <module>integrations/s3</module>
     <module>protocols/tls</module>
     <module>protocols/remoting</module>
     <module>protocols/grpc</module>
@@ -142,6 +143,11 @@
       <dependency>
         <groupId>io.ternmq</groupId>
         <artifactId>ternmq-protocol</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.ternmq</groupId>
+        <artifactId>ternmq-s3</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

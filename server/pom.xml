@@ -73,6 +73,12 @@
       <artifactId>ternmq-protocol</artifactId>
     </dependency>
     <dependency>
+      <!-- Loaded only where a backup's destination is a bucket. -->
+      <groupId>io.ternmq</groupId>
+      <artifactId>ternmq-s3</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <!-- Loaded only where an address names a registry. -->
       <groupId>io.ternmq</groupId>
       <artifactId>ternmq-registry</artifactId>

@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.DoubleConsumer;
 import java.util.function.UnaryOperator;
 
 /**
@@ -253,6 +254,48 @@ public interface Admin {
      */
     default Schedules schedules() {
         throw unsupported("schedules");
+    }
+
+    /**
+     * Backs up the queue while it runs, and waits until the backup is complete. The server, or the embedded queue,
+     * writes it to the destination in its setting {@code backup.destination}. If it is writing one already, this method
+     * waits for that one. Needs the administrator role.
+     *
+     * @return the backup
+     * @throws InvalidRequestException if no destination is set
+     * @throws UnavailableException if the backup fails; earlier backups stay intact
+     * @throws UnsupportedException on a database, whose own backup applies
+     */
+    default Backup backup() {
+        return backup(part -> {});
+    }
+
+    /**
+     * Like {@link #backup()}, and reports the progress.
+     *
+     * @param progress called on this thread a few times a second, with the part that is done, 0 to 1
+     * @return the backup
+     */
+    default Backup backup(DoubleConsumer progress) {
+        throw unsupported("backup");
+    }
+
+    /**
+     * Lists the backups at the destination in the setting {@code backup.destination}.
+     *
+     * @return the backups, newest first; none without a destination
+     */
+    default List<Backup> backups() {
+        throw unsupported("backups");
+    }
+
+    /**
+     * Returns the last complete backup, including one that {@code tern backup} wrote to another destination.
+     *
+     * @return the backup, or empty if there has been none
+     */
+    default Optional<Backup> lastBackup() {
+        throw unsupported("lastBackup");
     }
 
     /**

@@ -41,4 +41,6 @@ public interface AdminAreas {
     MonitorAdmin monitor();
 
     ClusterAdmin cluster();
+
+    BackupAdmin backups();
 }

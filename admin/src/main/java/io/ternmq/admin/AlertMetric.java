@@ -17,7 +17,9 @@ public enum AlertMetric {
     /** How far a topic's send rate in the last minute is below its hourly average, in percent. */
     RATE_DROP(80),
     /** 1 if a schedule failed to send its latest message. */
-    FAILED_SCHEDULE(0);
+    FAILED_SCHEDULE(0),
+    /** The age of the last backup in seconds, once there is one; a failed backup of the server exceeds any threshold. */
+    BACKUP_AGE(93_600);
 
     private final long defaultThreshold;
 

@@ -55,6 +55,7 @@ public record AlertRule(
                 builtIn("no-consumer", AlertMetric.NO_CONSUMER, 10),
                 builtIn("dead-letters", AlertMetric.DEAD_LETTERS, 0),
                 builtIn("disk", AlertMetric.DISK, 1),
+                builtIn("backup", AlertMetric.BACKUP_AGE, 15),
                 builtIn("damage", AlertMetric.DAMAGE, 0),
                 builtIn("failed-schedule", AlertMetric.FAILED_SCHEDULE, 0));
     }

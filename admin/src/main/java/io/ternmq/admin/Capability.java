@@ -25,5 +25,7 @@ public enum Capability {
     DEFINITIONS,
     HISTORY,
     METRICS,
+    /** A queue in a database is backed up with its database. */
+    BACKUPS,
     CLUSTER
 }

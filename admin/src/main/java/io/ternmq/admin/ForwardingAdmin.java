@@ -110,4 +110,9 @@ public abstract class ForwardingAdmin implements AdminAreas {
     public final ClusterAdmin cluster() {
         return area("cluster", ClusterAdmin.class);
     }
+
+    @Override
+    public final BackupAdmin backups() {
+        return area("backups", BackupAdmin.class);
+    }
 }

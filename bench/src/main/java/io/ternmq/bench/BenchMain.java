@@ -1,6 +1,7 @@
 package io.ternmq.bench;
 
 import io.ternmq.bench.compare.AccessBench;
+import io.ternmq.bench.compare.BackupBench;
 import io.ternmq.bench.compare.ClientsBench;
 import io.ternmq.bench.compare.ClusterBench;
 import io.ternmq.bench.compare.ComparisonBench;
@@ -32,7 +33,7 @@ import java.util.List;
 /** Runs a benchmark tool by name: {@code java -cp … io.ternmq.bench.BenchMain load --threads 64}. */
 public final class BenchMain {
     private static final String TOOLS =
-            "compare, cluster, clients, access, kafka, mqtt, throughput, http, http-load, http-responder, load, first-send, failover-load, topics, null-responder, append, embedded, jdbc, jdbc-soak, cost, queues, restart, many-queues, timers, timer-load";
+            "compare, cluster, clients, access, kafka, mqtt, throughput, http, http-load, http-responder, load, first-send, failover-load, topics, null-responder, append, embedded, jdbc, jdbc-soak, cost, queues, restart, backup, many-queues, timers, timer-load";
     private static final int FAILED = 4;
     private static final int USAGE = 2;
 
@@ -81,6 +82,7 @@ public final class BenchMain {
             case "jdbc-soak" -> new JdbcSoak(options, System.out).run();
             case "cost" -> new CostBench(options, System.out).run();
             case "queues" -> new QueuesBench(options, System.out).run();
+            case "backup" -> new BackupBench(options, System.out).run();
             case "restart" -> new RestartBench(options, System.out).run();
             case "many-queues" -> new ManyQueuesBench(options, System.out).run();
             case "timers" -> new TimersBench(options, System.out).run();

@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /** Parses sizes, durations, switches and constants on the command line. */
-final class Amounts {
+public final class Amounts {
 
     private Amounts() {}
 
@@ -26,7 +26,7 @@ final class Amounts {
      *
      * @throws UsageException if the value is invalid
      */
-    static Duration duration(String option, String text, Duration min, Duration max) {
+    public static Duration duration(String option, String text, Duration min, Duration max) {
         boolean isBare = !text.isEmpty() && text.chars().allMatch(c -> c >= '0' && c <= '9');
         Quantity type = Quantity.time(min.toMillis(), max.toMillis());
         return Duration.ofMillis(parse(option, isBare ? text + "s" : text, type));
@@ -66,7 +66,8 @@ final class Amounts {
         return type.getEnumConstants()[index];
     }
 
-    private static long parse(String option, String text, Quantity type) {
+    /** @throws UsageException if the value is invalid */
+    public static long parse(String option, String text, Quantity type) {
         return type.parse(text.strip())
                 .orElseThrow(() -> new UsageException(
                         option + ": '" + text + "' (expected: " + type.expectation() + "; " + type.hint() + ")"));

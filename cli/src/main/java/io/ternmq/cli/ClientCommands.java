@@ -48,7 +48,9 @@ public final class ClientCommands {
     private static Optional<UnmatchedArgumentException> unknownCommand(CommandLine line, List<String> arguments) {
         CommandLine family = line;
         for (String word : arguments) {
-            if (family.getSubcommands().isEmpty() || word.startsWith("-")) {
+            if (family.getSubcommands().isEmpty()
+                    || !family.getCommandSpec().positionalParameters().isEmpty()
+                    || word.startsWith("-")) {
                 return Optional.empty();
             }
             CommandLine command = family.getSubcommands().get(word);

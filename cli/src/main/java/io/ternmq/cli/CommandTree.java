@@ -60,6 +60,8 @@ final class CommandTree {
                 "timer",
                 () -> family("Lists, reschedules and cancels pending delayed messages.", timerCommands(), arguments));
         commands.put("copy", () -> new CommandLine(new CopyCommand(context)));
+        commands.put("backup", () -> context.serverParts().backup(context));
+        commands.put("restore", () -> context.serverParts().restore(context));
         commands.put("schedule", () -> new CommandLine(new ScheduleCommands(context)));
         commands.put("alert", () -> new CommandLine(new AlertCommands(context)));
         commands.put(

@@ -329,17 +329,17 @@ public final class ServerOptions {
     }
 
     /** What a command does with the admin interface. Returns its exit status. */
-    interface AdminWork {
+    public interface AdminWork {
         int run(ServerAdmin admin) throws IOException;
     }
 
     /** Connects to a server or a database, depending on the address, and runs the work. */
-    int administer(CommandContext context, AdminWork work) throws IOException {
+    public int administer(CommandContext context, AdminWork work) throws IOException {
         return administer(context, false, timeout(), work);
     }
 
     /** Like {@link #administer}, for a request that has a result instead of output. */
-    <T> T query(CommandContext context, Function<ServerAdmin, T> request) {
+    public <T> T query(CommandContext context, Function<ServerAdmin, T> request) {
         List<T> result = new ArrayList<>();
         try {
             int unused = administer(context, admin -> {

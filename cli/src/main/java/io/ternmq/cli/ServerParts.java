@@ -22,6 +22,12 @@ public interface ServerParts {
     /** Returns the subcommands of {@code tern log} by name. */
     Map<String, Supplier<CommandLine>> log(CommandContext context);
 
+    /** Returns {@code tern backup} with its subcommands. */
+    CommandLine backup(CommandContext context);
+
+    /** Returns {@code tern restore}. */
+    CommandLine restore(CommandContext context);
+
     /** Returns {@code tern version}. */
     CommandLine version(CommandContext context);
 

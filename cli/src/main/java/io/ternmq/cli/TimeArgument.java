@@ -19,7 +19,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Parses a point in time on the command line: relative, ISO 8601, epoch, or in the formats of RocketMQ's tools. */
-final class TimeArgument {
+public final class TimeArgument {
 
     private static final long TEN_YEARS_MS = Duration.ofDays(3_653).toMillis();
     /** No message can be older than this time, so a time before it indicates a wrong unit or a typo. */
@@ -60,7 +60,7 @@ final class TimeArgument {
      *
      * @throws UsageException if it is invalid or out of range
      */
-    static long past(String option, String text, long nowMs) {
+    public static long past(String option, String text, long nowMs) {
         long timeMs = parse(option, text, nowMs);
         if (timeMs > nowMs || (timeMs < EARLIEST_MS && timeMs != 0)) {
             throw new UsageException(option + ": '" + text + "' would be " + describe(timeMs, nowMs)

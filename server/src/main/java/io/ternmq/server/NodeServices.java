@@ -13,6 +13,7 @@ import io.ternmq.node.Node;
 import io.ternmq.node.admin.NodeAdmin;
 import io.ternmq.node.admin.local.AdminSettings;
 import io.ternmq.node.admin.local.NodeSettings;
+import io.ternmq.node.backup.ShardBackups;
 import io.ternmq.node.messaging.Messaging;
 import io.ternmq.node.pubsub.PubSub;
 import io.ternmq.schedule.ScheduleService;
@@ -37,6 +38,7 @@ final class NodeServices implements AutoCloseable {
         this.messaging = new Messaging(node);
         PubSub.register(node);
         this.admin = new NodeAdmin(node, adminSettings(config));
+        admin.configureBackups(EngineSettings.backups(config));
         NodeAlerts.provide(node);
         this.settings = new LiveSettings(config, true);
         node.provide(NodeSettings.class, shard -> store -> new LiveSettingAdmin(settings, store));
@@ -71,6 +73,7 @@ final class NodeServices implements AutoCloseable {
     /** Starts the schedules and the alert evaluation, which the metadata shard runs for all shards. */
     void startBackgroundWork(LocalShard metadata) {
         metadata.service(ScheduleService.class).start();
+        metadata.service(ShardBackups.class).schedule();
         NodeAlerts.start(metadata, admin);
     }
 

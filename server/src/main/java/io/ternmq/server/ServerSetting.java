@@ -3,6 +3,7 @@ package io.ternmq.server;
 import io.ternmq.broker.account.AccessMode;
 import io.ternmq.cli.text.Quantity;
 import io.ternmq.http.auth.TrustedProxies;
+import io.ternmq.node.backup.BackupSettings;
 import io.ternmq.node.pubsub.TopicRules;
 import io.ternmq.shard.memory.MemoryBudget;
 import java.util.List;
@@ -467,6 +468,28 @@ public final class ServerSetting {
             "How long an orderly consumer's queue lock lasts without renewal, even across a server "
                     + "restart. RocketMQ consumers renew every 20 s and consider a lock valid for 30 s.");
 
+    public static final Setting<String> BACKUP_DESTINATION = new Setting<>(
+            "backup.destination",
+            new Text(
+                    text -> text.chars().noneMatch(Character::isISOControl), "a directory or a bucket's URL, or empty"),
+            "",
+            "Where the server writes backups: a directory on its machine, or s3+https://HOST/BUCKET/PREFIX.");
+
+    public static final Setting<Long> BACKUP_INTERVAL = new Setting<>(
+            "backup.interval",
+            Quantity.time(SECOND_MS, TEN_YEARS_MS).orZeroFor("no schedule"),
+            "0",
+            "Time between scheduled backups.");
+
+    public static final Setting<Integer> BACKUP_KEEP = new Setting<>(
+            "backup.keep", new WholeNumber(1, BackupSettings.KEEP_MAX, "all"), "7", "Number of backups to keep.");
+
+    public static final Setting<Long> BACKUP_RATE = new Setting<>(
+            "backup.rate",
+            Quantity.bytes(BackupSettings.RATE_MIN, TIB).orZeroFor("no limit"),
+            "64MiB",
+            "Bytes per second that a backup may copy.");
+
     public static final Setting<Long> RETENTION_TIME = new Setting<>(
             "log.retention-time",
             Quantity.time(SECOND_MS, TEN_YEARS_MS),
@@ -688,6 +711,10 @@ public final class ServerSetting {
             CHECKPOINT_INTERVAL,
             SCRUB_RATE,
             ACCEPT_DAMAGE,
+            BACKUP_DESTINATION,
+            BACKUP_INTERVAL,
+            BACKUP_KEEP,
+            BACKUP_RATE,
             TRANSACTION_TIMEOUT,
             TRANSACTION_CHECK_INTERVAL,
             TRANSACTION_CHECK_MAX,

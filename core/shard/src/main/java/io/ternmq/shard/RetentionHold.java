@@ -13,8 +13,8 @@ import io.ternmq.shard.state.ShardState;
 public final class RetentionHold {
     private static final SettingKey KEY = new SettingKey(SettingKey.BACKUP, "retention-hold");
 
-    /** With less space for sends than this, retention resumes, because the server would have to reject them. */
-    private static final long SPACE_BYTES_MIN = 64L * 1024 * 1024;
+    /** Retention resumes when the disk is too full for a send of this size. */
+    private static final long SPACE_BYTES_MIN = 1_024;
 
     private RetentionHold() {}
 

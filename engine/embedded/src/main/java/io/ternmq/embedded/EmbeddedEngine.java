@@ -103,7 +103,7 @@ final class EmbeddedEngine implements Engine {
         Broker broker = new Broker(access.shard(), new Membership(time), replies, time.clock(), readers);
         this.consumeService = new ConsumeService(broker, new ConsumerRules(broker, new CreationRules(true, true)));
         this.members = new EmbeddedGroupMembers(broker.membership().pollers());
-        this.node = new EmbeddedNode(broker, time, sends, dataDirectory, settings.reserveBytes());
+        this.node = new EmbeddedNode(broker, time, sends, dataDirectory, settings);
         this.isDiskFull = isDiskFull;
         this.recallService = new RecallService(broker, EmbeddedTopics.BROKER);
         this.reads = new Reads(access, consumeService, embeddedClient, decoder);

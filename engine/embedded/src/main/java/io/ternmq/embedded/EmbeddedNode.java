@@ -12,6 +12,8 @@ import io.ternmq.node.Node;
 import io.ternmq.node.ShardIdentity;
 import io.ternmq.node.admin.NodeAdmin;
 import io.ternmq.node.admin.local.AdminSettings;
+import io.ternmq.node.backup.BackupSettings;
+import io.ternmq.node.backup.ShardBackups;
 import io.ternmq.runtime.EngineMQ;
 import io.ternmq.schedule.ScheduleService;
 import io.ternmq.shard.catalog.SettingKey;
@@ -42,6 +44,7 @@ public final class EmbeddedNode {
     private final Sends sends;
     private final boolean isInMemory;
     private final long reserveBytes;
+    private final BackupSettings backups;
 
     private volatile Path directory;
     private volatile @Nullable Supplier<List<MetricsSnapshot.Family>> processMetrics;
@@ -53,12 +56,14 @@ public final class EmbeddedNode {
     private record Running(Node node, LocalShard shard, NodeAdmin admin) {}
 
     /** @param dataDirectory null for a queue in memory */
-    EmbeddedNode(Broker broker, EmbeddedTime time, Sends sends, @Nullable Path dataDirectory, long reserveBytes) {
+    EmbeddedNode(
+            Broker broker, EmbeddedTime time, Sends sends, @Nullable Path dataDirectory, EmbeddedSettings settings) {
         this.broker = broker;
         this.time = time;
         this.sends = sends;
         this.isInMemory = dataDirectory == null;
-        this.reserveBytes = dataDirectory == null ? 0 : reserveBytes;
+        this.reserveBytes = dataDirectory == null ? 0 : settings.reserveBytes();
+        this.backups = settings.backups();
         this.directory = dataDirectory == null ? Path.of("") : dataDirectory;
     }
 
@@ -117,6 +122,7 @@ public final class EmbeddedNode {
             var settings = new AdminSettings(number -> directory, reserveBytes, false, false, 0, this::processMetrics);
             running = new Running(
                     node, Objects.requireNonNull(node.router().metadata().local()), new NodeAdmin(node, settings));
+            running.admin().configureBackups(backups);
             node.provide(ScheduleService.class, this::openSchedules);
         }
         return running;
@@ -137,8 +143,11 @@ public final class EmbeddedNode {
         return opened;
     }
 
-    /** Resumes the stored schedules, if there are any. */
+    /** Resumes the stored schedules and the backup schedule, if there are any. */
     void startSchedules() {
+        if (backups.intervalMs() > 0) {
+            service(ShardBackups.class).schedule();
+        }
         for (SettingKey key : broker.catalog().settings().keySet()) {
             if (key.namespace().equals(SettingKey.SCHEDULES)) {
                 service(ScheduleService.class).start();

@@ -2,6 +2,7 @@ package io.ternmq.embedded;
 
 import io.ternmq.engine.Quantities;
 import io.ternmq.log.LogSettings;
+import io.ternmq.node.backup.BackupSettings;
 import io.ternmq.shard.ShardSettings;
 import io.ternmq.shard.ShardSettings.Flush;
 import java.time.Duration;
@@ -26,6 +27,8 @@ import java.util.TreeSet;
  * @param transactionTimeout {@code transaction.timeout}: the delay before a prepared message's first transaction
  *     check, unless its transaction is still open, such as {@code 6s}
  * @param acceptCorruption {@code accept-damage}: whether a log with corruption may be written again
+ * @param backups {@code backup.destination}, {@code backup.interval}, {@code backup.keep} and {@code backup.rate}, as
+ *     for a server
  */
 record EmbeddedSettings(
         Flush flush,
@@ -37,7 +40,8 @@ record EmbeddedSettings(
         long checkpointBytes,
         long memoryBytes,
         Duration transactionTimeout,
-        boolean acceptCorruption) {
+        boolean acceptCorruption,
+        BackupSettings backups) {
 
     private static final Set<String> NAMES = Set.of(
             "flush",
@@ -47,7 +51,11 @@ record EmbeddedSettings(
             "retention.size",
             "memory",
             "transaction.timeout",
-            "accept-damage");
+            "accept-damage",
+            "backup.destination",
+            "backup.interval",
+            "backup.keep",
+            "backup.rate");
     private static final int PARTITIONS = 4;
     private static final Duration RETENTION = Duration.ofDays(3);
     private static final Duration TRANSACTION_TIMEOUT = Duration.ofSeconds(6);
@@ -93,7 +101,12 @@ record EmbeddedSettings(
                 inMemory ? memoryPart / CHECKPOINTS_PER_PART : log.checkpoint().bytes(),
                 memoryBytes,
                 duration(settings, "transaction.timeout", TRANSACTION_TIMEOUT),
-                parseBoolean(settings.getOrDefault("accept-damage", "false")));
+                parseBoolean(settings.getOrDefault("accept-damage", "false")),
+                new BackupSettings(
+                        settings.getOrDefault("backup.destination", ""),
+                        duration(settings, "backup.interval", Duration.ZERO).toMillis(),
+                        (int) number(settings, "backup.keep", BackupSettings.KEEP_DEFAULT, 0, BackupSettings.KEEP_MAX),
+                        number(settings, "backup.rate", BackupSettings.RATE_DEFAULT, 0, Long.MAX_VALUE)));
     }
 
     ShardSettings shard() {

@@ -175,6 +175,7 @@ public final class Alerts implements AutoCloseable {
         }
         long nowMs = clock.time();
         Set<AlertMetric> metrics = enabledRules.stream().map(AlertRule::watch).collect(Collectors.toSet());
+        metrics.remove(AlertMetric.BACKUP_AGE); // no shard samples it, and an older leader could not decode it
         ruleEvaluator.update(
                 nowMs,
                 admin.shards().stream()
@@ -183,9 +184,13 @@ public final class Alerts implements AutoCloseable {
                         .toList());
         for (AlertRule rule : enabledRules) {
             try {
-                List<RuleViolation> found = rule.watch() == AlertMetric.FAILED_SCHEDULE
-                        ? ruleEvaluator.evaluate(rule, admin.schedules().list())
-                        : ruleEvaluator.evaluate(rule);
+                List<RuleViolation> found = switch (rule.watch()) {
+                    case FAILED_SCHEDULE ->
+                        ruleEvaluator.evaluate(rule, admin.schedules().list());
+                    case BACKUP_AGE ->
+                        ruleEvaluator.evaluate(rule, admin.backups().status(), nowMs);
+                    default -> ruleEvaluator.evaluate(rule);
+                };
                 update(rule, found, nowMs);
                 // If the cause is a stopped server, another rule raises an alert for that.
             } catch (RejectedException | AdminException unknown) {

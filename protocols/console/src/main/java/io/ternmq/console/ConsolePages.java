@@ -50,6 +50,7 @@ public final class ConsolePages implements Pages {
             "pages/message.js",
             "pages/messages.js",
             "pages/overview.js",
+            "pages/backups.js",
             "pages/schedules.js",
             "pages/settings.js",
             "pages/timed.js",

@@ -7,6 +7,7 @@ import io.ternmq.broker.core.RateLimitedLog;
 import io.ternmq.http.api.AdminCallResource;
 import io.ternmq.http.api.AlertResource;
 import io.ternmq.http.api.AuditResource;
+import io.ternmq.http.api.BackupResource;
 import io.ternmq.http.api.ClusterResource;
 import io.ternmq.http.api.CompatibilityRoutes;
 import io.ternmq.http.api.DeadLetterResource;
@@ -252,6 +253,7 @@ public final class HttpServer implements AutoCloseable {
                         AdminCallResource.operations(),
                         UserResource.operations(),
                         ClusterResource.operations(),
+                        BackupResource.operations(),
                         ScheduleResource.operations(),
                         AlertResource.operations())
                 .forEach(all::addAll);

@@ -52,6 +52,19 @@ final class ServerCommandParts implements ServerParts {
     }
 
     @Override
+    public CommandLine backup(CommandContext context) {
+        return new CommandLine(new BackupCommand(context))
+                .addSubcommand(new BackupListCommand(context))
+                .addSubcommand(new BackupVerifyCommand(context))
+                .addSubcommand(new BackupPruneCommand(context));
+    }
+
+    @Override
+    public CommandLine restore(CommandContext context) {
+        return new CommandLine(new RestoreCommand(context));
+    }
+
+    @Override
     public CommandLine version(CommandContext context) {
         return new CommandLine(new VersionCommand(context));
     }

@@ -199,6 +199,14 @@ class ReleasedDataTest {
                             differences(path + "/" + field.getKey(), field.getValue(), actual.path(field.getKey())));
                 }
             }
+        } else if (path.endsWith("/alertRules") && actual.isArray()) { // later versions add built-in rules
+            for (JsonNode rule : expected) {
+                JsonNode same = actual.valueStream()
+                        .filter(other -> other.path("name").equals(rule.path("name")))
+                        .findFirst()
+                        .orElse(actual.path("missing"));
+                found.addAll(differences(path + "/" + rule.path("name").asText(), rule, same));
+            }
         } else if (expected.isArray() && actual.isArray() && expected.size() == actual.size()) {
             for (int i = 0; i < expected.size(); i++) {
                 found.addAll(differences(path + "/" + i, expected.get(i), actual.get(i)));

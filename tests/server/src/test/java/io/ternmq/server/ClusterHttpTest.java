@@ -368,6 +368,7 @@ class ClusterHttpTest {
     void whatIsAskedForOneShardAloneIsKnown() throws Exception {
         Set<String> ofTheFirst = Set.of(
                 "alerts",
+                "backups",
                 "definitions",
                 "host",
                 "key-values",

@@ -314,7 +314,12 @@ public final class Principal {
 
     /** Requires the admin role, which may change users and their permissions. */
     public void requireAdmin() {
-        requireRole(Role.ADMIN, "manage users");
+        requireAdmin("manage users");
+    }
+
+    /** @param action what the caller tries to do, for the rejection */
+    public void requireAdmin(String action) {
+        requireRole(Role.ADMIN, action);
     }
 
     private void requireRole(Role required, String action) {

@@ -4,6 +4,7 @@ import io.ternmq.admin.AdminCall;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.AdminOperation;
 import io.ternmq.admin.AuditAdmin;
+import io.ternmq.admin.BackupAdmin;
 import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.admin.AdminExecutor;
 import io.ternmq.broker.request.Callback;
@@ -94,7 +95,13 @@ final class AdminDispatcher implements AutoCloseable {
             case APPLICATION -> principal.requireAuthenticated();
             case READER -> principal.requireRead();
             case OPERATOR -> principal.requireOperator();
-            case ADMIN -> principal.requireAdmin();
+            case ADMIN -> {
+                if (operation.area().getReturnType() == BackupAdmin.class) {
+                    principal.requireAdmin("take backups");
+                } else {
+                    principal.requireAdmin();
+                }
+            }
         }
     }
 

@@ -9,6 +9,8 @@ import io.ternmq.node.ShardHandle;
 import io.ternmq.node.admin.history.History;
 import io.ternmq.node.admin.local.AdminSettings;
 import io.ternmq.node.admin.local.NodeSettings;
+import io.ternmq.node.backup.BackupSettings;
+import io.ternmq.node.backup.ShardBackups;
 import io.ternmq.schedule.ScheduleService;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -48,10 +50,16 @@ public final class NodeAdmin implements AdminEntry, AutoCloseable {
                         shard.broker()::timeMs,
                         settings.shardDirectory().apply(shard.number()).resolve("history")));
         node.provide(NodeSettings.class, shard -> NodeSettings.NONE);
+        configureBackups(BackupSettings.NONE);
         scheduleLoginReport();
         if (settings.recordsHistory()) {
             node.onLead(NodeAdmin::recordHistory);
         }
+    }
+
+    /** Sets the server's own backups. Call before any shard is administered. */
+    public void configureBackups(BackupSettings backups) {
+        node.provide(ShardBackups.class, shard -> new ShardBackups(shard, backups, () -> as(AdminCaller.OWNER)));
     }
 
     /** Samples the key metrics of a shard until it is closed. */

@@ -4,6 +4,7 @@ import io.ternmq.InvalidRequestException;
 import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.AdminCall;
 import io.ternmq.admin.AdminException;
+import io.ternmq.admin.BackupAdmin;
 import io.ternmq.admin.Capability;
 import io.ternmq.admin.DeadLetterAdmin;
 import io.ternmq.admin.DefinitionAdmin;
@@ -90,6 +91,10 @@ public final class DatabaseAdmin extends ForwardingAdmin implements ServerAdmin 
         Object area = areas.get(call.operation().area().getReturnType());
         if (area != null) {
             return Rejections.<@Nullable Object>translating(() -> call.applyToArea(area));
+        }
+        if (call.operation().area().getReturnType() == BackupAdmin.class) {
+            throw AdminException.unsupported("backup: the queue is in a database, so the database's own backup applies"
+                    + " (pg_dump, mysqldump or its point-in-time recovery); the tables hold the whole queue");
         }
         return switch (call.operation().name()) {
             case "cluster.nodes" -> List.of();

@@ -266,6 +266,10 @@ class DatabaseAdminTest {
         assertRejected("unsupported", "accounts", () -> admin.accounts().list());
         assertRejected(
                 "unsupported",
+                "the database's own backup applies",
+                () -> admin.backups().start());
+        assertRejected(
+                "unsupported",
                 "compacted: true",
                 () -> admin.topics().put("other", new TopicAdmin.Change(1, null, true, null, null, null)));
         assertRejected(

@@ -1,6 +1,7 @@
 package io.ternmq.runtime.admin;
 
 import io.ternmq.Admin;
+import io.ternmq.Backup;
 import io.ternmq.DeadLetterQueue;
 import io.ternmq.DelayedQueue;
 import io.ternmq.GroupDescription;
@@ -14,6 +15,7 @@ import io.ternmq.TernMQException;
 import io.ternmq.TopicDescription;
 import io.ternmq.TopicMessages;
 import io.ternmq.TopicSettings;
+import io.ternmq.admin.BackupAdmin;
 import io.ternmq.admin.GroupAdmin;
 import io.ternmq.admin.GroupView;
 import io.ternmq.admin.MemberView;
@@ -22,6 +24,7 @@ import io.ternmq.admin.Page;
 import io.ternmq.admin.PartitionView;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.TopicView;
+import io.ternmq.admin.common.BackupWait;
 import io.ternmq.engine.Engine;
 import io.ternmq.engine.ProtocolAdmin;
 import io.ternmq.runtime.message.Awaiting;
@@ -33,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.DoubleConsumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -266,5 +270,36 @@ public final class TranslatedAdmin implements Admin {
     public Schedules schedules() {
         return new TranslatedSchedules(
                 calls, admin -> protocol != null ? protocol.schedules() : admin.schedules(), converters);
+    }
+
+    @Override
+    public Backup backup(DoubleConsumer progress) {
+        return backupOf(calls.read(admin -> BackupWait.run(admin.backups(), now -> {
+            double ofShard = now.totalBytes() == 0 ? 0 : (double) now.copiedBytes() / (double) now.totalBytes();
+            progress.accept((now.shard() - 1 + ofShard) / now.shards());
+        })));
+    }
+
+    @Override
+    public List<Backup> backups() {
+        return calls.read(admin -> admin.backups().list()).stream()
+                .map(TranslatedAdmin::backupOf)
+                .toList();
+    }
+
+    @Override
+    public Optional<Backup> lastBackup() {
+        return Optional.ofNullable(calls.read(admin -> admin.backups().status()).last())
+                .map(TranslatedAdmin::backupOf);
+    }
+
+    private static Backup backupOf(BackupAdmin.BackupSummary backup) {
+        return new Backup(
+                backup.id(),
+                backup.destination(),
+                backup.time(),
+                backup.earliest(),
+                backup.bytes(),
+                backup.copiedBytes());
     }
 }

@@ -2,6 +2,7 @@ package io.ternmq.alert.rule;
 
 import io.ternmq.admin.AlertMetric;
 import io.ternmq.admin.AlertRule;
+import io.ternmq.admin.BackupAdmin;
 import io.ternmq.admin.NameEscaping;
 import io.ternmq.admin.Reading;
 import io.ternmq.admin.Reading.GroupLag;
@@ -85,8 +86,24 @@ public final class RuleEvaluator {
         return violations(rule, failed(schedules));
     }
 
+    /** Returns the violations of a backup-age rule. A scheduled backup is not late within 13/12 of its interval. */
+    public List<RuleViolation> evaluate(AlertRule rule, BackupAdmin.BackupStatus backups, long nowMs) {
+        if (backups.failure() != null) {
+            String text = "the last backup failed: " + backups.failure();
+            return violations(rule, List.of(new RuleViolation(RuleViolation.SERVER, Long.MAX_VALUE, text, true)));
+        }
+        BackupAdmin.BackupSummary last = backups.last();
+        long ageMs = last == null ? 0 : nowMs - last.time().toEpochMilli();
+        long seconds = TimeUnit.MILLISECONDS.toSeconds(ageMs);
+        if (seconds <= backups.intervalSeconds() * 13 / 12) {
+            return List.of();
+        }
+        String text = "the last backup is " + formatDuration(ageMs) + " old";
+        return violations(rule, List.of(new RuleViolation(RuleViolation.SERVER, seconds, text, true)));
+    }
+
     /**
-     * Returns the violations of any rule other than a failed-schedule rule. Rejects the call if the current value of
+     * Returns the violations of any rule on the shards' samples. Rejects the call if the current value of
      * the rule's metric is not known.
      */
     public List<RuleViolation> evaluate(AlertRule rule) {
@@ -97,7 +114,7 @@ public final class RuleEvaluator {
             case DISK -> worst(Reading::disk);
             case DAMAGE -> worst(Reading::damage);
             case RATE_DROP -> rateDrops(rule);
-            case FAILED_SCHEDULE -> List.of();
+            case FAILED_SCHEDULE, BACKUP_AGE -> List.of();
         };
         return violations(rule, found);
     }

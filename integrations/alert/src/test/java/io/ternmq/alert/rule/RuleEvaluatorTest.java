@@ -4,13 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.admin.AlertMetric;
 import io.ternmq.admin.AlertRule;
+import io.ternmq.admin.BackupAdmin;
 import io.ternmq.admin.Reading;
 import io.ternmq.admin.Reading.GroupLag;
 import io.ternmq.admin.Reading.Sent;
 import io.ternmq.admin.Reading.State;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Rules that look at several shards of a cluster. */
 class RuleEvaluatorTest {
@@ -29,6 +33,30 @@ class RuleEvaluatorTest {
         assertThat(ruleEvaluator.evaluate(rule(AlertMetric.NO_CONSUMER, 0)))
                 .as("one that is connected to any shard consumes")
                 .isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            nullValues = "none",
+            value = {
+                "none, 0, none, none",
+                "25, 0, none, none",
+                "27, 0, none, the last backup is 27 h old",
+                "100, 168, none, none",
+                "183, 168, none, the last backup is 183 h old",
+                "none, 1, no space, the last backup failed: no space"
+            })
+    void aBackupIsLateOnlyOnceThereIsOneAndItsScheduleHasPassed(
+            Long ageHours, long intervalHours, String failure, String expected) {
+        var last = ageHours == null
+                ? null
+                : new BackupAdmin.BackupSummary("1", "/b", Instant.EPOCH, Instant.EPOCH, 1, 1, 1, false, false);
+        var status = new BackupAdmin.BackupStatus("/b", intervalHours * 3_600, 7, last, null, failure);
+        AlertRule rule = rule(AlertMetric.BACKUP_AGE, AlertMetric.BACKUP_AGE.defaultThreshold());
+
+        assertThat(ruleEvaluator.evaluate(rule, status, ageHours == null ? 0 : ageHours * 3_600_000))
+                .extracting(RuleViolation::text)
+                .isEqualTo(expected == null ? List.of() : List.of(expected));
     }
 
     @Test

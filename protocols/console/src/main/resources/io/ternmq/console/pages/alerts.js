@@ -20,6 +20,7 @@ const METRICS = {
   damage: [phrase('Log corruption'), phrase('ranges')],
   'rate-drop': [phrase('Send rate drop'), phrase('%')],
   'failed-schedule': [phrase('Schedule failure'), ''],
+  'backup-age': [phrase('Age of the last backup'), phrase('seconds')],
 };
 const KINDS = [['dingtalk', phrase('DingTalk')], ['feishu', phrase('Feishu')], ['wecom', phrase('WeCom')], ['slack', phrase('Slack')], ['email', phrase('Email')], ['webhook', phrase('Webhook')]];
 const SECURITIES = [['starttls', phrase('STARTTLS')], ['tls', phrase('TLS')], ['none', phrase('none')]];

@@ -3,6 +3,7 @@ import { has, hasRole } from '../core/session.js';
 import { phrase } from '../core/text.js';
 import { Alerts } from './alerts.js';
 import { Audit } from './audit.js';
+import { Backups } from './backups.js';
 import { Clients } from './clients.js';
 import { DeadLetters } from './dead-letters.js';
 import { Find } from './find.js';
@@ -29,6 +30,7 @@ const pages = [
   { title: phrase('Transactions'), path: ['transactions'], needs: 'transactions', show: Transactions, count: (stats) => stats.undecidedTransactions },
   { title: phrase('Clients'), path: ['clients'], needs: 'members', show: Clients, isApart: true },
   { title: phrase('Alerts'), path: ['alerts'], needs: 'alerts', show: Alerts, count: (stats) => stats.alerts, isBad: true },
+  { title: phrase('Backups'), path: ['backups'], needs: 'backups', show: Backups },
   { title: phrase('Audit log'), path: ['changes'], needs: 'audit', show: Audit },
   { title: phrase('Users'), path: ['users'], role: 'admin', needs: 'accounts', show: Users },
   { title: phrase('Settings'), path: ['settings'], show: Settings },

@@ -16,7 +16,8 @@ public final class AdminCallResource {
     private static final String BINARY = "application/octet-stream";
 
     /** The areas whose results hold message bodies. */
-    private static final Set<String> LARGE_AREAS = Set.of("messages", "deadLetters", "timers", "transactions");
+    private static final Set<String> LARGE_AREAS =
+            Set.of("messages", "deadLetters", "timers", "transactions", "backups");
 
     private AdminCallResource() {}
 

@@ -507,6 +507,7 @@ class ConsoleTest {
                 "alerts?tab=rules",
                 "alerts?tab=channels",
                 "alerts?tab=silences",
+                "backups",
                 "changes",
                 "users",
                 "settings");

@@ -5,6 +5,7 @@ import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.AlertAdmin;
 import io.ternmq.admin.AuditAdmin;
+import io.ternmq.admin.BackupAdmin;
 import io.ternmq.admin.ClusterAdmin;
 import io.ternmq.admin.DeadLetterAdmin;
 import io.ternmq.admin.DefinitionAdmin;
@@ -21,6 +22,7 @@ import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.TransactionAdmin;
 import io.ternmq.broker.admin.AdminService;
 import io.ternmq.node.LocalShard;
+import io.ternmq.node.backup.ShardBackups;
 import io.ternmq.schedule.ScheduleService;
 
 /** The operations of one local shard for one principal, whose role was checked already. Admin threads only. */
@@ -127,6 +129,11 @@ public final class LocalAdmin implements AdminAreas {
     @Override
     public ClusterAdmin cluster() {
         return new ShardCluster(shard);
+    }
+
+    @Override
+    public BackupAdmin backups() {
+        return shard.service(ShardBackups.class);
     }
 
     private <S> S ofMetadataShard(String subject, Class<S> type) {

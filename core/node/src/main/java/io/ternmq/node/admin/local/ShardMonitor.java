@@ -2,6 +2,7 @@ package io.ternmq.node.admin.local;
 
 import io.ternmq.admin.AlertMetric;
 import io.ternmq.admin.HistoryMetric;
+import io.ternmq.admin.Merges;
 import io.ternmq.admin.MetricsSnapshot;
 import io.ternmq.admin.MonitorAdmin;
 import io.ternmq.admin.Reading;
@@ -11,6 +12,7 @@ import io.ternmq.broker.admin.ServerStats;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.admin.history.History;
+import io.ternmq.node.backup.ShardBackups;
 import io.ternmq.shard.ShardStats;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -79,7 +81,9 @@ final class ShardMonitor implements MonitorAdmin {
         return List.of(new MetricsSnapshot(
                 shard.identity().brokerName(),
                 process,
-                new BrokerSeries(shard.broker()).read(service),
+                Merges.concat(
+                        new BrokerSeries(shard.broker()).read(service),
+                        shard.service(ShardBackups.class).metrics()),
                 settings.processMetrics().get()));
     }
 

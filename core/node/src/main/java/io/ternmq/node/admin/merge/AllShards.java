@@ -4,6 +4,7 @@ import io.ternmq.admin.AccountAdmin;
 import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.AlertAdmin;
 import io.ternmq.admin.AuditAdmin;
+import io.ternmq.admin.BackupAdmin;
 import io.ternmq.admin.ClusterAdmin;
 import io.ternmq.admin.DeadLetterAdmin;
 import io.ternmq.admin.DefinitionAdmin;
@@ -126,5 +127,10 @@ public final class AllShards implements AdminAreas {
     @Override
     public ClusterAdmin cluster() {
         return new AllNodes(calls, portsApart);
+    }
+
+    @Override
+    public BackupAdmin backups() {
+        return calls.metadata().backups();
     }
 }

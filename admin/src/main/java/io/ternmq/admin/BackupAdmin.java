@@ -1,0 +1,138 @@
+package io.ternmq.admin;
+
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Backups. The server writes only to the destination in its own settings. Any other backup is written by the caller,
+ * who pins and reads each shard's log. A log holds every message and user, so that needs the administrator role.
+ */
+public interface BackupAdmin {
+    /** The maximum size of one read, unless a single log entry is larger. */
+    int READ_BYTES_MAX = 1024 * 1024;
+
+    /** Stands for a position or checksum where the log has no valid entry. */
+    long NO_ENTRY = -1;
+
+    BackupStatus status();
+
+    /** Returns the backups in the server's destination, newest first; none if it has no destination. */
+    List<BackupSummary> list();
+
+    /** Starts a backup to the server's destination, unless one is running. {@link #status} follows it. */
+    @Audited("backup start")
+    @Requires(Role.ADMIN)
+    BackupStatus start();
+
+    /** Asks the running backup to stop. Earlier backups stay as they are. */
+    @Audited("backup stop")
+    @Requires(Role.ADMIN)
+    BackupStatus stop();
+
+    /** Pins one shard's log with everything acknowledged so far. A pin that is unused for five minutes is released. */
+    @Audited("backup read")
+    @Requires(Role.ADMIN)
+    PinnedLog pin();
+
+    /** Returns the checksum of the pinned entry at the position, or {@link #NO_ENTRY}. */
+    @Requires(Role.ADMIN)
+    long checksum(long pin, long position);
+
+    /** Reads entries of one segment. Earlier segments cannot be read afterwards. */
+    @Requires(Role.ADMIN)
+    Entries readLog(long pin, long position, int bytesMax);
+
+    /** Reads a part of the checkpoint of the {@link Base} with this position. */
+    @Requires(Role.ADMIN)
+    byte[] readCheckpoint(long pin, long position, long offset);
+
+    @Requires(Role.ADMIN)
+    void release(long pin);
+
+    /** Records a complete backup as the last one. */
+    @Audited(
+            value = "backup complete",
+            parameters = {"*"})
+    @Requires(Role.ADMIN)
+    void complete(BackupSummary backup);
+
+    /**
+     * A complete backup.
+     *
+     * @param time it holds everything that was acknowledged until then
+     * @param earliest it can restore any time from this one to {@code time}
+     * @param bytes its size, including what it shares with other backups
+     * @param copiedBytes what it had to copy
+     * @param corrupt whether it includes corrupt or missing ranges of the log
+     * @param needsKey whether it holds secrets that are encrypted with the server's key, which no backup includes
+     */
+    record BackupSummary(
+            String id,
+            String destination,
+            Instant time,
+            Instant earliest,
+            int shards,
+            long bytes,
+            long copiedBytes,
+            boolean corrupt,
+            boolean needsKey) {}
+
+    /**
+     * The progress of a backup, which copies one shard after the other.
+     *
+     * @param shard the current one, counted from 1
+     * @param copiedBytes of this shard's log
+     * @param totalBytes to copy of this shard's log
+     */
+    record BackupProgress(int shard, int shards, long copiedBytes, long totalBytes) {}
+
+    /**
+     * The state of backups.
+     *
+     * @param destination the server's own; empty if it has none
+     * @param intervalSeconds between scheduled backups; 0 without a schedule
+     * @param keep the number of backups that the server keeps; 0 for all
+     * @param last the last complete backup, wherever it was written
+     * @param running the server's backup in progress
+     * @param failure why the server's last backup failed or has a problem; null after a success
+     */
+    record BackupStatus(
+            String destination,
+            long intervalSeconds,
+            int keep,
+            @Nullable BackupSummary last,
+            @Nullable BackupProgress running,
+            @Nullable String failure) {}
+
+    /**
+     * A shard's log, as it was pinned.
+     *
+     * @param timeMs the shard's time at that moment
+     * @param keyFingerprint identifies the key that encrypts secrets; empty if there are none
+     */
+    record PinnedLog(
+            long pin, long logId, long timeMs, List<Extent> segments, List<Base> bases, String keyFingerprint) {}
+
+    /** A range of log positions. */
+    record Extent(long begin, long end) {}
+
+    /**
+     * A state from which a log can be replayed: a checkpoint, or with position 0 the empty state.
+     *
+     * @param startPosition the log is needed from here
+     * @param timeMs the earliest time that it can restore
+     * @param bytes the size of the checkpoint
+     */
+    record Base(long position, long startPosition, long timeMs, long bytes) {}
+
+    /**
+     * Whole log entries, or a corrupt range.
+     *
+     * @param checksum the CRC-32C of the bytes
+     * @param lastPosition the position of the last valid entry, or {@link #NO_ENTRY}
+     * @param lastChecksum that entry's checksum
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Entries(byte[] bytes, int checksum, boolean corrupt, long lastPosition, long lastChecksum) {}
+}

@@ -1,0 +1,44 @@
+package io.ternmq.admin.common;
+
+import io.ternmq.admin.AdminException;
+import io.ternmq.admin.BackupAdmin;
+import io.ternmq.admin.BackupAdmin.BackupProgress;
+import io.ternmq.admin.BackupAdmin.BackupStatus;
+import io.ternmq.admin.BackupAdmin.BackupSummary;
+import java.util.function.Consumer;
+
+/** Has the server back up to its own destination, and waits for the result. */
+public final class BackupWait {
+    private static final long POLL_MS = 200;
+
+    private BackupWait() {}
+
+    /** @throws AdminException if the backup fails or the thread is interrupted; an interrupt does not stop it */
+    public static BackupSummary run(BackupAdmin backups, Consumer<BackupProgress> progress) {
+        BackupStatus status = backups.start();
+        BackupSummary before = status.last();
+        while (status.running() != null) {
+            progress.accept(status.running());
+            try {
+                // Polling: the server sends no notification.
+                Thread.sleep(POLL_MS);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw failed("interrupted; the backup continues");
+            }
+            status = backups.status();
+        }
+        BackupSummary last = status.last();
+        if (status.failure() != null) {
+            throw failed("the backup failed: " + status.failure());
+        }
+        if (last == null || last.equals(before)) {
+            throw failed("the backup was ended by a restart or a leader change; start it again");
+        }
+        return last;
+    }
+
+    private static AdminException failed(String detail) {
+        return new AdminException(AdminException.Kind.UNAVAILABLE, "backup-failed", detail);
+    }
+}

@@ -1,0 +1,128 @@
+package io.ternmq.node.backup;
+
+import io.ternmq.admin.BackupAdmin.BackupSummary;
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** Lists, verifies and prunes the backups of a store. Not thread-safe. */
+public final class BackupCatalog {
+    private final BackupStore store;
+
+    /**
+     * A backup in the store.
+     *
+     * @param summary null if its manifest cannot be read
+     * @param problems why it cannot be restored
+     */
+    public record Checked(String id, @Nullable BackupSummary summary, List<String> problems) {}
+
+    public BackupCatalog(BackupStore store) {
+        this.store = store;
+    }
+
+    /** Returns the backups, newest first. Reads only their manifests. */
+    public List<Checked> list() throws IOException {
+        return check(BackupManifest.ids(store), manifest -> List.of());
+    }
+
+    /**
+     * Reads every file of the backups once, and compares it with its checksum.
+     *
+     * @param id null for all backups
+     * @param progress receives the number of bytes read so far
+     */
+    public List<Checked> verify(@Nullable String id, LongConsumer progress) throws IOException {
+        Map<String, Optional<String>> problems = new HashMap<>();
+        AtomicLong bytes = new AtomicLong();
+        return check(
+                select(store, id),
+                manifest -> manifest.pieces()
+                        .flatMap(piece -> problems
+                                .computeIfAbsent(piece.name(), name -> {
+                                    progress.accept(bytes.addAndGet(piece.bytes()));
+                                    return problem(piece);
+                                })
+                                .stream())
+                        .toList());
+    }
+
+    /** Returns the given id, or all ids, newest first; at least one. */
+    static List<String> select(BackupStore store, @Nullable String id) throws IOException {
+        List<String> ids = BackupManifest.ids(store);
+        if (ids.isEmpty()) {
+            throw new IOException(store.location() + ": no backup (expected: the destination of a complete backup)");
+        }
+        if (id != null && !ids.contains(id)) {
+            throw new IOException(
+                    "backup: " + id + " (expected: one that 'tern backup list' shows, such as " + ids.get(0) + ")");
+        }
+        return id == null ? ids : List.of(id);
+    }
+
+    private Optional<String> problem(BackupPiece piece) {
+        try {
+            byte[] unused = piece.read(store);
+            return Optional.empty();
+        } catch (IOException e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private List<Checked> check(List<String> ids, Function<BackupManifest, List<String>> problems) {
+        List<Checked> all = new ArrayList<>();
+        for (String id : ids) {
+            try {
+                BackupManifest manifest = BackupManifest.read(store, id);
+                all.add(new Checked(id, manifest.summary(store), problems.apply(manifest)));
+            } catch (IOException e) {
+                all.add(new Checked(id, null, List.of(String.valueOf(e.getMessage()))));
+            }
+        }
+        return all;
+    }
+
+    /** Deletes all but the newest backups, and the files that no backup needs. Returns the deleted ids. */
+    @SuppressWarnings("try") // the lock is only held
+    public List<String> prune(int keep) throws IOException {
+        List<String> unused = select(store, null);
+        try (Closeable lock = store.lock()) {
+            return prune(keep, null);
+        }
+    }
+
+    /**
+     * Needs the lock. Manifests are deleted first, so an interruption leaves only unused files.
+     *
+     * @param keep 0 for all
+     * @param series null for all; other backups are kept, so that a server that lost its data does not replace them
+     * @throws IOException if a manifest cannot be read, since the files that it needs are then unknown
+     */
+    List<String> prune(int keep, @Nullable String series) throws IOException {
+        Set<String> unneeded = new HashSet<>(store.list(BackupPiece.PREFIX).keySet());
+        unneeded.removeIf(name -> !BackupPiece.isName(name));
+        List<String> expired = new ArrayList<>();
+        int count = 0;
+        for (String id : BackupManifest.ids(store)) {
+            BackupManifest manifest = BackupManifest.read(store, id);
+            if ((series == null || manifest.series().equals(series)) && keep > 0 && ++count > keep) {
+                expired.add(id);
+            } else {
+                manifest.pieces().forEach(piece -> unneeded.remove(piece.name()));
+            }
+        }
+        store.delete(expired.stream().map(BackupManifest::name).toList());
+        store.delete(unneeded);
+        return expired;
+    }
+}

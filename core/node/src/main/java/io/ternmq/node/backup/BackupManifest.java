@@ -1,0 +1,221 @@
+package io.ternmq.node.backup;
+
+import io.ternmq.admin.BackupAdmin;
+import io.ternmq.admin.BackupAdmin.BackupSummary;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Locale;
+import java.util.NoSuchElementException;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lists everything that one backup consists of. It is written last, so a backup exists once its manifest does.
+ *
+ * @param series the id of the first backup of the same history of the same logs
+ * @param keyFingerprint empty if the logs hold no secrets
+ * @param shards by number
+ */
+record BackupManifest(String id, String series, String keyFingerprint, long copiedBytes, List<ShardImage> shards) {
+    static final String PREFIX = "backup-";
+
+    /** Enough for about 6 TB of log. */
+    static final int BYTES_MAX = 64 * 1024 * 1024;
+
+    private static final String SUFFIX = ".manifest";
+    private static final String HEAD = "ternmq-backup 1";
+    private static final String END = "checksum ";
+    private static final String NO_KEY = "-";
+    private static final Pattern NAME = Pattern.compile("backup-\\d{8}T\\d{9}Z\\.manifest");
+    private static final DateTimeFormatter ID =
+            DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmssSSS'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+    /** The last valid entry that was copied. Its checksum vouches for the whole log before it. */
+    record Tail(long position, long checksum) {
+        static final Tail NONE = new Tail(BackupAdmin.NO_ENTRY, BackupAdmin.NO_ENTRY);
+    }
+
+    /** A base with the pieces of its checkpoint. */
+    record StoredBase(long position, long startPosition, long timeMs, List<BackupPiece> pieces) {}
+
+    /**
+     * One shard.
+     *
+     * @param timeMs when its log was pinned
+     * @param bases at least one, by position
+     * @param log by position
+     */
+    record ShardImage(long logId, long timeMs, Tail tail, List<StoredBase> bases, List<BackupPiece> log) {
+        /** Returns the newest base that can restore this time, or the oldest one. */
+        StoredBase baseFor(long untilMs) {
+            StoredBase found = bases.get(0);
+            for (StoredBase base : bases) {
+                found = base.timeMs <= untilMs ? base : found;
+            }
+            return found;
+        }
+
+        long earliestMs() {
+            return bases.stream().mapToLong(StoredBase::timeMs).min().orElseThrow();
+        }
+
+        Stream<BackupPiece> pieces() {
+            return Stream.concat(bases.stream().flatMap(base -> base.pieces.stream()), log.stream());
+        }
+
+        boolean isCorrupt() {
+            return IntStream.range(0, log.size())
+                    .anyMatch(i -> log.get(i).isCorrupt()
+                            || (i > 0 && log.get(i - 1).end() != log.get(i).position()));
+        }
+    }
+
+    /** Returns the id for a time. It sorts after the newest id even if the clock was set back. */
+    static String newId(long timeMs, @Nullable String newest) {
+        long afterMs = newest == null ? 0 : ID.parse(newest, Instant::from).toEpochMilli() + 1;
+        return ID.format(Instant.ofEpochMilli(Math.max(timeMs, afterMs)));
+    }
+
+    static String name(String id) {
+        return PREFIX + id + SUFFIX;
+    }
+
+    /** Returns the ids of a store's backups, newest first. */
+    static List<String> ids(BackupStore store) throws IOException {
+        return store.list(PREFIX).keySet().stream()
+                .filter(NAME.asMatchPredicate())
+                .map(name -> name.substring(PREFIX.length(), name.length() - SUFFIX.length()))
+                .sorted(Comparator.reverseOrder())
+                .toList();
+    }
+
+    /** Returns the time until which every shard is complete. */
+    long timeMs() {
+        return shards.stream().mapToLong(ShardImage::timeMs).min().orElseThrow();
+    }
+
+    /** Returns the first time that every shard can restore; after {@link #timeMs} if there is none. */
+    long earliestMs() {
+        return shards.stream().mapToLong(ShardImage::earliestMs).max().orElseThrow();
+    }
+
+    Stream<BackupPiece> pieces() {
+        return shards.stream().flatMap(ShardImage::pieces);
+    }
+
+    BackupSummary summary(BackupStore store) {
+        return new BackupSummary(
+                id,
+                store.location(),
+                Instant.ofEpochMilli(timeMs()),
+                Instant.ofEpochMilli(Math.min(earliestMs(), timeMs())),
+                shards.size(),
+                pieces().mapToLong(BackupPiece::bytes).sum(),
+                copiedBytes,
+                shards.stream().anyMatch(ShardImage::isCorrupt),
+                !keyFingerprint.isEmpty());
+    }
+
+    void write(BackupStore store) throws IOException {
+        StringBuilder text = new StringBuilder();
+        line(text, HEAD);
+        line(text, "backup", id, series, keyFingerprint.isEmpty() ? NO_KEY : keyFingerprint, copiedBytes);
+        for (ShardImage shard : shards) {
+            line(text, "shard", Long.toHexString(shard.logId), shard.timeMs, shard.tail.position, shard.tail.checksum);
+            for (StoredBase base : shard.bases) {
+                line(text, "base", base.position, base.startPosition, base.timeMs);
+                base.pieces.forEach(piece -> line(text, "checkpoint", piece.name()));
+            }
+            for (BackupPiece piece : shard.log) {
+                line(
+                        text,
+                        piece.beginsSegment() ? "segment" : "log",
+                        piece.name() + (piece.isCorrupt() ? " corrupt" : ""));
+            }
+        }
+        line(text, END + checksum(text.toString()));
+        byte[] bytes = text.toString().getBytes(StandardCharsets.ISO_8859_1);
+        if (bytes.length > BYTES_MAX) {
+            throw new IOException("manifest: " + bytes.length + " bytes (expected: at most " + BYTES_MAX + ")");
+        }
+        store.put(name(id), bytes, bytes.length);
+    }
+
+    private static void line(StringBuilder text, Object... words) {
+        text.append(Stream.of(words).map(String::valueOf).collect(Collectors.joining(" ", "", "\n")));
+    }
+
+    private static String checksum(String text) {
+        return HexFormat.of()
+                .toHexDigits(BackupPiece.checksum(text.getBytes(StandardCharsets.ISO_8859_1), text.length()));
+    }
+
+    /** @throws IOException if the manifest is missing, corrupt or of a newer format */
+    static BackupManifest read(BackupStore store, String id) throws IOException {
+        String text = new String(store.get(name(id), BYTES_MAX), StandardCharsets.ISO_8859_1);
+        String body = text.substring(0, Math.max(0, text.lastIndexOf(END)));
+        if (!text.substring(body.length()).equals(END + checksum(body) + "\n")) {
+            throw new IOException(name(id) + " is corrupt");
+        }
+        if (!body.startsWith(HEAD + "\n")) {
+            throw new IOException(name(id) + ": an unknown format (expected: '" + HEAD + "'; a newer TernMQ wrote it)");
+        }
+        try {
+            BackupManifest manifest = parse(body.lines().skip(1).iterator());
+            if (!manifest.id.equals(id)
+                    || manifest.shards.isEmpty()
+                    || manifest.shards.stream().anyMatch(shard -> shard.bases.isEmpty())) {
+                throw new IllegalArgumentException("incomplete, or of another backup");
+            }
+            return manifest;
+        } catch (IllegalArgumentException | IndexOutOfBoundsException | NoSuchElementException e) {
+            throw new IOException(name(id) + " is malformed: " + e.getMessage(), e);
+        }
+    }
+
+    private static BackupManifest parse(Iterator<String> lines) {
+        String[] head = lines.next().split(" ", -1);
+        List<ShardImage> shards = new ArrayList<>();
+        while (lines.hasNext()) {
+            String[] words = lines.next().split(" ", -1);
+            switch (words[0]) {
+                case "shard" ->
+                    shards.add(new ShardImage(
+                            Long.parseUnsignedLong(words[1], 16),
+                            Long.parseLong(words[2]),
+                            new Tail(Long.parseLong(words[3]), Long.parseLong(words[4])),
+                            new ArrayList<>(),
+                            new ArrayList<>()));
+                case "base" ->
+                    last(shards)
+                            .bases
+                            .add(new StoredBase(
+                                    Long.parseLong(words[1]),
+                                    Long.parseLong(words[2]),
+                                    Long.parseLong(words[3]),
+                                    new ArrayList<>()));
+                case "checkpoint" -> last(last(shards).bases).pieces.add(BackupPiece.parse(words[1], false, false));
+                case "segment", "log" ->
+                    last(shards).log.add(BackupPiece.parse(words[1], words[0].equals("segment"), words.length > 2));
+                default -> throw new IllegalArgumentException("an unknown line");
+            }
+        }
+        return new BackupManifest(
+                head[1], head[2], head[3].equals(NO_KEY) ? "" : head[3], Long.parseLong(head[4]), shards);
+    }
+
+    private static <T> T last(List<T> list) {
+        return list.get(list.size() - 1);
+    }
+}

@@ -1,0 +1,132 @@
+package io.ternmq.node.backup;
+
+import io.ternmq.admin.AdminException;
+import io.ternmq.admin.BackupAdmin.BackupProgress;
+import io.ternmq.admin.BackupAdmin.BackupStatus;
+import io.ternmq.admin.BackupAdmin.BackupSummary;
+import io.ternmq.admin.ServerAdmin;
+import io.ternmq.node.backup.BackupManifest.ShardImage;
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes one backup. It copies what the store lacks of each shard, and then writes the manifest. Until then the store's
+ * other backups are untouched. Not thread-safe; blocks on the server and the store.
+ */
+public final class BackupWriter {
+    private final ServerAdmin source;
+    private final BackupStore store;
+    private final BackupPacer pacer;
+    private final Consumer<BackupProgress> progress;
+
+    /**
+     * The outcome.
+     *
+     * @param pruned the ids of the backups that were deleted
+     * @param warning what failed after the backup was complete
+     */
+    public record Result(
+            BackupSummary backup,
+            List<String> pruned,
+            @Nullable String warning) {}
+
+    public BackupWriter(ServerAdmin source, BackupStore store, BackupPacer pacer, Consumer<BackupProgress> progress) {
+        this.source = source;
+        this.store = store;
+        this.pacer = pacer;
+        this.progress = progress;
+    }
+
+    /**
+     * Writes the backup, prunes older ones of the same series, and records it in the server.
+     *
+     * @param keep 0 for all
+     * @throws AdminException if the server rejects the caller or stays unavailable
+     */
+    @SuppressWarnings("try") // the lock is only held
+    public Result run(int keep) throws IOException {
+        BackupStatus unused = source.backups().status(); // an engine without backups fails before any file is created
+        try (Closeable lock = store.lock()) {
+            BackupManifest manifest = copy();
+            Map<String, Long> stored = store.list(BackupPiece.PREFIX);
+            Optional<BackupPiece> lost =
+                    manifest.pieces().filter(piece -> !piece.isIn(stored)).findFirst();
+            if (lost.isPresent()) {
+                throw new IOException(lost.get().name() + " was deleted during the backup");
+            }
+            manifest.write(store);
+            return finish(manifest, keep);
+        }
+    }
+
+    private BackupManifest copy() throws IOException {
+        List<String> brokers = source.shards();
+        List<String> ids = BackupManifest.ids(store);
+        BackupManifest previous = previous(ids, brokers.size());
+        Map<String, Long> stored = store.list(BackupPiece.PREFIX);
+        ShardImage[] images = new ShardImage[brokers.size()];
+        boolean continues = true;
+        long copiedBytes = 0;
+        String keyFingerprint = "";
+        // The metadata shard goes last. The others copy topics from it, so they must not be ahead of it.
+        for (int number = images.length - 1; number >= 0; number--) {
+            int step = images.length - number;
+            var shard = new ShardBackup(
+                    source.shard(brokers.get(number)).backups(), number, store, stored, pacer, previous);
+            images[number] =
+                    shard.copy((done, total) -> progress.accept(new BackupProgress(step, images.length, done, total)));
+            continues &= shard.continuesPrevious();
+            copiedBytes += shard.copiedBytes();
+            keyFingerprint = shard.keyFingerprint();
+        }
+        long timeMs = Stream.of(images).mapToLong(ShardImage::timeMs).min().orElseThrow();
+        String id = BackupManifest.newId(timeMs, ids.isEmpty() ? null : ids.get(0));
+        return new BackupManifest(
+                id,
+                previous != null && continues ? previous.series() : id,
+                keyFingerprint,
+                copiedBytes,
+                List.of(images));
+    }
+
+    /** Returns the newest backup that can be read, if it has as many shards. */
+    private @Nullable BackupManifest previous(List<String> ids, int shardCount) {
+        for (String id : ids) {
+            try {
+                BackupManifest manifest = BackupManifest.read(store, id);
+                return manifest.shards().size() == shardCount ? manifest : null;
+            } catch (IOException unreadable) {
+                // pruning reports it
+            }
+        }
+        return null;
+    }
+
+    private Result finish(BackupManifest manifest, int keep) {
+        BackupSummary summary = manifest.summary(store);
+        List<String> warnings = new ArrayList<>();
+        List<String> pruned = List.of();
+        try {
+            // A corrupt backup must not push out the ones that still have the data.
+            pruned = new BackupCatalog(store).prune(summary.corrupt() ? 0 : keep, manifest.series());
+        } catch (IOException e) {
+            warnings.add("old backups were not pruned: " + e.getMessage());
+        }
+        if (summary.corrupt()) {
+            warnings.add("the log has corrupt or missing ranges, which were copied as they are; no backup was pruned");
+        }
+        try {
+            source.backups().complete(summary);
+        } catch (RuntimeException e) {
+            warnings.add("the server has not recorded the backup: " + e.getMessage());
+        }
+        return new Result(summary, pruned, warnings.isEmpty() ? null : String.join("; ", warnings));
+    }
+}

@@ -1,0 +1,119 @@
+package io.ternmq.node.backup;
+
+import io.ternmq.log.storage.DirectoryLockedException;
+import io.ternmq.log.storage.DiskDirectory;
+import io.ternmq.log.storage.LogDirectory;
+import io.ternmq.log.storage.OpenMode;
+import io.ternmq.log.storage.StorageFile;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Backups in a directory, which only its owner can read. Reading works on a read-only disk. */
+final class DirectoryStore implements BackupStore {
+    private static final String LOCK = "backup.lock";
+    private static final String TEMPORARY = "backup.tmp";
+
+    /** The JDK keeps a native buffer as large as a thread's largest transfer. */
+    private static final int TRANSFER_BYTES_MAX = 1024 * 1024;
+
+    private final Path path;
+    private @Nullable LogDirectory directory;
+
+    DirectoryStore(Path path) {
+        this.path = path;
+    }
+
+    DirectoryStore(Path path, LogDirectory directory) {
+        this.path = path;
+        this.directory = directory;
+    }
+
+    @Override
+    public String location() {
+        return path.toString();
+    }
+
+    private LogDirectory directory() throws IOException {
+        if (directory == null) {
+            if (!Files.isDirectory(path)) {
+                throw new NoSuchFileException(path + ": not found (expected: a directory with backups)");
+            }
+            directory = DiskDirectory.open(path);
+        }
+        return directory;
+    }
+
+    @Override
+    public Closeable lock() throws IOException {
+        try {
+            if (directory == null) {
+                directory = DiskDirectory.open(path);
+            }
+            return directory.lock(LOCK);
+        } catch (DirectoryLockedException e) {
+            throw new IOException("another backup is running: " + e.getMessage(), e);
+        } catch (FileSystemException e) {
+            throw new IOException("destination: " + path + " (expected: a writable directory; " + e + ")", e);
+        }
+    }
+
+    @Override
+    public Map<String, Long> list(String prefix) throws IOException {
+        Map<String, Long> sizes = new HashMap<>();
+        for (String name : directory().list()) {
+            if (name.startsWith(prefix)) {
+                try (StorageFile file = directory().open(name, OpenMode.READ)) {
+                    sizes.put(name, file.size());
+                } catch (NoSuchFileException pruned) {
+                    // deleted since the listing
+                }
+            }
+        }
+        return sizes;
+    }
+
+    @Override
+    public byte[] get(String name, int bytesMax) throws IOException {
+        try (StorageFile file = directory().open(name, OpenMode.READ)) {
+            if (file.size() > bytesMax) {
+                throw new IOException(name + ": " + file.size() + " bytes (expected: at most " + bytesMax + ")");
+            }
+            byte[] bytes = new byte[(int) file.size()];
+            for (int at = 0; at < bytes.length; at += TRANSFER_BYTES_MAX) {
+                int unused = file.read(ByteBuffer.wrap(bytes, at, Math.min(TRANSFER_BYTES_MAX, bytes.length - at)), at);
+            }
+            return bytes;
+        }
+    }
+
+    @Override
+    public void put(String name, byte[] bytes, int length) throws IOException {
+        try (StorageFile file = directory().open(TEMPORARY, OpenMode.CREATE)) {
+            for (int at = 0; at < length; at += TRANSFER_BYTES_MAX) {
+                file.write(ByteBuffer.wrap(bytes, at, Math.min(TRANSFER_BYTES_MAX, length - at)), at);
+            }
+            file.fsync();
+        } catch (IOException e) {
+            throw new IOException("cannot write to " + path + ": " + e.getMessage(), e);
+        }
+        directory().rename(TEMPORARY, name);
+        directory().fsync();
+    }
+
+    @Override
+    public void delete(Collection<String> names) throws IOException {
+        for (String name : names) {
+            directory().delete(name);
+        }
+        directory().fsync();
+    }
+}

@@ -1,0 +1,293 @@
+package io.ternmq.node.backup;
+
+import io.ternmq.admin.AdminException;
+import io.ternmq.admin.BackupAdmin;
+import io.ternmq.admin.BackupAdmin.Base;
+import io.ternmq.admin.BackupAdmin.Entries;
+import io.ternmq.admin.BackupAdmin.Extent;
+import io.ternmq.admin.BackupAdmin.PinnedLog;
+import io.ternmq.node.backup.BackupManifest.ShardImage;
+import io.ternmq.node.backup.BackupManifest.StoredBase;
+import io.ternmq.node.backup.BackupManifest.Tail;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Copies one shard into a backup. Pieces of the previous backup are reused only if the log still has that backup's last
+ * entry: a log that was restored, or lost its end in a power cut, has the same id and other content. After a leader
+ * change it pins the log again and continues. Not thread-safe.
+ */
+final class ShardBackup {
+    private static final int FAILURES_MAX = 30;
+    private static final long RETRY_MS = 1_000;
+
+    private final BackupAdmin source;
+    private final int number;
+    private final BackupStore store;
+    private final Map<String, Long> stored;
+    private final BackupPacer pacer;
+    private final @Nullable BackupManifest previous;
+
+    /** What earlier attempts have copied, by position. */
+    private final NavigableMap<Long, BackupPiece> copied = new TreeMap<>();
+
+    private Tail copiedTail = Tail.NONE;
+    private byte[] buffer = new byte[0];
+    private long copiedBytes;
+    private boolean continuesPrevious;
+    private String keyFingerprint = "";
+
+    interface Listener {
+        void onProgress(long doneBytes, long totalBytes);
+    }
+
+    /** @param stored the sizes of the store's pieces */
+    ShardBackup(
+            BackupAdmin source,
+            int number,
+            BackupStore store,
+            Map<String, Long> stored,
+            BackupPacer pacer,
+            @Nullable BackupManifest previous) {
+        this.source = source;
+        this.number = number;
+        this.store = store;
+        this.stored = stored;
+        this.pacer = pacer;
+        this.previous = previous;
+    }
+
+    long copiedBytes() {
+        return copiedBytes;
+    }
+
+    /** Returns whether the previous backup is of the same history of the same log. */
+    boolean continuesPrevious() {
+        return continuesPrevious;
+    }
+
+    String keyFingerprint() {
+        return keyFingerprint;
+    }
+
+    ShardImage copy(Listener listener) throws IOException {
+        int failures = 0;
+        while (true) {
+            int countBefore = copied.size();
+            PinnedLog log = null;
+            try {
+                log = source.pin();
+                return copy(log, listener);
+            } catch (RuntimeException failure) { // a remote source also throws the client's exceptions
+                failures = copied.size() > countBefore ? 1 : failures + 1;
+                if (failures == FAILURES_MAX || isFinal(failure)) {
+                    throw failure;
+                }
+            } finally {
+                release(log);
+            }
+            pacer.pause(RETRY_MS);
+        }
+    }
+
+    private static boolean isFinal(RuntimeException failure) {
+        return failure instanceof AdminException rejection
+                && (rejection.kind() == AdminException.Kind.INVALID
+                        || rejection.kind() == AdminException.Kind.FORBIDDEN);
+    }
+
+    private void release(@Nullable PinnedLog log) {
+        try {
+            if (log != null) {
+                source.release(log.pin());
+            }
+        } catch (RuntimeException unreachable) {
+            // the pin expires by itself
+        }
+    }
+
+    private ShardImage copy(PinnedLog log, Listener listener) throws IOException {
+        keyFingerprint = log.keyFingerprint();
+        long start = log.segments().isEmpty() ? 0 : log.segments().get(0).begin();
+        ShardImage before = previous == null ? null : previous.shards().get(number);
+        boolean isSameLog = before != null && before.logId() == log.logId();
+        ShardImage shared = before != null && isSameLog && has(log, before.tail()) ? before : null;
+        continuesPrevious =
+                shared != null || (before != null && isSameLog && before.tail().position() < start);
+        if (!has(log, copiedTail)) {
+            copied.clear();
+            copiedTail = Tail.NONE;
+        }
+
+        NavigableMap<Long, StoredBase> bases = new TreeMap<>();
+        NavigableMap<Long, BackupPiece> pieces = new TreeMap<>();
+        if (shared != null) {
+            inheritBases(shared, start).forEach(base -> bases.put(base.position(), base));
+        }
+        long first = Math.min(start, startOf(bases.values()));
+        Stream.concat(shared == null ? Stream.empty() : shared.log().stream(), copied.values().stream())
+                .filter(piece -> piece.end() > first && piece.isIn(stored))
+                .filter(piece -> !piece.isCorrupt() || piece.end() <= start) // it may have been repaired since
+                .filter(piece -> !overlaps(pieces, piece))
+                .forEach(piece -> pieces.put(piece.position(), piece));
+        addBases(log, first, shared, bases);
+
+        List<Extent> missing = missing(log.segments(), pieces);
+        long totalBytes =
+                missing.stream().mapToLong(range -> range.end() - range.begin()).sum();
+        long bytesBefore = copiedBytes;
+        listener.onProgress(0, totalBytes);
+        for (Extent range : missing) {
+            for (long at = range.begin(); at < range.end(); ) {
+                BackupPiece piece = copyPiece(log, at, range.end());
+                pieces.put(at, piece);
+                at = piece.end();
+                listener.onProgress(copiedBytes - bytesBefore, totalBytes);
+            }
+        }
+        Tail tail = shared != null && shared.tail().position() > copiedTail.position() ? shared.tail() : copiedTail;
+        return new ShardImage(
+                log.logId(), log.timeMs(), tail, List.copyOf(bases.values()), List.copyOf(pieces.values()));
+    }
+
+    private boolean has(PinnedLog log, Tail tail) {
+        return tail.position() >= 0 && source.checksum(log.pin(), tail.position()) == tail.checksum();
+    }
+
+    private static long startOf(Collection<StoredBase> bases) {
+        return bases.stream().mapToLong(StoredBase::startPosition).min().orElse(Long.MAX_VALUE);
+    }
+
+    private static boolean overlaps(NavigableMap<Long, BackupPiece> pieces, BackupPiece piece) {
+        Map.Entry<Long, BackupPiece> before = pieces.lowerEntry(piece.end());
+        return before != null && before.getValue().end() > piece.position();
+    }
+
+    /**
+     * Returns the bases with which this backup can restore every time since the previous one, even if retention has
+     * deleted the log that they need; none if the store has lost any of that.
+     */
+    private List<StoredBase> inheritBases(ShardImage shared, long start) {
+        long from = shared.baseFor(Objects.requireNonNull(previous).timeMs()).position();
+        List<StoredBase> bases =
+                shared.bases().stream().filter(base -> base.position() >= from).toList();
+        long first = startOf(bases);
+        Stream<BackupPiece> needed = Stream.concat(
+                bases.stream().flatMap(base -> base.pieces().stream()),
+                shared.log().stream().filter(piece -> piece.end() > first && piece.position() < start));
+        return needed.allMatch(piece -> piece.isIn(stored)) ? bases : List.of();
+    }
+
+    /** @param first where the backup's log begins */
+    private void addBases(PinnedLog log, long first, @Nullable ShardImage shared, Map<Long, StoredBase> bases)
+            throws IOException {
+        Base newest = log.bases().get(log.bases().size() - 1);
+        for (Base base : log.bases()) {
+            // If retention has deleted a part of what a checkpoint needs, only the whole log replays correctly.
+            boolean isWhole = base.startPosition() >= first;
+            if (!bases.containsKey(base.position()) && (isWhole || base.equals(newest))) {
+                bases.put(
+                        base.position(),
+                        new StoredBase(
+                                base.position(),
+                                Math.max(first, base.startPosition()),
+                                isWhole ? Math.min(base.timeMs(), log.timeMs()) : log.timeMs(),
+                                checkpoint(log, base, shared)));
+            }
+        }
+    }
+
+    private List<BackupPiece> checkpoint(PinnedLog log, Base base, @Nullable ShardImage shared) throws IOException {
+        for (StoredBase known : shared == null ? List.<StoredBase>of() : shared.bases()) {
+            if (known.position() == base.position() && known.pieces().stream().allMatch(piece -> piece.isIn(stored))) {
+                return known.pieces();
+            }
+        }
+        String owner = BackupPiece.ofCheckpoint(number, log.logId(), base.position());
+        List<BackupPiece> pieces = new ArrayList<>();
+        for (long at = 0; at < base.bytes(); ) {
+            int length = 0;
+            while (length < BackupPiece.BYTES && at + length < base.bytes()) {
+                length = append(length, source.readCheckpoint(log.pin(), base.position(), at + length));
+            }
+            pieces.add(put(owner, at, length, false, false));
+            at += length;
+        }
+        return pieces;
+    }
+
+    /** Returns the ranges of the segments that no piece covers. */
+    private static List<Extent> missing(List<Extent> segments, NavigableMap<Long, BackupPiece> pieces) {
+        List<Extent> missing = new ArrayList<>();
+        for (Extent segment : segments) {
+            long at = segment.begin();
+            while (at < segment.end()) {
+                Map.Entry<Long, BackupPiece> covering = pieces.floorEntry(at);
+                if (covering != null && covering.getValue().end() > at) {
+                    at = covering.getValue().end();
+                } else {
+                    long end =
+                            Math.min(segment.end(), Objects.requireNonNullElse(pieces.higherKey(at), Long.MAX_VALUE));
+                    missing.add(new Extent(at, end));
+                    at = end;
+                }
+            }
+        }
+        return missing;
+    }
+
+    private BackupPiece copyPiece(PinnedLog log, long begin, long end) throws IOException {
+        int length = 0;
+        boolean isCorrupt = false;
+        Tail tail = copiedTail;
+        while (begin + length < end && length + BackupAdmin.READ_BYTES_MAX <= BackupPiece.BYTES) {
+            long at = begin + length;
+            Entries entries = source.readLog(log.pin(), at, (int) Math.min(BackupAdmin.READ_BYTES_MAX, end - at));
+            if (BackupPiece.checksum(entries.bytes(), entries.bytes().length) != entries.checksum()) {
+                throw new IOException("the log at position " + at + " was corrupted on its way from the server");
+            }
+            length = append(length, entries.bytes());
+            isCorrupt |= entries.corrupt();
+            if (entries.lastPosition() > tail.position()) {
+                tail = new Tail(entries.lastPosition(), entries.lastChecksum());
+            }
+        }
+        boolean beginsSegment = log.segments().stream().anyMatch(segment -> segment.begin() == begin);
+        BackupPiece piece = put(BackupPiece.ofLog(number, log.logId()), begin, length, beginsSegment, isCorrupt);
+        copied.put(begin, piece);
+        copiedTail = tail;
+        return piece;
+    }
+
+    private int append(int length, byte[] bytes) throws IOException {
+        if (bytes.length == 0) {
+            throw new IOException("the server sent no bytes (expected: a part of its log)");
+        }
+        int newLength = length + bytes.length;
+        if (newLength > buffer.length) {
+            buffer = Arrays.copyOf(buffer, Math.max(newLength, Math.min(BackupPiece.BYTES, 2 * newLength)));
+        }
+        System.arraycopy(bytes, 0, buffer, length, bytes.length);
+        pacer.pass(bytes.length);
+        return newLength;
+    }
+
+    private BackupPiece put(String owner, long position, int length, boolean beginsSegment, boolean isCorrupt)
+            throws IOException {
+        var piece = new BackupPiece(
+                owner, position, length, BackupPiece.checksum(buffer, length), beginsSegment, isCorrupt);
+        store.put(piece.name(), buffer, length);
+        stored.put(piece.name(), (long) length);
+        copiedBytes += length;
+        return piece;
+    }
+}

@@ -1,0 +1,269 @@
+package io.ternmq.node.backup;
+
+import io.ternmq.admin.AdminException;
+import io.ternmq.admin.BackupAdmin;
+import io.ternmq.admin.MetricsSnapshot;
+import io.ternmq.admin.ServerAdmin;
+import io.ternmq.admin.common.MetricFamilies;
+import io.ternmq.broker.admin.AdminExecutor;
+import io.ternmq.broker.admin.LoggedSettings;
+import io.ternmq.broker.admin.ShardAccess;
+import io.ternmq.log.LogPin;
+import io.ternmq.node.LocalShard;
+import io.ternmq.protocol.codec.RecordCodec;
+import io.ternmq.shard.catalog.SettingKey;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.file.NoSuchFileException;
+import java.util.Base64;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The backup operations of a shard that this node leads. The metadata shard also runs the server's own backups, on a
+ * thread that exists only meanwhile. Thread-safe.
+ */
+public final class ShardBackups implements BackupAdmin, AutoCloseable {
+    private static final SettingKey LAST = new SettingKey(SettingKey.BACKUP, "last");
+
+    /** When the server last wrote to its own destination. A backup to another one does not postpone the schedule. */
+    private static final SettingKey LAST_OWN = new SettingKey(SettingKey.BACKUP, "last-own");
+
+    private static final long CHECK_MS_MAX = TimeUnit.SECONDS.toMillis(30);
+    private static final long RETRY_MS_MAX = TimeUnit.MINUTES.toMillis(5);
+    private static final long STOP_MS_MAX = 2_000;
+    private static final int TEXT_CHARS_MAX = 1_024;
+    private static final Logger LOG = LoggerFactory.getLogger(ShardBackups.class);
+
+    private final LocalShard shard;
+    private final BackupSettings settings;
+    private final Supplier<ServerAdmin> owner;
+    private final LogPins pins;
+
+    private @Nullable Run run;
+    private volatile BackupProgress progress = new BackupProgress(1, 1, 0, 0);
+    private @Nullable String failure;
+    private long notBeforeMs;
+    private boolean isClosed;
+
+    private record Run(Thread thread, BackupPacer pacer) {}
+
+    /** @param owner supplies the whole server with all rights */
+    public ShardBackups(LocalShard shard, BackupSettings settings, Supplier<ServerAdmin> owner) {
+        this.shard = shard;
+        this.settings = settings;
+        this.owner = owner;
+        this.pins = new LogPins(shard);
+    }
+
+    /** Starts the schedule, if there is one. Call once, for the metadata shard. */
+    public void schedule() {
+        if (settings.intervalMs() > 0) {
+            shard.service(AdminExecutor.class)
+                    .schedulePeriodic(Math.min(settings.intervalMs(), CHECK_MS_MAX), unused -> startIfDue());
+        }
+    }
+
+    private synchronized void startIfDue() {
+        String lastMs = shard.broker().catalog().setting(LAST_OWN);
+        long nowMs = shard.broker().timeMs();
+        if (nowMs >= notBeforeMs && (lastMs == null || nowMs - Long.parseLong(lastMs) >= settings.intervalMs())) {
+            BackupStatus unused = start();
+        }
+    }
+
+    @Override
+    public synchronized BackupStatus status() {
+        requireMetadataShard();
+        return new BackupStatus(
+                settings.destination().isEmpty() ? "" : store().location(),
+                TimeUnit.MILLISECONDS.toSeconds(settings.intervalMs()),
+                settings.keep(),
+                last(),
+                run == null ? null : progress,
+                failure);
+    }
+
+    private @Nullable BackupSummary last() {
+        String stored = shard.broker().catalog().setting(LAST);
+        return stored == null ? null : RecordCodec.decode(Base64.getDecoder().decode(stored), BackupSummary.class);
+    }
+
+    /** Returns the metrics; none before the first backup or attempt. */
+    public synchronized List<MetricsSnapshot.Family> metrics() {
+        MetricFamilies metrics = new MetricFamilies();
+        BackupSummary last = last();
+        if (last != null) {
+            long ageMs = shard.broker().timeMs() - last.time().toEpochMilli();
+            metrics.gauge("ternmq_backup_age_seconds", "Age of the last complete backup")
+                    .value(TimeUnit.MILLISECONDS.toSeconds(Math.max(0, ageMs)));
+        }
+        if (shard.number() == 0 && !settings.destination().isEmpty()) {
+            metrics.gauge("ternmq_backup_failed", "1 if the server's last backup to its own destination failed")
+                    .value(failure == null ? 0 : 1);
+        }
+        return metrics.list();
+    }
+
+    @Override
+    public List<BackupSummary> list() {
+        requireMetadataShard();
+        try {
+            return settings.destination().isEmpty()
+                    ? List.of()
+                    : new BackupCatalog(store())
+                            .list().stream()
+                                    .map(BackupCatalog.Checked::summary)
+                                    .filter(Objects::nonNull)
+                                    .toList();
+        } catch (NoSuchFileException noneYet) {
+            return List.of();
+        } catch (IOException e) {
+            throw new AdminException(
+                    AdminException.Kind.UNAVAILABLE, "backup-failed", "backup.destination: " + e.getMessage());
+        }
+    }
+
+    private BackupStore store() {
+        return BackupStore.of(settings.destination(), shard.node().clock());
+    }
+
+    @Override
+    public synchronized BackupStatus start() {
+        requireMetadataShard();
+        if (settings.destination().isEmpty()) {
+            throw AdminException.invalid("backup.destination: not set (expected: a directory or a bucket in the"
+                    + " server's settings; 'tern backup DEST' needs none)");
+        }
+        if (run == null && !isClosed) {
+            var pacer = new BackupPacer(settings.bytesPerSecond(), shard.node().clock());
+            var thread = new Thread(() -> write(pacer), "tern-backup");
+            thread.setDaemon(true);
+            progress = new BackupProgress(1, shard.node().router().count(), 0, 0);
+            run = new Run(thread, pacer);
+            thread.start();
+        }
+        return status();
+    }
+
+    private void write(BackupPacer pacer) {
+        String problem = "see the server log";
+        long pauseMs = Math.min(settings.intervalMs(), RETRY_MS_MAX);
+        try {
+            BackupWriter.Result result =
+                    new BackupWriter(owner.get(), store(), pacer, now -> progress = now).run(settings.keep());
+            BackupSummary backup = result.backup();
+            LOG.info(
+                    "Backup {} is complete in {}: {} of {} bytes copied",
+                    backup.id(),
+                    backup.destination(),
+                    backup.copiedBytes(),
+                    backup.bytes());
+            problem = result.warning() == null ? null : "backup " + backup.id() + " exists, but " + result.warning();
+            pauseMs = 0;
+            put(LAST_OWN, Long.toString(backup.time().toEpochMilli()));
+        } catch (InterruptedIOException stopped) {
+            problem = "it was stopped";
+            pauseMs = settings.intervalMs();
+        } catch (IOException | RuntimeException e) {
+            problem = e.getMessage() == null ? e.toString() : e.getMessage();
+            pauseMs = Math.min(settings.intervalMs(), RETRY_MS_MAX);
+        } finally {
+            end(problem, pauseMs);
+        }
+    }
+
+    private synchronized void end(@Nullable String problem, long pauseMs) {
+        if (problem != null) {
+            LOG.warn("The backup to {} failed: {}", store().location(), problem);
+        }
+        failure = problem;
+        notBeforeMs = shard.broker().timeMs() + pauseMs;
+        run = null;
+    }
+
+    @Override
+    public synchronized BackupStatus stop() {
+        if (run != null) {
+            run.pacer.stop();
+        }
+        return status();
+    }
+
+    @Override
+    public PinnedLog pin() {
+        return pins.pin();
+    }
+
+    @Override
+    public long checksum(long pin, long position) {
+        return pins.read(pin, log -> log.checksumAt(position));
+    }
+
+    @Override
+    public Entries readLog(long pin, long position, int bytesMax) {
+        if (bytesMax < 1 || bytesMax > READ_BYTES_MAX) {
+            throw AdminException.invalid("bytes: " + bytesMax + " (expected: 1.." + READ_BYTES_MAX + ")");
+        }
+        LogPin.Run read = pins.read(pin, log -> log.read(position, bytesMax));
+        int checksum = BackupPiece.checksum(read.bytes(), read.bytes().length);
+        return new Entries(read.bytes(), checksum, read.isCorrupt(), read.lastPosition(), read.lastChecksum());
+    }
+
+    @Override
+    public byte[] readCheckpoint(long pin, long position, long offset) {
+        return pins.read(pin, log -> log.readCheckpoint(position, offset, READ_BYTES_MAX));
+    }
+
+    @Override
+    public void release(long pin) {
+        pins.release(pin);
+    }
+
+    @Override
+    public void complete(BackupSummary backup) {
+        requireMetadataShard();
+        int length = backup.id().length() + backup.destination().length();
+        if (length > TEXT_CHARS_MAX) {
+            throw AdminException.invalid(
+                    "destination: " + length + " characters (expected: at most " + TEXT_CHARS_MAX + ")");
+        }
+        put(LAST, Base64.getEncoder().encodeToString(RecordCodec.encode(backup)));
+    }
+
+    private void put(SettingKey key, String value) {
+        new LoggedSettings(new ShardAccess(shard.broker())).put(key, value);
+    }
+
+    private void requireMetadataShard() {
+        if (shard.number() != 0) {
+            throw AdminException.invalid("backups: not known to this shard (expected: a request to "
+                    + shard.node().router().metadata().brokerName() + ")");
+        }
+    }
+
+    /** Stops a running backup. Does not interrupt it, because that would close the files of a log that it reads. */
+    @Override
+    public void close() {
+        Run running;
+        synchronized (this) {
+            isClosed = true;
+            running = run;
+        }
+        try {
+            if (running != null) {
+                running.pacer.stop();
+                running.thread.join(STOP_MS_MAX);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            pins.close();
+        }
+    }
+}

@@ -1,0 +1,36 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project>
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>io.ternmq</groupId>
+    <artifactId>ternmq</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+
+  <artifactId>ternmq-s3</artifactId>
+  <name>TernMQ S3</name>
+  <description>Stores backups in an S3-compatible bucket.</description>
+
+  <properties>
+    <!-- These tests start real processes. One that fails runs once more, and is listed under "Flakes" if it passes. -->
+    <surefire.rerunFailingTestsCount>1</surefire.rerunFailingTestsCount>
+  </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.ternmq</groupId>
+      <artifactId>ternmq-node</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.agrona</groupId>
+      <artifactId>agrona</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.ternmq</groupId>
+      <artifactId>ternmq-embedded</artifactId>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+</project>

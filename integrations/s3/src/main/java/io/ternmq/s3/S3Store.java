@@ -1,0 +1,131 @@
+package io.ternmq.s3;
+
+import io.ternmq.node.backup.BackupStore;
+import io.ternmq.s3.S3Client.Listed;
+import java.io.Closeable;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.regex.Pattern;
+import org.agrona.concurrent.EpochClock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Backups in a bucket. Not every server has conditional writes, so the lock is a lease: a writer puts an object of its
+ * own, gives way if it then lists another writer's recent one, and renews it while it works. Not thread-safe.
+ */
+final class S3Store implements BackupStore {
+    private static final String LOCK = "backup.lock-";
+    private static final Pattern LOCK_NAME = Pattern.compile("backup\\.lock-[0-9a-f]{1,16}");
+    private static final Duration RENEWAL = Duration.ofMinutes(1);
+
+    /** A writer that could not renew for this long gives up, well before others ignore its lock. */
+    private static final Duration LOST = Duration.ofMinutes(6);
+
+    private static final Duration STALE = Duration.ofMinutes(15);
+
+    private final S3Client client;
+    private final EpochClock clock;
+    private @Nullable String lock;
+    private long renewedMs;
+
+    S3Store(S3Client client, EpochClock clock) {
+        this.client = client;
+        this.clock = clock;
+    }
+
+    @Override
+    public String location() {
+        return client.location();
+    }
+
+    @Override
+    public Closeable lock() throws IOException {
+        String own = LOCK + Long.toHexString(ThreadLocalRandom.current().nextLong());
+        client.list(LOCK); // some servers create a missing bucket on the first write
+        renewedMs = clock.time();
+        client.put(own, new byte[0], 0);
+        try {
+            requireOnlyWriter(own);
+        } catch (IOException e) {
+            unlock(own);
+            throw e;
+        }
+        lock = own;
+        return () -> unlock(own);
+    }
+
+    private void requireOnlyWriter(String own) throws IOException {
+        List<Listed> locks = client.list(LOCK);
+        Instant now = locks.stream()
+                .filter(listed -> listed.name().equals(own))
+                .findFirst()
+                .orElseThrow(() -> new IOException(
+                        location() + ": a new object is not listed (expected: a strongly consistent server)"))
+                .modified();
+        for (Listed other : locks) {
+            if (!other.name().equals(own) && LOCK_NAME.matcher(other.name()).matches()) {
+                if (other.modified().plus(STALE).isAfter(now)) {
+                    throw new IOException("another backup is running: " + location() + other.name()
+                            + " is its lock, which expires at "
+                            + other.modified().plus(STALE) + " if it has died");
+                }
+                client.delete(other.name());
+            }
+        }
+    }
+
+    private void unlock(String own) {
+        lock = null;
+        try {
+            client.delete(own);
+        } catch (IOException unreachable) {
+            // the lock expires by itself, and the backup is complete or has its own error
+        }
+    }
+
+    private void renew() throws IOException {
+        long nowMs = clock.time();
+        if (lock == null || nowMs - renewedMs < RENEWAL.toMillis()) {
+            return;
+        }
+        if (nowMs - renewedMs > LOST.toMillis()) {
+            throw new IOException(location() + ": the lock was not renewed in time, so another backup may be running");
+        }
+        client.put(lock, new byte[0], 0);
+        renewedMs = nowMs;
+    }
+
+    @Override
+    public Map<String, Long> list(String prefix) throws IOException {
+        renew();
+        Map<String, Long> sizes = new HashMap<>();
+        client.list(prefix).forEach(listed -> sizes.put(listed.name(), listed.bytes()));
+        return sizes;
+    }
+
+    @Override
+    public byte[] get(String name, int bytesMax) throws IOException {
+        renew();
+        return client.get(name, bytesMax);
+    }
+
+    @Override
+    public void put(String name, byte[] bytes, int length) throws IOException {
+        renew();
+        client.put(name, bytes, length);
+    }
+
+    @Override
+    public void delete(Collection<String> names) throws IOException {
+        for (String name : names) {
+            renew();
+            client.delete(name);
+        }
+    }
+}

@@ -1,0 +1,171 @@
+package io.ternmq.s3;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.ternmq.Backup;
+import io.ternmq.Message;
+import io.ternmq.Producer;
+import io.ternmq.TernMQ;
+import io.ternmq.node.backup.BackupCatalog;
+import io.ternmq.node.backup.BackupStore;
+import io.ternmq.node.backup.Restore;
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
+import org.agrona.concurrent.EpochClock;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@SuppressWarnings("try") // locks are only held
+class S3StoreTest {
+    private static final EpochClock CLOCK = System::currentTimeMillis;
+
+    @TempDir
+    private static Path folder;
+
+    private static SeaweedFs server;
+
+    @BeforeAll
+    static void start() throws IOException {
+        assumeTrue(SeaweedFs.isInstalled(), "SeaweedFS (weed) is not on the PATH");
+        server = new SeaweedFs(folder, "tester", "se/cr+et");
+        Files.writeString(
+                folder.resolve("keys"), "[default]\naws_access_key_id = tester\naws_secret_access_key = se/cr+et\n");
+        Files.writeString(folder.resolve("wrong"), "AWS_ACCESS_KEY_ID=tester\nAWS_SECRET_ACCESS_KEY=guess\n");
+        URI bucket = URI.create(server.origin() + "/backups");
+        var signature = new S3Signature(S3Address.parse(destination("", "keys")));
+        HttpClient http =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+        await().atMost(Duration.ofMinutes(3)).ignoreExceptions().until(() -> {
+            var create = HttpRequest.newBuilder(bucket).PUT(HttpRequest.BodyPublishers.noBody());
+            signature
+                    .headers("PUT", bucket, S3Signature.hash(new byte[0], 0), CLOCK.time())
+                    .forEach(create::header);
+            http.send(create.build(), HttpResponse.BodyHandlers.discarding());
+            store("ready").put("probe", new byte[1], 1);
+            return true;
+        });
+    }
+
+    @AfterAll
+    static void stop() {
+        if (server != null) {
+            server.close();
+        }
+    }
+
+    @Test
+    void aQueueIsBackedUpIncrementallyPrunedVerifiedAndRestored() throws IOException {
+        byte[] large = new byte[3 << 20];
+        new Random(1).nextBytes(large);
+        try (TernMQ mq = TernMQ.at("file:" + folder.resolve("old"))
+                .set("backup.destination", destination("site=a/tern", "keys"))
+                .set("backup.keep", "1")
+                .open()) {
+            Producer producer = mq.producer().open();
+            for (int i = 0; i < 4; i++) {
+                producer.send(Message.to("orders").body(large));
+            }
+            mq.admin().backup();
+            producer.send(Message.to("orders").body("small"));
+            Backup second = mq.admin().backup();
+
+            assertThat(second.copiedBytes()).isLessThan(100_000);
+            assertThat(second.destination()).isEqualTo("s3+" + server.origin() + "/backups/site=a/tern/");
+            assertThat(mq.admin().backups()).containsExactly(second);
+        }
+
+        BackupStore store = store("site=a/tern");
+        assertThat(new BackupCatalog(store).verify(null, bytes -> {}))
+                .allMatch(backup -> backup.problems().isEmpty());
+        assertThat(store("site=a").list("")).isEmpty();
+        Restore.of(store, null, Restore.EVERYTHING)
+                .into(folder.resolve("new"), new Restore.Options(new byte[0], 0, CLOCK, bytes -> {}));
+        try (TernMQ mq = TernMQ.at("file:" + folder.resolve("new")).open()) {
+            assertThat(mq.admin().topic("orders").orElseThrow().messages()).isEqualTo(5);
+        }
+    }
+
+    @Test
+    void aListingHasEveryPage() throws IOException {
+        BackupStore store = store("many");
+        for (int i = 0; i < 7; i++) {
+            store.put("file-" + i, new byte[9], i);
+        }
+        var client = new S3Client(S3Address.parse(destination("many", "keys")), CLOCK);
+
+        assertThat(client.list("file", 2))
+                .extracting(S3Client.Listed::bytes)
+                .containsExactly(0L, 1L, 2L, 3L, 4L, 5L, 6L);
+        store.delete(List.of("file-0", "never-there"));
+        assertThatThrownBy(() -> store.get("file-0", 10)).isInstanceOf(NoSuchFileException.class);
+    }
+
+    @Test
+    void aSecondWriterIsRejectedAndAStalledOneGivesUp() throws IOException {
+        var aheadMs = new AtomicLong();
+        BackupStore first = BackupStore.of(destination("locked", "keys"), () -> CLOCK.time() + aheadMs.get());
+        try (Closeable lock = first.lock()) {
+            assertThatThrownBy(store("locked")::lock).hasMessageStartingWith("another backup is running");
+            aheadMs.set(Duration.ofMinutes(7).toMillis());
+            assertThatThrownBy(() -> first.delete(List.of("x"))).hasMessageContaining("not renewed in time");
+            aheadMs.set(0);
+        }
+        store("locked").lock().close();
+        assertThat(first.list("")).isEmpty();
+    }
+
+    @Test
+    void wrongCredentialsAndAMissingBucketAreNamed() {
+        assertThatThrownBy(
+                        () -> BackupStore.of(destination("x", "wrong"), CLOCK).lock())
+                .hasMessageContaining("HTTP 403, SignatureDoesNotMatch")
+                .hasMessageNotContaining("guess");
+        assertThatThrownBy(() -> BackupStore.of(destination("x", "none"), CLOCK).lock())
+                .hasMessageContaining("expected: a readable file");
+        assertThatThrownBy(() -> BackupStore.of(destination("x", "keys").replace("/backups/", "/other/"), CLOCK)
+                        .lock())
+                .hasMessageContaining("NoSuchBucket");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "s3://bucket/secret",
+                "s3+http://127.0.0.1",
+                "s3+http://me:secret@127.0.0.1/bucket",
+                "s3+http://127.0.0.1/bucket/../secret",
+                "s3+http://127.0.0.1/bucket?key=secret"
+            })
+    void anInvalidAddressIsRejectedWithoutRepeatingIt(String destination) {
+        assertThatThrownBy(() -> BackupStore.of(destination, CLOCK))
+                .hasMessageStartingWith("destination: ")
+                .hasMessageNotContaining("secret");
+    }
+
+    private static String destination(String prefix, String credentials) {
+        return "s3+" + server.origin() + "/backups/" + prefix + "?region=eu-1&credentials="
+                + folder.resolve(credentials);
+    }
+
+    private static BackupStore store(String prefix) {
+        return BackupStore.of(destination(prefix, "keys"), CLOCK);
+    }
+}

@@ -1,0 +1,58 @@
+// The last backup, and the backups that the server writes itself.
+import { defineComponent, h } from '../lib/vue.js';
+import { get, post } from '../core/api.js';
+import { useLoaded } from '../core/load.js';
+import { hasRole } from '../core/session.js';
+import { bytes, duration, fullTime, number, t } from '../core/text.js';
+import { button, card, clock, empty, facts, head, mono, problemBox, progress, tag } from '../parts/basics.js';
+import { ask } from '../parts/dialog.js';
+import { table } from '../parts/table.js';
+
+export const Backups = defineComponent(() => {
+  const status = useLoaded(() => 0, (signal) => get('backups/status', {}, signal), { every: 1000 });
+  const list = useLoaded(() => status.data?.last?.id || '', (signal) => get('backups', {}, signal));
+  const reload = () => status.reload({ isQuiet: true });
+
+  return () => {
+    const { destination, intervalSeconds, keep, last, running, failure } = status.data || {};
+    return [
+      head(t('Backups'), null, destination && hasRole('admin') ? [
+        running ? button(t('Stop'), () => post('backups/stop').then(reload)) : button(t('Back up now'), () => start(destination, reload)),
+      ] : null),
+      problemBox(status.problem, status.reload),
+      status.data && card(t('Status'), failure ? tag(t('failed'), 'bad') : null, h('div', { class: 'pad' }, [
+        facts([
+          [t('Last backup'), last ? [fullTime(last.time), ' · ', mono(last.destination)] : t('none')],
+          [t('Problem'), failure],
+          [t('Destination of the server'), destination ? mono(destination) : t('none')],
+          [t('Time between backups'), intervalSeconds > 0 && duration(intervalSeconds)],
+          [t('Backups to keep'), destination && keep > 0 && number(keep)],
+          [t('Encryption key'), last?.needsKey && t('No backup includes access.key. Keep a copy of that file in another place.')],
+        ]),
+        running && progress((running.shard - 1 + running.copiedBytes / (running.totalBytes || 1)) / running.shards, t('running')),
+      ])),
+      h('div', { style: { marginTop: '16px' } }, card(null, null, ...table(t('Backups'), [
+        { title: t('Backup'), class: 'keep', cell: (one) => [mono(one.id), ' ', one.corrupt && tag(t('Log corruption'), 'bad')] },
+        { title: t('Restores from'), class: 'keep', cell: (one) => clock(one.earliest) },
+        { title: t('Restores until'), class: 'keep', cell: (one) => clock(one.time) },
+        { title: t('Size'), num: true, cell: (one) => bytes(one.bytes) },
+        { title: t('New data'), num: true, cell: (one) => bytes(one.copiedBytes) },
+      ], list, {
+        key: (one) => one.id,
+        none: empty(t('The server has written no backup'), t('Set backup.destination and backup.interval, or run tern backup DEST on any machine.')),
+      }))),
+    ];
+  };
+});
+
+function start(destination, done) {
+  ask({
+    title: t('Back up now'),
+    text: t('The server writes a backup to {destination}, and then deletes those beyond the number to keep.', { destination }),
+    action: t('Back up now'),
+    async submit() {
+      await post('backups');
+      done();
+    },
+  });
+}

@@ -1,0 +1,150 @@
+package io.ternmq.server.cli;
+
+import io.ternmq.admin.BackupAdmin.BackupProgress;
+import io.ternmq.admin.BackupAdmin.BackupSummary;
+import io.ternmq.admin.ServerAdmin;
+import io.ternmq.admin.common.BackupWait;
+import io.ternmq.cli.Amounts;
+import io.ternmq.cli.CommandContext;
+import io.ternmq.cli.ServerOptions;
+import io.ternmq.cli.terminal.CommonOptions;
+import io.ternmq.cli.terminal.ExitStatus;
+import io.ternmq.cli.terminal.ProgressLine;
+import io.ternmq.cli.terminal.Ranges;
+import io.ternmq.cli.terminal.StopSignal;
+import io.ternmq.cli.terminal.UsageException;
+import io.ternmq.cli.text.Quantity;
+import io.ternmq.client.json.JsonText;
+import io.ternmq.node.backup.BackupPacer;
+import io.ternmq.node.backup.BackupSettings;
+import io.ternmq.node.backup.BackupStore;
+import io.ternmq.node.backup.BackupWriter;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code tern backup}. */
+@Command(
+        name = "backup",
+        description = {
+            "Backs up a running server or cluster, and lists, verifies and prunes backups. This command reads the logs"
+                    + " over the network and writes DEST itself, copying only what DEST lacks. Without DEST, the server"
+                    + " writes to its backup.destination. Needs the administrator role.",
+            "With --json it prints an object: " + BackupText.FIELDS + "."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  tern backup /mnt/backups/tern --keep 14",
+            "  tern backup s3+https://s3.example.com/backups/tern",
+            "  tern backup verify /mnt/backups/tern"
+        })
+final class BackupCommand implements Callable<Integer> {
+    private static final Quantity RATE =
+            Quantity.bytes(BackupSettings.RATE_MIN, 1L << 40).orZeroFor("no limit");
+
+    private final CommandContext context;
+
+    @Mixin
+    private final ServerOptions server = new ServerOptions();
+
+    @Mixin
+    private final CommonOptions common = new CommonOptions();
+
+    @Parameters(arity = "0..1", paramLabel = "DEST", description = BackupText.STORE)
+    private @Nullable String destination;
+
+    @Option(
+            names = "--rate",
+            paramLabel = "SIZE",
+            description = "copy at most this much a second; 0 for no limit (default: 64MiB)")
+    private @Nullable String rate;
+
+    @Option(
+            names = "--keep",
+            paramLabel = "N",
+            description = "afterwards, delete all but this server's newest N backups in DEST (default: keep all)")
+    private @Nullable Integer keep;
+
+    BackupCommand(CommandContext context) {
+        this.context = context;
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        if (destination == null) {
+            if (rate != null || keep != null) {
+                throw new UsageException(
+                        "--rate, --keep: without DEST (expected: DEST; the server uses backup.rate and backup.keep)");
+            }
+            return run((admin, progress) ->
+                    new BackupWriter.Result(BackupWait.run(admin.backups(), progress), List.of(), null));
+        }
+        if (keep != null) {
+            Ranges.check("--keep", keep, 1, BackupSettings.KEEP_MAX);
+        }
+        BackupStore store = BackupText.store(destination, context);
+        var pacer = new BackupPacer(
+                rate == null ? BackupSettings.RATE_DEFAULT : Amounts.parse("--rate", rate, RATE), context.clock());
+        // After Ctrl-C the server's pin and the destination's lock are released at once, instead of expiring.
+        try (var signal = new StopSignal()) {
+            signal.setExitStatus(ExitStatus.FAILED);
+            signal.onStop(pacer::stop);
+            return run(
+                    (admin, progress) -> new BackupWriter(admin, store, pacer, progress).run(keep == null ? 0 : keep));
+        }
+    }
+
+    private interface Work {
+        BackupWriter.Result run(ServerAdmin admin, Consumer<BackupProgress> progress) throws IOException;
+    }
+
+    private int run(Work work) throws IOException {
+        var line = new ProgressLine(context.console(), context.nanoClock());
+        return server.administer(context, admin -> {
+            BackupWriter.Result result;
+            try {
+                result = work.run(admin, now -> line.show(() -> text(now)));
+            } finally {
+                line.clear();
+            }
+            return print(result);
+        });
+    }
+
+    private static String text(BackupProgress now) {
+        return (now.shards() == 1 ? "" : "shard " + now.shard() + " of " + now.shards() + ": ")
+                + BackupText.size(now.copiedBytes()) + " of " + BackupText.size(now.totalBytes());
+    }
+
+    private int print(BackupWriter.Result result) {
+        BackupSummary backup = result.backup();
+        PrintWriter out = context.console().out();
+        if (common.json()) {
+            out.println(JsonText.line(BackupText.fields(backup)));
+        } else {
+            out.println("Backup " + backup.id() + " is in " + backup.destination()
+                    + (destination == null ? ", written by the server" : "") + ": " + BackupText.size(backup.bytes())
+                    + ", of which " + BackupText.size(backup.copiedBytes()) + " were new");
+            out.println("It restores any time from " + backup.earliest() + " to " + backup.time());
+            if (!result.pruned().isEmpty()) {
+                out.println("Deleted " + String.join(", ", result.pruned()));
+            }
+            if (backup.needsKey()) {
+                out.println("It does not include the server's access.key. Keep a copy of that file in another place:"
+                        + " users' secrets cannot be restored without it");
+            }
+        }
+        if (result.warning() != null) {
+            context.console().err().println("tern backup: " + result.warning());
+        }
+        return result.warning() == null ? ExitStatus.OK : ExitStatus.FAILED;
+    }
+}

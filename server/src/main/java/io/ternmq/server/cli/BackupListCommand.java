@@ -1,0 +1,50 @@
+package io.ternmq.server.cli;
+
+import io.ternmq.cli.CommandContext;
+import io.ternmq.cli.ServerOptions;
+import io.ternmq.cli.terminal.CommonOptions;
+import io.ternmq.node.backup.BackupCatalog;
+import io.ternmq.node.backup.BackupCatalog.Checked;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code tern backup list}. */
+@Command(
+        name = "list",
+        description = {
+            "Lists backups, newest first, with the times that each can restore. Without SOURCE, the server lists those"
+                    + " in its backup.destination.",
+            "With --json it prints an array of objects: " + BackupText.FIELDS + ", problems."
+        },
+        footer = {"", "Examples:", "  tern backup list /mnt/backups/tern", "  tern backup list --connect host:9876"})
+final class BackupListCommand implements Callable<Integer> {
+    private final CommandContext context;
+
+    @Mixin
+    private final ServerOptions server = new ServerOptions();
+
+    @Mixin
+    private final CommonOptions common = new CommonOptions();
+
+    @Parameters(arity = "0..1", paramLabel = "SOURCE", description = BackupText.STORE)
+    private @Nullable String source;
+
+    BackupListCommand(CommandContext context) {
+        this.context = context;
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        List<Checked> backups = source != null
+                ? new BackupCatalog(BackupText.store(source, context)).list()
+                : server.query(context, admin -> admin.backups().list()).stream()
+                        .map(backup -> new Checked(backup.id(), backup, List.of()))
+                        .toList();
+        return BackupText.print(backups, common.json(), context);
+    }
+}

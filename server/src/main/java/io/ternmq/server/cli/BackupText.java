@@ -1,0 +1,92 @@
+package io.ternmq.server.cli;
+
+import io.ternmq.admin.BackupAdmin.BackupSummary;
+import io.ternmq.cli.CommandContext;
+import io.ternmq.cli.terminal.ExitStatus;
+import io.ternmq.cli.terminal.TextTable;
+import io.ternmq.cli.terminal.UsageException;
+import io.ternmq.client.json.JsonText;
+import io.ternmq.node.backup.BackupCatalog.Checked;
+import io.ternmq.node.backup.BackupStore;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/** The arguments and output that the backup commands share. */
+final class BackupText {
+    static final String FIELDS = "id, destination, time, earliest, shards, bytes, copiedBytes, corrupt, needsKey";
+    static final String STORE = "a directory on this machine, or s3+https://HOST/BUCKET/PREFIX";
+
+    private static final List<String> UNITS = List.of("KiB", "MiB", "GiB", "TiB");
+
+    private BackupText() {}
+
+    /** @throws UsageException if the destination is invalid */
+    static BackupStore store(String destination, CommandContext context) {
+        try {
+            return BackupStore.of(destination, context.clock());
+        } catch (IllegalArgumentException invalid) {
+            throw new UsageException(String.valueOf(invalid.getMessage()));
+        }
+    }
+
+    static String size(long bytes) {
+        int unit = Math.min(UNITS.size(), (Long.SIZE - 1 - Long.numberOfLeadingZeros(bytes | 1)) / 10);
+        return unit == 0
+                ? bytes + " B"
+                : String.format(
+                        Locale.ROOT, "%.1f %s", (double) bytes / (double) (1L << (10 * unit)), UNITS.get(unit - 1));
+    }
+
+    static Map<String, Object> fields(BackupSummary backup) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("id", backup.id());
+        fields.put("destination", backup.destination());
+        fields.put("time", backup.time().toString());
+        fields.put("earliest", backup.earliest().toString());
+        fields.put("shards", backup.shards());
+        fields.put("bytes", backup.bytes());
+        fields.put("copiedBytes", backup.copiedBytes());
+        fields.put("corrupt", backup.corrupt());
+        fields.put("needsKey", backup.needsKey());
+        return fields;
+    }
+
+    /** Prints the backups with their problems, and returns the exit status. */
+    static int print(List<Checked> backups, boolean json, CommandContext context) {
+        var table = new TextTable("ID", "RESTORES FROM", "TO", "SHARDS", "SIZE", "COPIED", "");
+        List<Map<String, Object>> objects = new ArrayList<>();
+        for (Checked checked : backups) {
+            BackupSummary backup = checked.summary();
+            Map<String, Object> fields =
+                    backup == null ? new LinkedHashMap<>(Map.of("id", checked.id())) : fields(backup);
+            fields.put("problems", checked.problems());
+            objects.add(fields);
+            if (backup == null) {
+                table.row(checked.id(), "", "", "", "", "", "unreadable");
+            } else {
+                table.row(
+                        backup.id(),
+                        backup.earliest(),
+                        backup.time(),
+                        backup.shards(),
+                        size(backup.bytes()),
+                        size(backup.copiedBytes()),
+                        !checked.problems().isEmpty() ? "corrupt" : backup.corrupt() ? "of a corrupt log" : "");
+            }
+        }
+        if (json) {
+            context.console().out().println(JsonText.line(objects));
+        } else {
+            table.print(context.console().out());
+        }
+        List<String> problems = backups.stream()
+                .flatMap(backup -> backup.problems().stream())
+                .distinct()
+                .toList();
+        problems.forEach(context.console().err()::println);
+        return problems.isEmpty() ? ExitStatus.OK : ExitStatus.FAILED;
+    }
+}

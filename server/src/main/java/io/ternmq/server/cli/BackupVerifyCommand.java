@@ -1,0 +1,55 @@
+package io.ternmq.server.cli;
+
+import io.ternmq.cli.CommandContext;
+import io.ternmq.cli.terminal.CommonOptions;
+import io.ternmq.cli.terminal.ExitStatus;
+import io.ternmq.cli.terminal.ProgressLine;
+import io.ternmq.node.backup.BackupCatalog;
+import io.ternmq.node.backup.BackupCatalog.Checked;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code tern backup verify}. */
+@Command(
+        name = "verify",
+        description = {
+            "Reads every file of the backups and compares it with its checksum. Exits with 1 if one is missing or"
+                    + " corrupt; delete such a file, and the next backup copies it again. Needs no server.",
+            "With --json it prints an array of objects: " + BackupText.FIELDS + ", problems."
+        },
+        footer = {"", "Examples:", "  tern backup verify /mnt/backups/tern"})
+final class BackupVerifyCommand implements Callable<Integer> {
+    private final CommandContext context;
+
+    @Mixin
+    private final CommonOptions common = new CommonOptions();
+
+    @Parameters(paramLabel = "SOURCE", description = BackupText.STORE)
+    private String source = "";
+
+    @Option(names = "--backup", paramLabel = "ID", description = "only this backup (default: all)")
+    private @Nullable String id;
+
+    BackupVerifyCommand(CommandContext context) {
+        this.context = context;
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        var line = new ProgressLine(context.console(), context.nanoClock());
+        List<Checked> backups = new BackupCatalog(BackupText.store(source, context))
+                .verify(id, bytes -> line.show(() -> BackupText.size(bytes) + " verified"));
+        line.clear();
+        int status = BackupText.print(backups, common.json(), context);
+        if (status == ExitStatus.OK && !common.json()) {
+            context.console().out().println("Every file matches its checksum");
+        }
+        return status;
+    }
+}
