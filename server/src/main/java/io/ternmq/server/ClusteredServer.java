@@ -47,6 +47,7 @@ public final class ClusteredServer implements AutoCloseable {
     private final List<NodeShard> shards = new CopyOnWriteArrayList<>();
     private final CompletableFuture<String> failure = new CompletableFuture<>();
     private volatile @Nullable NodeHttp http;
+    private volatile @Nullable NodeGateways gateways;
     private volatile @Nullable RegistryRegistration registryRegistration;
 
     private ClusteredServer(NodeConfig config, BooleanSupplier stopped) {
@@ -129,6 +130,8 @@ public final class ClusteredServer implements AutoCloseable {
                 NodeShard unused = server.add(NodeConfig.of(shardSettings, shard(serverConfig, number, layout)));
             }
             server.awaitLeaders(http);
+            server.gateways = NodeGateways.open(
+                    config.settings(), server.runtime, serverConfig.get(ServerSetting.BROKER_PORT), server.shards);
             server.shards.forEach(NodeShard::markStarted);
             server.registryRegistration =
                     registry.map(found -> found.add(server)).orElse(null);
@@ -238,6 +241,7 @@ public final class ClusteredServer implements AutoCloseable {
         for (int i = shards.size() - 1; i >= 0; i--) {
             shards.get(i).handOver();
         }
+        Optional.ofNullable(gateways).ifPresent(NodeGateways::close);
         // The HTTP server is closed last, because the connections that are relayed to the leader run on its threads.
         try (NodeHttp nodeHttp = http) {
             if (nodeHttp != null) {

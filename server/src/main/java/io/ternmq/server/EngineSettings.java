@@ -167,6 +167,8 @@ final class EngineSettings {
                 .toLowerCase(Locale.ROOT)
                 .split(",")));
         names.add(advertised.toLowerCase(Locale.ROOT));
+        NodeGateways.externalAddress(serverConfig)
+                .ifPresent(address -> names.add(address.host().toLowerCase(Locale.ROOT)));
         NodeConfig.bootstrapNodes(serverConfig)
                 .forEach(node -> names.add(node.host().toLowerCase(Locale.ROOT)));
         PortList ports = serverConfig.get(ServerSetting.HTTP_PORTS);

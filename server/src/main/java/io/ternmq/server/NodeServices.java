@@ -14,6 +14,7 @@ import io.ternmq.node.admin.NodeAdmin;
 import io.ternmq.node.admin.local.AdminSettings;
 import io.ternmq.node.admin.local.NodeSettings;
 import io.ternmq.node.backup.ShardBackups;
+import io.ternmq.node.gateway.TunnelAcceptor;
 import io.ternmq.node.messaging.Messaging;
 import io.ternmq.node.pubsub.PubSub;
 import io.ternmq.schedule.ScheduleService;
@@ -37,6 +38,7 @@ final class NodeServices implements AutoCloseable {
         this.node = node;
         this.messaging = new Messaging(node);
         PubSub.register(node);
+        TunnelAcceptor.register(node);
         this.admin = new NodeAdmin(node, adminSettings(config));
         admin.configureBackups(EngineSettings.backups(config));
         NodeAlerts.provide(node);

@@ -5,6 +5,7 @@ import io.ternmq.cli.text.Quantity;
 import io.ternmq.http.auth.TrustedProxies;
 import io.ternmq.node.backup.BackupSettings;
 import io.ternmq.node.pubsub.TopicRules;
+import io.ternmq.protocol.remoting.HostPort;
 import io.ternmq.shard.memory.MemoryBudget;
 import java.util.List;
 import java.util.Optional;
@@ -92,6 +93,29 @@ public final class ServerSetting {
             WholeNumber.of(1, 65_535).orZeroFor("any free port"),
             "8081",
             "Port for gRPC clients; accepts both TLS and plaintext. --port P sets it to P - 1.");
+
+    public static final Setting<String> EXTERNAL_ADDRESS = new Setting<>(
+            "external.address",
+            new Text(
+                    text -> text.isEmpty()
+                            || (text.matches("[\\w.-]+:\\d+")
+                                    && HostPort.parse(text).isPresent()),
+                    "HOST:PORT, or empty"),
+            "",
+            "The one address of clients that cannot reach the nodes, such as a load balancer's. It must lead to "
+                    + "external.port of any node. If empty, the external ports are closed.");
+
+    public static final Setting<Integer> EXTERNAL_PORT = new Setting<>(
+            "external.port",
+            WholeNumber.port().orZeroFor("broker.port plus 2"),
+            "0",
+            "Port that serves all shards to remoting and TernMQ clients, with external.address in its routes.");
+
+    public static final Setting<Integer> EXTERNAL_GRPC_PORT = new Setting<>(
+            "external.grpc-port",
+            WholeNumber.port().orZeroFor("broker.port plus 3"),
+            "0",
+            "Port that serves all shards to gRPC clients.");
 
     public static final Setting<Boolean> HTTP_ENABLED = new Setting<>(
             "http.enabled", new YesNo(), "true", "Whether to serve the REST API, metrics and health checks over HTTP.");
@@ -317,6 +341,18 @@ public final class ServerSetting {
             "",
             "Joins a running cluster: the broker address of one or more of its nodes. Ignored once "
                     + "the data directory belongs to a cluster.");
+
+    public static final Setting<Boolean> CLUSTER_FOLLOWER_READS = new Setting<>(
+            "cluster.follower-reads",
+            new YesNo(),
+            "false",
+            "Whether this node, as a follower, serves consumers that lag far behind, on the broker port plus 4.");
+
+    public static final Setting<Integer> CLUSTER_FOLLOWER_READ_LAG = new Setting<>(
+            "cluster.follower-read-lag",
+            WholeNumber.of(1, 1_000_000_000),
+            "10000",
+            "Number of unread messages in a queue from which a follower serves its consumer.");
 
     public static final Setting<String> CLUSTER_TLS_CERTIFICATE = new Setting<>(
             "cluster.tls-certificate",
@@ -652,6 +688,9 @@ public final class ServerSetting {
             TLS_KEY,
             TLS_REQUIRED,
             TLS_CLIENT_AUTHORITIES,
+            EXTERNAL_ADDRESS,
+            EXTERNAL_PORT,
+            EXTERNAL_GRPC_PORT,
             HTTP_ENABLED,
             HTTP_PORTS,
             HTTP_HOST_NAMES,
@@ -681,6 +720,8 @@ public final class ServerSetting {
             CLUSTER_NODES,
             CLUSTER_JOIN,
             CLUSTER_ACKNOWLEDGE,
+            CLUSTER_FOLLOWER_READS,
+            CLUSTER_FOLLOWER_READ_LAG,
             CLUSTER_ELECTION_TIMEOUT,
             CLUSTER_SHARDS,
             CLUSTER_REPLICAS,

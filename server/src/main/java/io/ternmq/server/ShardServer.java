@@ -9,17 +9,20 @@ import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.request.CommittedReplies;
 import io.ternmq.grpc.GrpcServer;
 import io.ternmq.grpc.GrpcSettings;
+import io.ternmq.grpc.gateway.GrpcGateway;
 import io.ternmq.http.api.InitialDefinitions;
 import io.ternmq.mqtt.MqttServer;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.ShardIdentity;
 import io.ternmq.node.admin.AdminCaller;
 import io.ternmq.node.admin.NodeAdmin;
+import io.ternmq.node.gateway.TunnelAcceptor;
 import io.ternmq.node.messaging.ShardMessaging;
 import io.ternmq.protocol.net.EventLoops;
 import io.ternmq.remoting.RemotingListeners;
 import io.ternmq.remoting.RemotingServer;
 import io.ternmq.remoting.RemotingSettings;
+import io.ternmq.remoting.gateway.RemotingGateway;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.ShardSettings;
 import io.ternmq.tls.ServerTls;
@@ -113,12 +116,15 @@ final class ShardServer implements AutoCloseable {
         remoting = RemotingServer.start(
                 listeners, ShardMessaging.of(local), runtime.services().admin().on(local));
         closers.push(remoting::close);
+        TunnelAcceptor tunnels = local.service(TunnelAcceptor.class);
+        tunnels.listen(RemotingGateway.PROTOCOL, remoting::adopt);
         NodeAdmin admin = runtime.services().admin();
         AdminExecutor adminExecutor = local.service(AdminExecutor.class);
         initializeMetadata(serverConfig, adminExecutor, admin, cluster);
         grpc = serverConfig.get(ServerSetting.GRPC_ENABLED) ? openGrpc(plan.grpc(), local, runtime.loops()) : null;
         if (grpc != null) {
             closers.push(grpc::close);
+            tunnels.listen(GrpcGateway.PROTOCOL, grpc::adopt);
         }
         mqtt = serverConfig.get(ServerSetting.MQTT_ENABLED)
                 ? MqttServer.start(

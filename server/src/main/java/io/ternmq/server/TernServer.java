@@ -30,11 +30,17 @@ public final class TernServer implements AutoCloseable {
     private final List<ShardServer> shards;
     private final ShardServer first;
     private final @Nullable HttpServer http;
+    private final NodeGateways gateways;
     private final AtomicBoolean isClosed = new AtomicBoolean();
     private volatile @Nullable RegistryRegistration registryRegistration;
 
     private TernServer(
-            ServerConfig serverConfig, NodeRuntime runtime, List<ShardServer> shards, @Nullable HttpServer http) {
+            ServerConfig serverConfig,
+            NodeRuntime runtime,
+            List<ShardServer> shards,
+            @Nullable HttpServer http,
+            NodeGateways gateways) {
+        this.gateways = gateways;
         this.http = http;
         this.serverConfig = serverConfig;
         this.runtime = runtime;
@@ -81,6 +87,7 @@ public final class TernServer implements AutoCloseable {
             }
         });
         HttpServer http;
+        NodeGateways gateways = null;
         List<StandaloneShard> opened = new ArrayList<>();
         List<ShardServer> serving = new ArrayList<>();
         try {
@@ -89,15 +96,19 @@ public final class TernServer implements AutoCloseable {
             }
             // Shard 0 starts first, because it stores the user accounts.
             opened.forEach(shard -> serving.add(shard.serve(runtime, opened)));
+            gateways = NodeGateways.open(serverConfig, runtime, serving.get(0).brokerPort(), List.of());
             http = httpStart.await();
         } catch (IOException | RuntimeException | Error startFailure) {
             httpStart.abort();
+            if (gateways != null) {
+                gateways.close();
+            }
             serving.forEach(ShardServer::close);
             opened.forEach(StandaloneShard::close);
             runtime.close();
             throw startFailure;
         }
-        var server = new TernServer(serverConfig, runtime, serving, http);
+        var server = new TernServer(serverConfig, runtime, serving, http, gateways);
         server.registryRegistration = registry.map(found -> found.add(server)).orElse(null);
         return server;
     }
@@ -166,6 +177,7 @@ public final class TernServer implements AutoCloseable {
             shards.forEach(shard -> shard.broker().stopDelivery());
             http.close();
         }
+        gateways.close();
         closeFrom(0);
     }
 

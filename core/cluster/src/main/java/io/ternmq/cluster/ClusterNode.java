@@ -263,6 +263,11 @@ public final class ClusterNode implements AutoCloseable {
                 : shard.messages().find(positions, found);
     }
 
+    /** Returns the local replica's log; null while it is being opened, or if there is none. Thread-safe. */
+    public @Nullable CommitLog log() {
+        return isRemote() ? null : replica.log();
+    }
+
     /** Returns whether this node has no replica of the shard. Thread-safe. */
     public boolean isRemote() {
         return state.remote() != null;

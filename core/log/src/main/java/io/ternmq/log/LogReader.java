@@ -7,6 +7,7 @@ import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.MessageRecordLayout;
 import java.io.IOException;
 import org.agrona.DirectBuffer;
+import org.agrona.collections.LongArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +25,9 @@ public final class LogReader {
 
     /** How many leading bytes of a record must be read to include its stored position. */
     private static final int PROBE_BYTES = MessageRecordLayout.PHYSICAL_OFFSET + Long.BYTES;
+
+    /** A located record is its position, and then its size and checksum in one long. */
+    public static final int LONGS_PER_LOCATION = 2;
 
     private final SegmentFiles files;
     private final Indexes indexes;
@@ -85,6 +89,82 @@ public final class LogReader {
             offset = read.nextOffset();
         }
         return ReadResult.End.LIMIT;
+    }
+
+    /**
+     * Selects the messages that {@link #read} would, from the index alone, so that another replica can read them.
+     *
+     * @param fromOffset within the queue's range
+     * @param endPosition the selection stops at the first matching record that ends after this position
+     */
+    public ReadResult locate(
+            int queueNo,
+            long fromOffset,
+            ReadLimits limits,
+            TagFilter filter,
+            long endPosition,
+            LongArrayList locations,
+            ReadScratch scratch) {
+        IndexEntries entries = scratch.entries();
+        long offset = fromOffset;
+        int count = 0;
+        int bytes = 0;
+        for (int scanned = 0; scanned < limits.scanCountMax(); scanned += entries.count() + entries.skippedCount()) {
+            int wanted = filter == TagFilter.ALL ? limits.countMax() : limits.scanCountMax() - scanned;
+            if (indexes.queues().copy(queueNo, offset, Math.min(wanted, entries.capacity()), entries) == 0) {
+                return new ReadResult(offset, count, bytes, 0, ReadResult.End.QUEUE_END);
+            }
+            for (int i = 0; i < entries.count(); i++) {
+                int size = entries.size(i);
+                if (size > 0 && filter.matches(entries.tagHash(i))) {
+                    boolean fits = count == 0 || bytes + (long) size <= limits.bytesMax();
+                    if (!fits || entries.position(i) + size > endPosition) {
+                        return new ReadResult(offset, count, bytes, 0, ReadResult.End.LIMIT);
+                    }
+                    locations.addLong(entries.position(i));
+                    locations.addLong((long) size << Integer.SIZE | Integer.toUnsignedLong(entries.crc(i)));
+                    count++;
+                    bytes += size;
+                }
+                offset = entries.offset(i) + 1;
+                if (count == limits.countMax()) {
+                    return new ReadResult(offset, count, bytes, 0, ReadResult.End.LIMIT);
+                }
+            }
+        }
+        return new ReadResult(offset, count, bytes, 0, ReadResult.End.LIMIT);
+    }
+
+    /**
+     * Reads the records that {@link #locate} selected in another replica of this log.
+     *
+     * @return false if one is not committed here, or is deleted, corrupt or unreadable; none is ever skipped
+     */
+    public boolean readLocated(long[] locations, RecordSink sink, ReadScratch scratch) {
+        SpanReader span = new SpanReader(files, bounds, corruptionTracker, scratch);
+        try {
+            for (int i = 0; i < locations.length; i += LONGS_PER_LOCATION) {
+                long position = locations[i];
+                int size = (int) (locations[i + 1] >>> Integer.SIZE);
+                if (position < bounds.startPosition()
+                        || position + size > bounds.committedPosition()
+                        || span.acquire(position) == 0) {
+                    return false;
+                }
+                int index = span.readOne(position, size, (int) locations[i + 1]);
+                if (index < 0
+                        || !sink.accept(
+                                span.view(),
+                                index,
+                                size,
+                                span.view().getLong(index + MessageRecordLayout.QUEUE_OFFSET, BIG_ENDIAN))) {
+                    return false;
+                }
+            }
+            return true;
+        } finally {
+            scratch.shrink();
+        }
     }
 
     /** The result of reading one message. */

@@ -4,10 +4,12 @@ import io.grpc.Attributes;
 import io.grpc.Codec;
 import io.grpc.DecompressorRegistry;
 import io.grpc.Server;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
+import io.netty.channel.ServerChannel;
 import io.ternmq.broker.account.Authentication;
 import io.ternmq.broker.core.CannotListenException;
 import io.ternmq.broker.core.RateLimitedLog;
@@ -17,23 +19,32 @@ import io.ternmq.grpc.call.CallLimiter;
 import io.ternmq.grpc.call.CallLoop;
 import io.ternmq.grpc.call.GrpcConnection;
 import io.ternmq.grpc.call.InboundBytes;
+import io.ternmq.grpc.gateway.GrpcGateway;
+import io.ternmq.grpc.route.RouteHandlers;
 import io.ternmq.grpc.tls.TlsContexts;
 import io.ternmq.grpc.tls.TlsOrPlain;
+import io.ternmq.node.gateway.ShardDialer;
 import io.ternmq.node.messaging.ShardMessaging;
 import io.ternmq.protocol.net.EventLoops;
 import io.ternmq.shard.catalog.Rate;
+import io.ternmq.shard.memory.MemoryAccount;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.function.IntConsumer;
+import java.util.function.IntFunction;
 import org.agrona.concurrent.EpochClock;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Serves RocketMQ v5 gRPC clients of one shard, on the node's event loops and no other threads. */
+/** Serves RocketMQ v5 gRPC clients, of one shard or as a gateway, on the node's event loops and no other threads. */
 public final class GrpcServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GrpcServer.class);
 
@@ -61,22 +72,40 @@ public final class GrpcServer implements AutoCloseable {
     private volatile Rate sendRate;
     private volatile int connectionsMax;
     private final MemoryLimit memory;
-    private final ShardMessaging messaging;
+    private final Host host;
     private final EpochClock clock;
     private final Authentication authentication;
     private final TlsOrPlain negotiator;
     private final Server server;
+    private volatile @Nullable ServerChannel listener;
 
-    private GrpcServer(GrpcSettings settings, ShardMessaging messaging, EventLoops eventLoops) {
+    /**
+     * The shard or the node that a server runs on.
+     *
+     * @param charge charges a connection's bytes, and returns null or the reason why they do not fit
+     */
+    private record Host(
+            MemoryAccount memory,
+            IntFunction<@Nullable String> charge,
+            IntConsumer release,
+            EpochClock clock,
+            Authentication authentication,
+            Executor background) {}
+
+    private GrpcServer(
+            GrpcSettings settings,
+            Host host,
+            Function<InboundBytes, ServerServiceDefinition> service,
+            EventLoops eventLoops) {
 
         this.sendRate = settings.sendRate();
         this.connectionsMax = settings.limits().connectionsMax();
         this.memory = new MemoryLimit(
-                settings.limits().outboundBytesMax(), settings.limits().outboundBytesMax(), messaging.memory());
-        this.messaging = messaging;
-        this.clock = messaging.clock();
-        this.authentication = messaging.authentication();
-        RateLimitedLog warnings = new RateLimitedLog(LOG, messaging::timeMs);
+                settings.limits().outboundBytesMax(), settings.limits().outboundBytesMax(), host.memory());
+        this.host = host;
+        this.clock = host.clock();
+        this.authentication = host.authentication();
+        RateLimitedLog warnings = new RateLimitedLog(LOG, host.clock());
         this.clientErrorLogFilter = ClientErrorLogFilter.install(line -> warnings.warn("garbage", line));
         this.eventLoops = eventLoops;
         for (EventLoop loop : eventLoops.loops()) {
@@ -85,15 +114,15 @@ public final class GrpcServer implements AutoCloseable {
         this.negotiator = new TlsOrPlain(
                 new TlsContexts(settings.tls(), clock),
                 settings.tls().isRequired(),
-                messaging::offload,
+                host.background(),
                 this::onNewConnection);
         GrpcLimits limits = settings.limits();
-        InboundBytes inbound = new InboundBytes(limits.inboundBytesMax(), limits.busyBytesMax(), messaging.memory());
-        CallLimiter calls = new CallLimiter(limits.callsMax(), messaging.memory());
+        InboundBytes inbound = new InboundBytes(limits.inboundBytesMax(), limits.busyBytesMax(), host.memory());
+        CallLimiter calls = new CallLimiter(limits.callsMax(), host.memory());
         this.server = NettyServerBuilder.forAddress(new InetSocketAddress(settings.host(), settings.port()))
                 .bossEventLoopGroup(eventLoops.group())
                 .workerEventLoopGroup(eventLoops.group())
-                .channelFactory(eventLoops.serverChannels())
+                .channelFactory(this::newListener)
                 .withOption(ChannelOption.SO_BACKLOG, BACKLOG)
                 .withChildOption(ChannelOption.TCP_NODELAY, true)
                 .directExecutor()
@@ -110,7 +139,7 @@ public final class GrpcServer implements AutoCloseable {
                 .permitKeepAliveWithoutCalls(true)
                 .keepAliveTime(PING_MS, TimeUnit.MILLISECONDS)
                 .keepAliveTimeout(PING_TIMEOUT_MS, TimeUnit.MILLISECONDS)
-                .addService(MessagingMethods.define(settings, messaging, inbound))
+                .addService(service.apply(inbound))
                 .build();
     }
 
@@ -120,7 +149,39 @@ public final class GrpcServer implements AutoCloseable {
      * @throws CannotListenException if the port is in use or the address is not local
      */
     public static GrpcServer start(GrpcSettings settings, ShardMessaging messaging, EventLoops eventLoops) {
-        GrpcServer started = new GrpcServer(settings, messaging, eventLoops);
+        var host = new Host(
+                messaging.memory(),
+                messaging::chargeConnection,
+                messaging::releaseConnection,
+                messaging.clock(),
+                messaging.authentication(),
+                messaging::offload);
+        return listen(
+                settings,
+                new GrpcServer(
+                        settings, host, inbound -> MessagingMethods.define(settings, messaging, inbound), eventLoops));
+    }
+
+    /**
+     * Starts a server that stands for all shards.
+     *
+     * @throws CannotListenException if the port is in use or the address is not local
+     */
+    public static GrpcServer startGateway(GrpcSettings settings, ShardDialer dialer, EventLoops eventLoops) {
+        var host = new Host(
+                dialer.memory(),
+                dialer::chargeConnection,
+                dialer::releaseConnection,
+                dialer.clock(),
+                dialer.authentication(),
+                dialer::offload);
+        var advertised = RouteHandlers.endpoints(settings.advertisedHost(), settings.port());
+        return listen(
+                settings,
+                new GrpcServer(settings, host, inbound -> GrpcGateway.define(dialer, advertised, inbound), eventLoops));
+    }
+
+    private static GrpcServer listen(GrpcSettings settings, GrpcServer started) {
         try {
             started.server.start();
             return started;
@@ -136,6 +197,17 @@ public final class GrpcServer implements AutoCloseable {
         connectionsMax = newConnectionsMax;
         sendRate = rate;
         connections.keySet().forEach(connection -> connection.throttles().setSendRate(rate, clock.time()));
+    }
+
+    private ServerChannel newListener() {
+        ServerChannel created = eventLoops.serverChannels().newChannel();
+        listener = created;
+        return created;
+    }
+
+    /** Serves a tunnel from a gateway as if the port had accepted it. Callable from any thread. */
+    public void adopt(Channel tunnel) {
+        Objects.requireNonNull(listener).pipeline().fireChannelRead(tunnel);
     }
 
     public int port() {
@@ -174,7 +246,7 @@ public final class GrpcServer implements AutoCloseable {
         GrpcConnection connection = new GrpcConnection(channel, loop, throttles, memory.newShare(), authentication);
         connections.put(connection, true);
         throttles.setSendRate(sendRate, clock.time()); // in case it changed before the connection was listed
-        boolean isCharged = messaging.chargeConnection(CONNECTION_BYTES) == null;
+        boolean isCharged = host.charge().apply(CONNECTION_BYTES) == null;
         if (!isCharged) {
             connection.close();
         }
@@ -186,7 +258,7 @@ public final class GrpcServer implements AutoCloseable {
             connection.memory().close();
             connectionCount.decrementAndGet();
             if (isCharged) {
-                messaging.releaseConnection(CONNECTION_BYTES);
+                host.release().accept(CONNECTION_BYTES);
             }
         });
         return Attributes.newBuilder().set(GrpcConnection.KEY, connection).build();

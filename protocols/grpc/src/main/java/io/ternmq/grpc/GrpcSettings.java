@@ -39,6 +39,10 @@ public record GrpcSettings(
                 Rate.UNLIMITED);
     }
 
+    public GrpcSettings at(int newPort, String newAdvertisedHost) {
+        return new GrpcSettings(host, newPort, newAdvertisedHost, brokerName, tls, limits, sendRate);
+    }
+
     public GrpcSettings withLimits(GrpcLimits newLimits) {
         return new GrpcSettings(host, port, advertisedHost, brokerName, tls, newLimits, sendRate);
     }

@@ -1,9 +1,13 @@
 package io.ternmq.remoting;
 
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoop;
+import io.netty.channel.WriteBufferWaterMark;
 import io.netty.util.concurrent.Future;
 import io.ternmq.broker.core.RateLimitedLog;
 import io.ternmq.node.admin.ShardPortAdmin;
+import io.ternmq.node.gateway.ShardDialer;
 import io.ternmq.node.messaging.ShardMessaging;
 import io.ternmq.protocol.remoting.NameCache;
 import io.ternmq.protocol.remoting.RemotingFrameDecoder;
@@ -21,6 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,6 +40,7 @@ public final class RemotingServer implements AutoCloseable {
     private final RemotingListeners listeners;
     private final AdmissionControl admissionControl;
     private final Future<?> idleCheck;
+    private final Consumer<Channel> initializer;
     private final Map<EventLoop, LoopContext> contexts = new ConcurrentHashMap<>();
 
     private RemotingServer(RemotingListeners listeners, ShardMessaging messaging, ShardPortAdmin admin) {
@@ -62,15 +68,30 @@ public final class RemotingServer implements AutoCloseable {
                 .scheduleWithFixedDelay(messaging::sweep, IDLE_CHECK_MS, IDLE_CHECK_MS, TimeUnit.MILLISECONDS);
         var tls = new TlsDetector(
                 settings.tls(), messaging::timeMs, messaging::offload, line -> warnings.warn("plain text", line));
-        listeners.accept(channel -> {
+        this.initializer = channel -> {
             LoopContext context = Objects.requireNonNull(contexts.get(channel.eventLoop()));
             var decoder = new RemotingFrameDecoder(settings.limits().wire(), RemotingLimits.FRAME_BYTES_READ_MAX);
-            channel.pipeline()
-                    .addLast(
-                            tls.newHandler(false, admissionControl::admitTls),
-                            decoder,
-                            new RemotingConnectionHandler(context, decoder, warnings));
+            if (ShardDialer.Origin.of(channel) == null) { // a gateway has ended its client's TLS
+                channel.pipeline().addLast(tls.newHandler(false, admissionControl::admitTls));
+            }
+            channel.pipeline().addLast(decoder, new RemotingConnectionHandler(context, decoder, warnings));
+        };
+        listeners.accept(initializer);
+    }
+
+    /** Serves a tunnel from a gateway like an accepted connection. Callable from any thread. */
+    public void adopt(Channel tunnel) {
+        RemotingLimits limits = listeners.settings().limits();
+        tunnel.config()
+                .setAllocator(listeners.loops().allocator())
+                .setWriteBufferWaterMark(new WriteBufferWaterMark(limits.writeLowBytes(), limits.writeHighBytes()));
+        tunnel.pipeline().addLast(new ChannelInitializer<>() {
+            @Override
+            protected void initChannel(Channel channel) {
+                initializer.accept(channel);
+            }
         });
+        var unused = listeners.loops().group().register(tunnel);
     }
 
     /** Serves the shard on the listeners, and closes them when it is closed. */

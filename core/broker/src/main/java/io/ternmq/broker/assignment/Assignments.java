@@ -4,7 +4,6 @@ import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.ConsumerRules;
 import io.ternmq.broker.member.ConsumerGroupView;
 import io.ternmq.broker.member.ConsumerKind;
-import io.ternmq.broker.member.Member;
 import io.ternmq.broker.member.TopicSubscription;
 import io.ternmq.broker.receive.LeaseRequest;
 import io.ternmq.broker.request.Callback;
@@ -79,11 +78,7 @@ public final class Assignments {
 
     private static List<Integer> allocate(
             AssignmentRequest request, ConsumerGroupView group, RequestMode mode, int queueCount) {
-        List<String> members = group.members().stream()
-                .map(Member::clientId)
-                .distinct()
-                .sorted()
-                .toList();
+        List<String> members = ConsumerGroupView.sharingIds(group.members());
         if (mode.byLease() && (mode.sharedCount() == 0 || mode.sharedCount() >= members.size() - 1)) {
             return List.of(LeaseRequest.ANY_QUEUE);
         }

@@ -50,6 +50,7 @@ public final class Broker implements AutoCloseable {
     private final ConsumerInspector consumerInspector;
     private final QueueOwnership queueOwnership;
     private final QueueLocking locking;
+    private final FollowerReads followerReads;
     private final Authentication authentication;
     private volatile Supplier<Replicas> replicas = () -> Replicas.NONE;
     private volatile Cluster cluster = Cluster.NONE;
@@ -81,6 +82,8 @@ public final class Broker implements AutoCloseable {
             Authentication authentication) {
         this.readers = readers;
         this.shard = shard;
+        this.followerReads =
+                new FollowerReads(shard::timeMs, () -> shard.reader().endPosition());
         this.membership = membership;
         membership.chargeTo(shard.memory());
         this.replies = replies;
@@ -244,6 +247,10 @@ public final class Broker implements AutoCloseable {
 
     public GroupThrottles throttles() {
         return throttles;
+    }
+
+    public FollowerReads followerReads() {
+        return followerReads;
     }
 
     public TransactionCheckRouter transactionChecks() {

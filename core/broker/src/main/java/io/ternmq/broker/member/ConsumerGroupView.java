@@ -14,4 +14,19 @@ public record ConsumerGroupView(
         members = List.copyOf(members);
         subscriptions = List.copyOf(subscriptions);
     }
+
+    /**
+     * Returns the sorted ids of the clients among which the group's queues are divided. Clients that see merged queues
+     * number them differently, which would leave queues unread, so they stand by while the group has other members.
+     */
+    public static List<String> sharingIds(List<Member> members) {
+        boolean allMerged =
+                members.stream().allMatch(member -> member.connection().hasMergedQueues());
+        return members.stream()
+                .filter(member -> allMerged || !member.connection().hasMergedQueues())
+                .map(Member::clientId)
+                .distinct()
+                .sorted()
+                .toList();
+    }
 }

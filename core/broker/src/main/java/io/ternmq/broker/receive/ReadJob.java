@@ -2,11 +2,13 @@ package io.ternmq.broker.receive;
 
 import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.core.Broker;
+import io.ternmq.broker.core.FollowerReads;
 import io.ternmq.broker.core.QueueOwnership;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.Completion;
 import io.ternmq.broker.request.LoopCallback;
 import io.ternmq.broker.traffic.ConsumeLimiter;
+import io.ternmq.broker.traffic.Throttle;
 import io.ternmq.log.ReadLimits;
 import io.ternmq.log.ReadResult;
 import io.ternmq.log.ReadScratch;
@@ -22,6 +24,7 @@ import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.lease.QueueRef;
 import io.ternmq.shard.memory.MemoryUse;
 import io.ternmq.shard.state.Progress;
+import org.agrona.collections.LongArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -264,7 +267,44 @@ final class ReadJob {
                 consumeService.readOnReaderThread(client, scratch -> read(scratch, false), this::failed, response);
     }
 
+    /**
+     * Returns null if only the leader can serve this read: its filter needs the records, or the client has a rate
+     * limit of its own, which is kept per connection.
+     */
+    private ResponseCollector.@Nullable Redirectable redirectable() {
+        return filter == null
+                        && done == null
+                        && consumeLimiter.client() == Throttle.UNLIMITED
+                        && response instanceof ResponseCollector.Redirectable redirectable
+                ? redirectable
+                : null;
+    }
+
+    /** Leaves the reading of the records to the client's follower. Returns null if there are none that it can read. */
+    private @Nullable Completion locate(ReadScratch scratch) {
+        ResponseCollector.Redirectable redirectable = redirectable();
+        long readableTo = redirectable == null
+                ? 0
+                : broker().followerReads().readableTo(redirectable.follower(), queues().maxOffset(queueNo) - offset);
+        if (redirectable == null || readableTo == 0 || offset < queues().minOffset(queueNo)) {
+            return null;
+        }
+        var locations = new LongArrayList();
+        var tags = TagHashFilter.of(request.subscription());
+        ReadResult result = shard().reader().locate(queueNo, offset, limits, tags, readableTo, locations, scratch);
+        return result.count() == 0
+                ? null
+                : () -> {
+                    redirectable.onLocated(locations.toLongArray());
+                    deliver(result, 0);
+                };
+    }
+
     private Completion read(ReadScratch scratch, boolean onEventLoop) {
+        Completion located = locate(scratch);
+        if (located != null) {
+            return located;
+        }
         boolean completed = false;
         try {
             FirstStoreTimeSink oldest = new FirstStoreTimeSink(response.begin(bytesExpected, onEventLoop));
@@ -309,7 +349,9 @@ final class ReadJob {
             return;
         }
         broker().traffic().recordDelivered(request.topic(), request.group(), result.count(), result.bytes());
-        broker().traffic().recordDeliveryLatency(oldestMs);
+        if (oldestMs != 0) { // unknown if a follower reads the records
+            broker().traffic().recordDeliveryLatency(oldestMs);
+        }
         consumeLimiter.charge(result.count(), result.bytes(), nowMs());
         end(OffsetReadResult.Kind.FOUND, result.nextOffset());
     }
@@ -375,6 +417,13 @@ final class ReadJob {
     }
 
     private void end(OffsetReadResult.Kind kind, long nextOffset) {
+        ResponseCollector.Redirectable redirectable = redirectable();
+        FollowerReads.Offer follower = redirectable == null
+                ? null
+                : broker().followerReads().choose(queueNo, queues().maxOffset(queueNo) - nextOffset);
+        if (redirectable != null && follower != null) {
+            redirectable.onRedirect(follower.brokerId(0), follower.address(0));
+        }
         response.onSuccess(
                 new OffsetReadResult(kind, nextOffset, queues().minOffset(queueNo), queues().maxOffset(queueNo)));
     }

@@ -33,4 +33,17 @@ public interface ResponseCollector<S, T> extends Callback<T> {
 
     /** Discards the collected messages. */
     void discard();
+
+    /** Implemented by the collectors of reads by offset whose clients can read from a follower. */
+    interface Redirectable {
+
+        /** Returns the follower that the request came through, or an empty string. */
+        String follower();
+
+        /** Takes the place of collected records: the follower reads these from its replica. */
+        void onLocated(long[] locations);
+
+        /** Names the follower for the client's next read. Called before the result. */
+        void onRedirect(int brokerId, String address);
+    }
 }

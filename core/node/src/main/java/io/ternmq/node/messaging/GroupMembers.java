@@ -182,4 +182,9 @@ public final class GroupMembers {
     public boolean isAuthenticated(Member member) {
         return broker.authorizer().current(member.principal()).isAuthenticated();
     }
+
+    /** Returns the sorted ids of the clients among which the group's queues are divided. */
+    public List<String> sharingIds(String group) {
+        return ConsumerGroupView.sharingIds(consumers(group));
+    }
 }

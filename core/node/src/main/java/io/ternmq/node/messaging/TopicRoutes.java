@@ -33,6 +33,7 @@ public final class TopicRoutes {
     /** The key-value namespace in which clients store a topic's queue order. */
     private static final String ORDER_NAMESPACE = "ORDER_TOPIC_CONFIG";
 
+    private final int number;
     private final ShardIdentity identity;
     private final Broker broker;
     private final ShardedTopics topics;
@@ -41,6 +42,7 @@ public final class TopicRoutes {
      * A topic's partitions in one shard.
      *
      * @param proxyAddress a node that forwards to the shard's leader; empty if there is none
+     * @param followers the addresses of the followers that serve reads, by broker id
      * @param portOffset the distance of that shard's ports from this shard's
      * @param readableQueues at least {@code readQueues}: retired partitions stay readable until they are drained
      * @param permission as configured, whether or not this shard {@linkplain #offersWrites offers writes}
@@ -49,6 +51,7 @@ public final class TopicRoutes {
             String brokerName,
             String address,
             String proxyAddress,
+            Map<Integer, String> followers,
             int portOffset,
             int readQueues,
             int readableQueues,
@@ -64,6 +67,7 @@ public final class TopicRoutes {
     }
 
     TopicRoutes(LocalShard shard) {
+        this.number = shard.number();
         this.identity = shard.identity();
         this.broker = shard.broker();
         this.topics = new ShardedTopics(broker);
@@ -89,6 +93,7 @@ public final class TopicRoutes {
                 identity.brokerName(),
                 identity.address(),
                 broker.replicas().proxy(),
+                broker.followerReads().addresses(number, 0),
                 0,
                 config.readQueues(),
                 topic == null ? config.readQueues() : broker.readableQueues(topic),
@@ -113,6 +118,7 @@ public final class TopicRoutes {
                         shard.brokerName(),
                         shard.address(),
                         shard.proxyAddress(),
+                        broker.followerReads().addresses(shard.number(), shard.portOffset()),
                         shard.portOffset(),
                         config.readQueues(),
                         topic == null ? config.readQueues() : topic.queueCount(),

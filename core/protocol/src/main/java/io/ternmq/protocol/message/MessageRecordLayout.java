@@ -76,7 +76,8 @@ public final class MessageRecordLayout {
         return BORN_HOST + bornHostBytes(sysFlag);
     }
 
-    static int storeHost(int sysFlag) {
+    /** Returns the offset of the store host within a record with these flags. */
+    public static int storeHost(int sysFlag) {
         return storeTimestamp(sysFlag) + Long.BYTES;
     }
 

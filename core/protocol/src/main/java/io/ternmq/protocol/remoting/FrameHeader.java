@@ -19,4 +19,15 @@ final class FrameHeader {
         this.format = format;
         this.fields = fields;
     }
+
+    FrameHeader with(HeaderFields newFields) {
+        FrameHeader copy = new FrameHeader(format, newFields);
+        copy.code = code;
+        copy.language = language;
+        copy.version = version;
+        copy.opaque = opaque;
+        copy.flag = flag;
+        copy.remark = remark;
+        return copy;
+    }
 }

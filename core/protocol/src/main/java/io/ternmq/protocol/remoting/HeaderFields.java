@@ -38,6 +38,18 @@ final class HeaderFields {
         count++;
     }
 
+    /** Returns a copy in which an existing field has another value. */
+    HeaderFields with(int field, String value) {
+        byte[] added = value.getBytes(StandardCharsets.UTF_8);
+        HeaderFields copy = new HeaderFields(Arrays.copyOf(text, text.length + added.length), countMax);
+        System.arraycopy(added, 0, copy.text, text.length, added.length);
+        copy.count = count;
+        copy.bounds = bounds.clone();
+        copy.bounds[field * INTS_PER_FIELD + 2] = text.length;
+        copy.bounds[field * INTS_PER_FIELD + 3] = copy.text.length;
+        return copy;
+    }
+
     int count() {
         return count;
     }

@@ -1,6 +1,7 @@
 package io.ternmq.protocol.remoting;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +21,7 @@ public final class RemotingFrame {
     private final HeaderFields fields;
     private final ByteBuf body;
     private final int skippedBytes;
+    private ByteBuf bytes = Unpooled.EMPTY_BUFFER;
 
     RemotingFrame(FrameHeader header, ByteBuf body, int skippedBytes) {
         this.skippedBytes = skippedBytes;
@@ -82,8 +84,30 @@ public final class RemotingFrame {
         return skippedBytes;
     }
 
+    /**
+     * Returns the whole frame as it was received; valid until {@link #release}. Empty unless the decoder {@linkplain
+     * RemotingFrameDecoder#keepingBytes keeps} it.
+     */
+    public ByteBuf bytes() {
+        return bytes;
+    }
+
+    void keep(ByteBuf received) {
+        bytes = received;
+    }
+
+    /**
+     * Returns a frame in which a field has another value. It shares this frame's body, and is not released itself.
+     *
+     * @throws BadFieldException if the field is missing
+     */
+    public RemotingFrame with(String name, String value) {
+        return new RemotingFrame(header.with(fields.with(required(name), value)), body, skippedBytes);
+    }
+
     public void release() {
         body.release();
+        bytes.release();
     }
 
     /** Returns the number of ext fields, for {@link #fieldName} and {@link #fieldValue}. */

@@ -31,6 +31,7 @@ public final class RemotingFrameDecoder extends ByteToMessageDecoder {
     private final WireLimits limits;
     private final int skippedFrameBytesMax;
     private boolean malformed;
+    private boolean keepsBytes;
     /** Remaining bytes of an oversized body. */
     private int toSkip;
 
@@ -47,6 +48,12 @@ public final class RemotingFrameDecoder extends ByteToMessageDecoder {
     public RemotingFrameDecoder(WireLimits limits, int skippedFrameBytesMax) {
         this.limits = limits;
         this.skippedFrameBytesMax = Math.max(skippedFrameBytesMax, limits.frameBytesMax());
+    }
+
+    /** Makes frames keep their {@linkplain RemotingFrame#bytes bytes}, for forwarding. Returns this decoder. */
+    public RemotingFrameDecoder keepingBytes() {
+        keepsBytes = true;
+        return this;
     }
 
     /** Returns the number of buffered bytes of an incomplete frame. Call only on the connection's event loop. */
@@ -68,7 +75,12 @@ public final class RemotingFrameDecoder extends ByteToMessageDecoder {
         }
         try {
             if (isComplete(in)) {
-                out.add(readFrame(in));
+                int start = in.readerIndex();
+                RemotingFrame frame = readFrame(in);
+                if (keepsBytes) {
+                    frame.keep(in.retainedSlice(start, in.readerIndex() - start));
+                }
+                out.add(frame);
             }
         } catch (MalformedFrameException e) {
             malformed = true;

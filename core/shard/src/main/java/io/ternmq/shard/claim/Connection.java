@@ -12,6 +12,11 @@ public interface Connection {
 
     boolean isOpen();
 
+    /** Returns whether the client sees the queues of all shards as those of one broker. */
+    default boolean hasMergedQueues() {
+        return false;
+    }
+
     /** Notifies the client that a consumer group's membership changed. Best effort. */
     void membersChanged(String group);
 

@@ -52,6 +52,7 @@ final class ServerHealth {
 
     private CompletableFuture<BrokerStatus> status(String name, ServerConnection broker) {
         return new Call(RequestCode.GET_BROKER_RUNTIME_INFO, "check the health of broker " + name, timeoutMs)
+                .field("bname", name)
                 .expect(
                         broker,
                         response ->

@@ -45,8 +45,8 @@ final class AckCall extends Request {
         this.alone = alone;
     }
 
-    /** A batch contains acknowledgements of one group only. */
-    private record Key(String group) {}
+    /** A batch contains acknowledgements of one group and one broker only. */
+    private record Key(String group, String broker) {}
 
     PopContext context() {
         return context;
@@ -94,7 +94,7 @@ final class AckCall extends Request {
 
     @Override
     protected @Nullable Object batchKey() {
-        return alone ? null : new Key(context.group());
+        return alone ? null : new Key(context.group(), handle.broker());
     }
 
     @Override
@@ -110,6 +110,7 @@ final class AckCall extends Request {
                 .field("queueId", handle.queueId())
                 .field("extraInfo", handle.encode())
                 .field("offset", handle.offset())
+                .field("bname", handle.broker())
                 .end();
     }
 

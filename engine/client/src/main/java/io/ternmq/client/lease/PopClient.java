@@ -175,7 +175,8 @@ public final class PopClient {
                 .field("topic", RetryTopics.realTopic(handle.mark(), topic, context.group()))
                 .field("queueId", handle.queueId())
                 .field("extraInfo", handle.encode())
-                .field("offset", handle.offset());
+                .field("offset", handle.offset())
+                .field("bname", handle.broker());
         return customizer.apply(call).to(serverConnection, response -> {
             if (response.code() != ResponseCode.SUCCESS) {
                 throw AckCall.toException(what, response);

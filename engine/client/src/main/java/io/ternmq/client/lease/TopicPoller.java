@@ -100,6 +100,7 @@ final class TopicPoller {
                     .field("topic", topic)
                     .field("queueId", ANY_QUEUE)
                     .field("pollTime", 0)
+                    .field("bname", broker)
                     .field("order", context.member().ordered());
             return inLane(call).expect(serverConnection);
         });
@@ -151,6 +152,7 @@ final class TopicPoller {
                 .field("maxMsgNums", count(serverConnection, request))
                 .field("invisibleTime", request.invisible().toMillis())
                 .field("pollTime", pollMs)
+                .field("bname", broker)
                 .field("bornTime", context.clock().time())
                 .field("initMode", FROM_FIRST)
                 .field("expType", ExactTagFilter.language(filter))

@@ -1,6 +1,7 @@
 package io.ternmq.client.offset;
 
 import io.netty.buffer.ByteBuf;
+import io.ternmq.UnavailableException;
 import io.ternmq.client.message.ExactTagFilter;
 import io.ternmq.client.message.RecordReader;
 import io.ternmq.client.route.RouteCache;
@@ -9,6 +10,8 @@ import io.ternmq.client.wire.ServerConnection;
 import io.ternmq.client.wire.WireErrors;
 import io.ternmq.engine.ReadRequest;
 import io.ternmq.engine.ReadResponse;
+import io.ternmq.protocol.remoting.HostPort;
+import io.ternmq.protocol.remoting.PullRedirect;
 import io.ternmq.protocol.remoting.PullRequest;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RequestCode;
@@ -37,12 +40,14 @@ public final class PullClient {
     private final EpochClock clock;
     private final NanoClock nanoClock;
     private final long timeoutMs;
+    private final FollowerChoice followers;
 
     public PullClient(RouteCache routeCache, EpochClock clock, NanoClock nanoClock, long timeoutMs) {
         this.routeCache = routeCache;
         this.clock = clock;
         this.nanoClock = nanoClock;
         this.timeoutMs = timeoutMs;
+        this.followers = new FollowerChoice(nanoClock);
     }
 
     /**
@@ -74,18 +79,37 @@ public final class PullClient {
     }
 
     private <M> CompletableFuture<Found<M>> read(ReadRequest request, Records<M> records, long deadlineNs) {
+        return pull(request, records, deadlineNs).thenCompose(response -> {
+            boolean timedOut = nanoClock.nanoTime() - deadlineNs >= 0;
+            if (!response.messages().isEmpty() || timedOut) {
+                return CompletableFuture.completedFuture(response);
+            }
+            // Everything was filtered out, or the offset moved: continue from the offset that the server
+            // returned.
+            return read(at(request, response.nextOffset()), records, deadlineNs);
+        });
+    }
+
+    /** Pulls from the follower that the last response named, if any, and from the leader if that fails. */
+    private <M> CompletableFuture<Found<M>> pull(ReadRequest request, Records<M> records, long deadlineNs) {
+        HostPort follower = followers.next(request);
+        if (follower == null) {
+            return pullFromLeader(request, records, deadlineNs);
+        }
+        // No long poll: messages are waiting, and a frozen follower is noticed sooner.
+        return pull(routeCache.connection(follower), request, records, nanoClock.nanoTime())
+                .exceptionallyCompose(failure -> {
+                    if (WireErrors.cause(failure) instanceof UnavailableException) {
+                        followers.onFailure(follower);
+                    }
+                    return pullFromLeader(request, records, deadlineNs);
+                });
+    }
+
+    private <M> CompletableFuture<Found<M>> pullFromLeader(ReadRequest request, Records<M> records, long deadlineNs) {
         return routeCache
                 .find(request.partition())
-                .thenCompose(serverConnection -> pull(serverConnection, request, records, deadlineNs))
-                .thenCompose(response -> {
-                    boolean timedOut = nanoClock.nanoTime() - deadlineNs >= 0;
-                    if (!response.messages().isEmpty() || timedOut) {
-                        return CompletableFuture.completedFuture(response);
-                    }
-                    // Everything was filtered out, or the offset moved: continue from the offset that the server
-                    // returned.
-                    return read(at(request, response.nextOffset()), records, deadlineNs);
-                });
+                .thenCompose(serverConnection -> pull(serverConnection, request, records, deadlineNs));
     }
 
     private <M> CompletableFuture<Found<M>> pull(
@@ -115,6 +139,7 @@ public final class PullClient {
     }
 
     private <M> Found<M> decode(ReadRequest request, Records<M> records, RemotingFrame response) {
+        followers.onResponse(request, response.get(PullRedirect.ADDRESS));
         return switch (response.code()) {
             case ResponseCode.SUCCESS ->
                 new Found<>(records.read(response.body()), response.getLong("nextBeginOffset"));

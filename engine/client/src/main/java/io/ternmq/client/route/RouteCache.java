@@ -229,6 +229,11 @@ public final class RouteCache {
         return serverConnection;
     }
 
+    /** Returns the connection to an address that a response named. */
+    public ServerConnection connection(HostPort address) {
+        return connections.to(address);
+    }
+
     /**
      * Follows a broker to another node after a leader election. Otherwise a client that only consumes or acknowledges
      * would keep the dead address until the regular refresh.

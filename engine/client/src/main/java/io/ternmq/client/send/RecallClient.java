@@ -88,6 +88,7 @@ public final class RecallClient {
                     .field("producerGroup", producerGroup)
                     .field("topic", topic)
                     .field("recallHandle", handle)
+                    .field("bname", broker)
                     .to(serverConnection, response -> result(what, response));
         });
     }

@@ -40,6 +40,10 @@ public final class GrpcConnection {
                 channel.remoteAddress() instanceof InetSocketAddress address ? HostAddress.of(address) : UNKNOWN_PEER;
     }
 
+    public Channel channel() {
+        return channel;
+    }
+
     public CallLoop loop() {
         return loop;
     }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TelemetryMethod implements ServerCallHandler<TelemetryCommand, TelemetryCommand> {
     /** Maximum size of settings, which are parsed whole and echoed in the response. */
-    private static final int SETTINGS_BYTES_MAX = 64 * 1024;
+    public static final int SETTINGS_BYTES_MAX = 64 * 1024;
 
     private final ShardMessaging messaging;
     private final ClientSessions sessions;
@@ -45,6 +45,12 @@ public final class TelemetryMethod implements ServerCallHandler<TelemetryCommand
         TelemetryStream stream = new TelemetryStream(call, connection);
         stream.begin();
         return new Listener(stream, ClientHeaders.read(metadata));
+    }
+
+    /** Returns the status that ends the stream of a client whose settings exceed the limit. */
+    public static Status tooLarge(Settings settings) {
+        return Status.RESOURCE_EXHAUSTED.withDescription(
+                "settings: " + settings.getSerializedSize() + " bytes (expected: " + SETTINGS_BYTES_MAX + " at most)");
     }
 
     /** One client's stream. Confined to the event loop. */
@@ -115,8 +121,7 @@ public final class TelemetryMethod implements ServerCallHandler<TelemetryCommand
                 return;
             }
             if (settings.getSerializedSize() > SETTINGS_BYTES_MAX) {
-                stream.end(Status.RESOURCE_EXHAUSTED.withDescription("settings: " + settings.getSerializedSize()
-                        + " bytes (expected: " + SETTINGS_BYTES_MAX + " at most)"));
+                stream.end(tooLarge(settings));
                 return;
             }
             ClientRole role = ClientRole.of(settings, messaging.clock().time());

@@ -13,6 +13,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.SslContext;
 import io.netty.util.AsciiString;
+import io.ternmq.node.gateway.ShardDialer;
 import io.ternmq.tls.TlsInitializer;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -113,7 +114,8 @@ public final class TlsOrPlain implements InternalProtocolNegotiator.ProtocolNego
         @Override
         protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
             boolean isTls = in.getUnsignedByte(in.readerIndex()) == TLS_HANDSHAKE;
-            if (!isTls && isTlsRequired) {
+            // A gateway has ended its client's TLS.
+            if (!isTls && isTlsRequired && ShardDialer.Origin.of(context.channel()) == null) {
                 in.skipBytes(in.readableBytes());
                 context.close();
                 return;

@@ -141,9 +141,17 @@ public final class GroupRequests {
             exchange.respond(ResponseCode.SYSTEM_ERROR, "no consumer of the group '" + name + "' is online");
             return;
         }
-        exchange.succeed(JsonObjectBody.of(
-                "consumerIdList",
-                members.stream().map(Member::clientId).distinct().sorted().toList()));
+        List<String> ids = context.members().sharingIds(name);
+        if (exchange.connection().mergedShardCount() > 0
+                && !ids.contains(exchange.connection().id())) {
+            exchange.connection()
+                    .warn(
+                            "standby",
+                            "The consumer " + exchange.connection().id() + " of the group '" + name
+                                    + "' gets no queues: it is too old to tell the shards behind external.address "
+                                    + "apart, and the group has other members (expected: RocketMQ's Java client 4.9.5 or 5.1, or newer)");
+        }
+        exchange.succeed(JsonObjectBody.of("consumerIdList", ids));
     }
 
     public void consumers(Exchange exchange, RemotingFrame request) {

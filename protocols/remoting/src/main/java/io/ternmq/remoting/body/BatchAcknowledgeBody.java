@@ -35,6 +35,14 @@ public final class BatchAcknowledgeBody {
         return rows;
     }
 
+    /** Returns the broker that the request is for, or an empty string. */
+    public static String brokerName(ByteBuf body) {
+        String[] found = {""};
+        JsonStreams.readObject(
+                body, (name, value) -> found[0] = name.equals("brokerName") ? value.getText() : found[0]);
+        return found[0];
+    }
+
     private static Row row(JsonParser json) throws IOException {
         Builder builder = new Builder();
         JsonStreams.readFields(json, builder::field);

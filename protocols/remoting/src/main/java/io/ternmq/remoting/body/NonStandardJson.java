@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Extracts parts of a client's non-standard JSON, which has objects as keys and so cannot be parsed as a whole. */
@@ -85,5 +86,17 @@ public final class NonStandardJson {
 
     private static boolean isClosing(char c) {
         return c == '}' || c == ']';
+    }
+
+    /** Returns the first body, with the elements of all bodies in the given object or array. */
+    public static String join(List<String> bodies, String field) {
+        String elements = bodies.stream()
+                .map(body -> Objects.requireNonNullElse(extract(body, field), "{}"))
+                .map(collection -> collection.substring(1, collection.length() - 1))
+                .filter(content -> !content.isBlank())
+                .collect(Collectors.joining(","));
+        String first = bodies.get(0);
+        int from = opening(first, first.indexOf('"' + field + '"'));
+        return first.substring(0, from + 1) + elements + first.substring(closing(first, from, field));
     }
 }

@@ -17,6 +17,7 @@ public final class LockHandler implements RemotingHandler {
     public void handle(Exchange exchange, RemotingFrame request) {
         LockBody body = LockBody.parse(request.body());
         List<ShardSession.TopicPartition> queues = body.queues().stream()
+                .map(exchange.connection()::toLocal)
                 .map(queue -> new ShardSession.TopicPartition(queue.topic(), queue.brokerName(), queue.queueId()))
                 .toList();
         if (request.code() == RequestCode.UNLOCK_BATCH_MQ) {

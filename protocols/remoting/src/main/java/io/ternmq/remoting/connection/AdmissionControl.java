@@ -6,6 +6,8 @@ import io.ternmq.node.messaging.ShardMessaging;
 import io.ternmq.tls.TlsDetector;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntConsumer;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Enforces the limits on resources held by all connections together. Thread-safe. */
@@ -22,8 +24,9 @@ public final class AdmissionControl {
     private final AtomicLong bytesInFlight = new AtomicLong();
     private final AtomicLong unparsedBytes = new AtomicLong();
     private final MemoryLimit outbound;
-    private final ShardMessaging shard;
     private volatile RemotingLimits limits;
+    private final IntFunction<@Nullable String> charge;
+    private final IntConsumer release;
 
     /**
      * Creates the admission control.
@@ -31,7 +34,13 @@ public final class AdmissionControl {
      * @param shard is charged for each connection
      */
     public AdmissionControl(RemotingLimits limits, ShardMessaging shard) {
-        this.shard = shard;
+        this(limits, shard::chargeConnection, shard::releaseConnection);
+    }
+
+    /** @param charge charges bytes to a memory budget, and returns null or the reason why they do not fit */
+    public AdmissionControl(RemotingLimits limits, IntFunction<@Nullable String> charge, IntConsumer release) {
+        this.charge = charge;
+        this.release = release;
         this.limits = limits;
         this.outbound = new MemoryLimit(limits.outboundBytesMax(), Math.max(1, limits.outboundBytesMax() / SHARES));
     }
@@ -48,13 +57,12 @@ public final class AdmissionControl {
     /**
      * Admits a connection, which counts until released. Returns null on success, or else the reason for the rejection.
      */
-    @Nullable
-    String admitConnection() {
+    public @Nullable String admitConnection() {
         if (connections.incrementAndGet() > limits.connectionsMax()) {
             return "there are " + connections.decrementAndGet() + " connections (expected: at most "
                     + limits.connectionsMax() + ")";
         }
-        String rejectionReason = shard.chargeConnection(CONNECTION_BYTES);
+        String rejectionReason = charge.apply(CONNECTION_BYTES);
         if (rejectionReason != null) {
             connections.decrementAndGet();
         }
@@ -64,20 +72,20 @@ public final class AdmissionControl {
     /** Charges what TLS adds until the connection closes, and returns whether it fits. */
     @SuppressWarnings("FutureReturnValueIgnored") // the listener cannot fail
     public boolean admitTls(Channel connection) {
-        if (shard.chargeConnection(TlsDetector.CONNECTION_BYTES) != null) {
+        if (charge.apply(TlsDetector.CONNECTION_BYTES) != null) {
             return false;
         }
-        connection.closeFuture().addListener(closed -> shard.releaseConnection(TlsDetector.CONNECTION_BYTES));
+        connection.closeFuture().addListener(closed -> release.accept(TlsDetector.CONNECTION_BYTES));
         return true;
     }
 
-    void releaseConnection() {
-        shard.releaseConnection(CONNECTION_BYTES);
+    public void releaseConnection() {
+        release.accept(CONNECTION_BYTES);
         connections.decrementAndGet();
     }
 
     /** Returns whether a request of this size is admitted. If so, its bytes count until released. */
-    boolean admitRequest(long bytes) {
+    public boolean admitRequest(long bytes) {
         if (bytesInFlight.addAndGet(bytes) > limits.bytesInFlightMax()) {
             bytesInFlight.addAndGet(-bytes);
             return false;
@@ -85,12 +93,12 @@ public final class AdmissionControl {
         return true;
     }
 
-    void releaseRequest(long bytes) {
+    public void releaseRequest(long bytes) {
         bytesInFlight.addAndGet(-bytes);
     }
 
     /** Records a change in size of a connection's incomplete frame. Returns whether the total is within the limit. */
-    boolean unparsedChanged(long byBytes) {
+    public boolean unparsedChanged(long byBytes) {
         return unparsedBytes.addAndGet(byBytes) <= limits.unparsedBytesMax();
     }
 

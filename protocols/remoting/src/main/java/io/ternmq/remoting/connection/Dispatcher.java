@@ -29,6 +29,10 @@ public final class Dispatcher {
         this.warnings = warnings;
     }
 
+    RateLimitedLog warnings() {
+        return warnings;
+    }
+
     /** Logs authentication and authorization failures, rate-limited because push consumers retry every second. */
     void logRejection(RemotingConnection connection, RejectedException rejection) {
         if (rejection.errorCode() == ErrorCode.NOT_PERMITTED || rejection.errorCode() == ErrorCode.UNAUTHENTICATED) {
@@ -78,7 +82,7 @@ public final class Dispatcher {
             return;
         }
         try {
-            handler.handle(exchange, request);
+            handler.handle(exchange, exchange.connection().toLocal(request));
         } catch (BadFieldException | BodyFormatException e) {
             exchange.respond(ResponseCode.SYSTEM_ERROR, e.getMessage());
         } catch (RejectedException rejection) {

@@ -9,12 +9,14 @@ import io.ternmq.broker.request.MemoryLimit;
 import io.ternmq.broker.traffic.ClientThrottles;
 import io.ternmq.node.Caller;
 import io.ternmq.node.CallerLoop;
+import io.ternmq.node.gateway.ShardDialer;
 import io.ternmq.node.messaging.ShardSession;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.remoting.HeaderFormat;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RemotingFrameEncoder;
 import io.ternmq.protocol.remoting.RequestCode;
+import io.ternmq.remoting.body.QueueName;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.Map;
@@ -46,6 +48,7 @@ public final class RemotingConnection implements Caller {
     private final LoopContext loop;
     private final HostAddress peer;
     private final String remoteAddress;
+    private final ShardDialer.@Nullable Origin origin;
     private final PendingCalls calls = new PendingCalls();
     private final Queue<Runnable> awaitingWritable = new ArrayDeque<>();
     private final RemotingMember member;
@@ -63,6 +66,8 @@ public final class RemotingConnection implements Caller {
     private Principal principal = Principal.UNAUTHENTICATED;
     /** Empty until the first heartbeat. */
     private volatile String id = "";
+
+    private volatile boolean hasMergedQueues;
 
     /** Groups with membership changes that the client has not been notified of. */
     private final Set<String> changedGroups = ConcurrentHashMap.newKeySet();
@@ -89,6 +94,7 @@ public final class RemotingConnection implements Caller {
         this.loop = loop;
         this.peer = peer;
         this.remoteAddress = peer.toString();
+        this.origin = ShardDialer.Origin.of(channel);
         this.throttles = new ClientThrottles(loop.admission().limits().sends(), 0);
         this.outbound = loop.admission().outbound().newShare();
         this.member = new RemotingMember(this, loop.shard().identity().brokerName());
@@ -106,6 +112,38 @@ public final class RemotingConnection implements Caller {
 
     public String remoteAddress() {
         return remoteAddress;
+    }
+
+    /** Returns the HOST:PORT of all shards for a client that came through the external address, or else null. */
+    public @Nullable String externalAddress() {
+        return origin == null || origin.externalAddress().isEmpty() ? null : origin.externalAddress();
+    }
+
+    /** Returns the follower that the client came through, if it reads records itself; otherwise an empty string. */
+    public String follower() {
+        return origin == null ? "" : origin.follower();
+    }
+
+    /** Returns the number of shards whose queues the client sees {@linkplain ShardAddressing merged}, or 0. */
+    public int mergedShardCount() {
+        return origin != null && hasMergedQueues ? origin.shardCount() : 0;
+    }
+
+    /** Returns the request in this shard's own terms. */
+    RemotingFrame toLocal(RemotingFrame request) {
+        if (origin == null || origin.externalAddress().isEmpty()) {
+            return request;
+        }
+        hasMergedQueues = ShardAddressing.isMerged(request, origin.shardCount());
+        return ShardAddressing.toLocal(request, hasMergedQueues, origin.shardCount());
+    }
+
+    /** Returns the queue in this shard's own terms, or unchanged if it is another shard's. */
+    public QueueName toLocal(QueueName queue) {
+        return origin != null && hasMergedQueues && queue.queueId() % origin.shardCount() == origin.shard()
+                ? new QueueName(
+                        queue.topic(), loop.shard().identity().brokerName(), queue.queueId() / origin.shardCount())
+                : queue;
     }
 
     @Override
@@ -255,6 +293,11 @@ public final class RemotingConnection implements Caller {
                     .field("consumerGroup", group);
             write(loop.encoder(), Unpooled.EMPTY_BUFFER);
         }
+    }
+
+    /** Logs a problem of this client, rate-limited by category. */
+    public void warn(String category, String message) {
+        loop.dispatcher().warnings().warn(category, message);
     }
 
     public void close() {

@@ -1,5 +1,6 @@
 package io.ternmq.remoting.connection;
 
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.DecoderException;
@@ -110,21 +111,29 @@ public final class RemotingConnectionHandler extends ChannelInboundHandlerAdapte
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        closeAfter(cause, ctx.channel(), warnings);
+    }
+
+    /** Logs the failure of a client's connection, and closes it. */
+    public static void closeAfter(Throwable cause, Channel channel, RateLimitedLog warnings) {
         if (cause instanceof MalformedFrameException) {
-            warnings.warn(
-                    "garbage", "Closed connection from " + ctx.channel().remoteAddress() + ": " + cause.getMessage());
+            warnings.warn("garbage", "Closed connection from " + channel.remoteAddress() + ": " + cause.getMessage());
         } else if (cause instanceof DecoderException && cause.getCause() instanceof SSLException handshake) {
-            warnings.warn(
-                    "TLS", "Closed connection from " + ctx.channel().remoteAddress() + ": " + handshake.getMessage());
+            warnings.warn("TLS", "Closed connection from " + channel.remoteAddress() + ": " + handshake.getMessage());
         } else if (cause instanceof IOException) {
-            LOG.debug("{} disconnected: {}", ctx.channel().remoteAddress(), cause.getMessage());
+            LOG.debug("{} disconnected: {}", channel.remoteAddress(), cause.getMessage());
         } else {
-            LOG.warn(
-                    "Closed connection from {} after an unexpected error",
-                    ctx.channel().remoteAddress(),
-                    cause);
+            LOG.warn("Closed connection from {} after an unexpected error", channel.remoteAddress(), cause);
         }
-        ctx.close();
+        channel.close();
+    }
+
+    /** Returns the rejection of a frame whose body was too large to be read. */
+    public static RejectedException tooLarge(RemotingFrame frame) {
+        return new RejectedException(
+                ErrorCode.TOO_LARGE,
+                "body: " + frame.skippedBytes() + " bytes (expected: at most " + MessageRecordLayout.BODY_BYTES_MAX
+                        + ")");
     }
 
     private void received(RemotingConnection from, RemotingFrame frame) {
@@ -139,10 +148,7 @@ public final class RemotingConnectionHandler extends ChannelInboundHandlerAdapte
         Exchange exchange = new Exchange(from, frame, heldBytes);
         from.requestStarted(heldBytes);
         if (frame.skippedBytes() > 0) {
-            exchange.reject(new RejectedException(
-                    ErrorCode.TOO_LARGE,
-                    "body: " + frame.skippedBytes() + " bytes (expected: at most " + MessageRecordLayout.BODY_BYTES_MAX
-                            + ")"));
+            exchange.reject(tooLarge(frame));
         } else if (admitted) {
             loop.dispatcher().dispatch(exchange, frame);
         } else {

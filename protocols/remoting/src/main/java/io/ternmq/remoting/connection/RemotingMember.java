@@ -55,6 +55,11 @@ public final class RemotingMember implements DuplexConnection {
     }
 
     @Override
+    public boolean hasMergedQueues() {
+        return connection.mergedShardCount() > 0;
+    }
+
+    @Override
     public void membersChanged(String group) {
         connection.membersChanged(group);
     }

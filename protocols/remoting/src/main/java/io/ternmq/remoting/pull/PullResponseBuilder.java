@@ -1,7 +1,9 @@
 package io.ternmq.remoting.pull;
 
+import io.netty.buffer.Unpooled;
 import io.ternmq.broker.receive.OffsetReadResult;
 import io.ternmq.broker.receive.ResponseCollector;
+import io.ternmq.protocol.remoting.PullRedirect;
 import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.remoting.connection.Exchange;
 import io.ternmq.remoting.context.RecordBuffer;
@@ -9,12 +11,34 @@ import io.ternmq.shard.command.RejectedException;
 import org.jspecify.annotations.Nullable;
 
 /** Builds a pull response: the records as stored, and the next offset. */
-final class PullResponseBuilder implements ResponseCollector<RecordBuffer, OffsetReadResult> {
+final class PullResponseBuilder
+        implements ResponseCollector<RecordBuffer, OffsetReadResult>, ResponseCollector.Redirectable {
     private final Exchange exchange;
+    private final long offset;
     private @Nullable RecordBuffer records;
+    private long @Nullable [] locations;
+    private int nextBrokerId;
+    private @Nullable String nextAddress;
 
-    PullResponseBuilder(Exchange exchange) {
+    PullResponseBuilder(Exchange exchange, long offset) {
         this.exchange = exchange;
+        this.offset = offset;
+    }
+
+    @Override
+    public String follower() {
+        return exchange.connection().follower();
+    }
+
+    @Override
+    public void onLocated(long[] newLocations) {
+        locations = newLocations;
+    }
+
+    @Override
+    public void onRedirect(int brokerId, String address) {
+        nextBrokerId = brokerId;
+        nextAddress = address;
     }
 
     @Override
@@ -36,11 +60,15 @@ final class PullResponseBuilder implements ResponseCollector<RecordBuffer, Offse
     @Override
     public void onSuccess(OffsetReadResult end) {
         exchange.begin(code(end.kind()), null)
-                .field("suggestWhichBrokerId", 0)
+                .field(PullRedirect.BROKER_ID, nextBrokerId)
+                .field(PullRedirect.ADDRESS, nextAddress)
+                .field(PullRedirect.LOCATED_FROM, locations == null ? null : Long.toString(offset))
                 .field("nextBeginOffset", end.nextOffset())
                 .field("minOffset", end.minOffset())
                 .field("maxOffset", end.maxOffset());
-        if (records == null) {
+        if (locations != null) {
+            exchange.end(Unpooled.copyLong(locations));
+        } else if (records == null) {
             exchange.end();
         } else {
             exchange.end(records.buffer());

@@ -28,7 +28,8 @@ public final class RemotingPullHandler implements RemotingHandler {
         subscriptions.find(
                 exchange,
                 pull,
-                subscription -> exchange.session().read(toRead(pull, subscription), new PullResponseBuilder(exchange)));
+                subscription -> exchange.session()
+                        .read(toRead(pull, subscription), new PullResponseBuilder(exchange, pull.queueOffset())));
     }
 
     private static Read toRead(PullRequest pull, TopicSubscription subscription) {

@@ -7,16 +7,20 @@ import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.remoting.body.JsonBody;
 import io.ternmq.remoting.body.JsonObjectBody;
 import io.ternmq.remoting.connection.Exchange;
+import io.ternmq.remoting.connection.ShardAddressing;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** Handles route lookups and topic listings. */
 public final class RouteRequests {
 
-    private static final String PROXY_SUFFIX = "-2";
+    /** Ends the second, write-only broker name of a shard. */
+    public static final String PROXY_SUFFIX = "-2";
 
     private static final String REPLY_TOPIC_SUFFIX = "_REPLY_TOPIC";
 
@@ -31,10 +35,10 @@ public final class RouteRequests {
     public void route(Exchange exchange, RemotingFrame request) {
         String topic = request.getRequired("topic");
         if (!exchange.connection().principal().isAuthenticated()) {
-            exchange.succeed(JsonObjectBody.of("brokerDatas", List.of(broker()))
+            exchange.succeed(JsonObjectBody.of("brokerDatas", List.of(broker(exchange)))
                     .with(
                             "queueDatas",
-                            List.of(placeholderQueues()))); // The same route whether or not the topic exists.
+                            List.of(placeholderQueues(exchange)))); // The same route whether or not the topic exists.
             return;
         }
         routes.whenReplicated(topic, exchange.connection(), () -> route(exchange, topic));
@@ -44,14 +48,22 @@ public final class RouteRequests {
         List<JsonBody> allQueues = new ArrayList<>();
         List<JsonBody> brokers = new ArrayList<>();
         TopicRoutes.ShardRoute local = routes.local(topic);
-        if (local != null) {
-            addShard(local, routes.offersWrites(), allQueues, brokers);
-        } else if (isClusterOrBrokerName(topic) || isReplyTopic(topic)) {
-            allQueues.add(placeholderQueues());
-            brokers.add(broker());
-        }
-        if (!isForTopicCreation(topic)) {
-            routes.others(topic).forEach(shard -> addShard(shard, true, allQueues, brokers));
+        List<TopicRoutes.ShardRoute> others = isForTopicCreation(topic) ? List.of() : routes.others(topic);
+        boolean isMerged = exchange.connection().mergedShardCount() > 0;
+        if (local == null && isForTopicCreation(topic)) {
+            allQueues.add(placeholderQueues(exchange));
+            brokers.add(broker(exchange));
+        } else if (isMerged) {
+            addMerged(
+                    exchange,
+                    Stream.concat(Stream.ofNullable(local), others.stream()).toList(),
+                    allQueues,
+                    brokers);
+        } else {
+            if (local != null) {
+                addShard(exchange, local, routes.offersWrites(), allQueues, brokers);
+            }
+            others.forEach(shard -> addShard(exchange, shard, true, allQueues, brokers));
         }
         if (allQueues.isEmpty()) {
             exchange.respond(ResponseCode.TOPIC_NOT_EXIST, "no route for the topic '" + topic + "'");
@@ -59,7 +71,7 @@ public final class RouteRequests {
         }
         exchange.succeed(JsonObjectBody.of("brokerDatas", brokers)
                 .with("filterServerTable", Map.of())
-                .with("orderTopicConf", routes.partitionOrder(topic))
+                .with("orderTopicConf", isMerged ? null : routes.partitionOrder(topic))
                 .with("queueDatas", allQueues));
     }
 
@@ -72,14 +84,41 @@ public final class RouteRequests {
      * each queue must get an equal share no matter which nodes are up.
      */
     private void addShard(
-            TopicRoutes.ShardRoute shard, boolean offersWrites, List<JsonBody> queues, List<JsonBody> brokers) {
+            Exchange exchange,
+            TopicRoutes.ShardRoute shard,
+            boolean offersWrites,
+            List<JsonBody> queues,
+            List<JsonBody> brokers) {
         int permission = offersWrites ? shard.permission() : shard.permission() & ~TopicRoutes.WRITE;
         queues.add(queues(shard.brokerName(), shard.readableQueues(), shard.writeQueues(), permission));
-        brokers.add(broker(shard.brokerName(), shard.address()));
+        brokers.add(broker(exchange, shard.brokerName(), shard.address(), shard.followers()));
         if (offersWrites && shard.isWritable() && !shard.proxyAddress().isEmpty()) {
             queues.add(queues(shard.brokerName() + PROXY_SUFFIX, 0, shard.writeQueues(), TopicRoutes.WRITE));
-            brokers.add(broker(shard.brokerName() + PROXY_SUFFIX, shard.proxyAddress()));
+            brokers.add(broker(exchange, shard.brokerName() + PROXY_SUFFIX, shard.proxyAddress(), Map.of()));
         }
+    }
+
+    /** Adds one broker with the queues of all shards; see {@link ShardAddressing}. */
+    private void addMerged(
+            Exchange exchange, List<TopicRoutes.ShardRoute> shards, List<JsonBody> queues, List<JsonBody> brokers) {
+        if (shards.isEmpty()) {
+            return;
+        }
+        int count = exchange.connection().mergedShardCount();
+        int readQueues = shards.stream()
+                .mapToInt(TopicRoutes.ShardRoute::readableQueues)
+                .max()
+                .orElse(0);
+        int writeQueues = shards.stream()
+                .mapToInt(TopicRoutes.ShardRoute::writeQueues)
+                .min()
+                .orElse(0);
+        queues.add(queues(
+                ownName(exchange),
+                count * readQueues,
+                count * writeQueues,
+                shards.get(0).permission()));
+        brokers.add(broker(exchange));
     }
 
     /**
@@ -90,8 +129,8 @@ public final class RouteRequests {
         return isClusterOrBrokerName(topic) || isReplyTopic(topic);
     }
 
-    private JsonBody placeholderQueues() {
-        return queues(identity.brokerName(), 1, 1, TopicRoutes.ALL_PERMISSIONS);
+    private JsonBody placeholderQueues(Exchange exchange) {
+        return queues(ownName(exchange), 1, 1, TopicRoutes.ALL_PERMISSIONS);
     }
 
     private static JsonBody queues(String brokerName, int readQueues, int writeQueues, int permission) {
@@ -115,12 +154,22 @@ public final class RouteRequests {
         return name.equals(identity.clusterName()) || name.equals(identity.brokerName());
     }
 
-    private JsonBody broker() {
-        return broker(identity.brokerName(), identity.address());
+    private String ownName(Exchange exchange) {
+        return exchange.connection().mergedShardCount() > 0
+                ? ShardAddressing.mergedName(identity.brokerName())
+                : identity.brokerName();
     }
 
-    private JsonBody broker(String name, String address) {
-        return JsonObjectBody.of("brokerAddrs", Map.of("0", address))
+    private JsonBody broker(Exchange exchange) {
+        return broker(exchange, ownName(exchange), identity.address(), Map.of());
+    }
+
+    /** A client that came through the external address gets only that address. */
+    private JsonBody broker(Exchange exchange, String name, String address, Map<Integer, String> followers) {
+        String external = exchange.connection().externalAddress();
+        Map<Integer, String> addresses = new TreeMap<>(external == null ? followers : Map.of());
+        addresses.put(0, external == null ? address : external);
+        return JsonObjectBody.of("brokerAddrs", addresses)
                 .with("brokerName", name)
                 .with("cluster", identity.clusterName())
                 .with("enableActingMaster", false);
@@ -130,7 +179,11 @@ public final class RouteRequests {
     public void cluster(Exchange exchange, RemotingFrame request) {
 
         Map<String, JsonBody> brokers = new TreeMap<>();
-        routes.brokers().forEach((name, address) -> brokers.put(name, broker(name, address)));
+        if (exchange.connection().mergedShardCount() > 0) {
+            brokers.put(ownName(exchange), broker(exchange));
+        } else {
+            routes.brokers().forEach((name, address) -> brokers.put(name, broker(exchange, name, address, Map.of())));
+        }
         exchange.succeed(JsonObjectBody.of("brokerAddrTable", brokers)
                 .with("clusterAddrTable", Map.of(identity.clusterName(), List.copyOf(brokers.keySet()))));
     }
@@ -160,7 +213,9 @@ public final class RouteRequests {
     /** Lists the cluster name and broker name, which clients treat as system topics. */
     public void clusterAndBrokerTopics(Exchange exchange, RemotingFrame request) {
 
-        exchange.succeed(JsonObjectBody.of("brokerAddr", identity.address())
+        exchange.succeed(JsonObjectBody.of(
+                        "brokerAddr",
+                        Objects.requireNonNullElse(exchange.connection().externalAddress(), identity.address()))
                 .with("topicList", new TreeSet<>(List.of(identity.clusterName(), identity.brokerName()))));
     }
 }

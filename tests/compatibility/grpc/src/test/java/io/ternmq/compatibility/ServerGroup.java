@@ -2,6 +2,7 @@ package io.ternmq.compatibility;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.Map;
 /** A server process, or the processes of a cluster, with every protocol switched on. */
 public final class ServerGroup implements AutoCloseable {
     private final List<ServerProcess> servers;
+    private int externalPort;
 
     /** The addresses of one server, each as {@code host:port}. */
     public record Endpoints(String remoting, String grpc, String mqtt, String http) {}
@@ -20,6 +22,21 @@ public final class ServerGroup implements AutoCloseable {
 
     public static ServerGroup standalone(Map<String, String> settings) {
         return new ServerGroup(List.of(ServerProcess.start(withPorts(settings))));
+    }
+
+    /** A server whose remoting and gRPC clients reach only its external ports: it does not listen where it advertises. */
+    public static ServerGroup behindOneAddress(Map<String, String> settings) throws IOException {
+        int port = ReservedPorts.take();
+        var all = new HashMap<>(settings);
+        all.put("server.advertise", "127.0.0.2");
+        all.put("external.address", "127.0.0.1:" + port);
+        all.put("external.port", Integer.toString(port));
+        all.put("external.grpc-port", Integer.toString(port - 1));
+        ServerGroup group = standalone(all);
+        group.externalPort = port;
+        Waiting.soon()
+                .until(() -> Files.readString(group.servers.get(0).log()).contains("Serving external gRPC clients"));
+        return group;
     }
 
     public static ServerGroup cluster(int nodes, Map<String, String> settings) {
@@ -36,8 +53,8 @@ public final class ServerGroup implements AutoCloseable {
     public List<Endpoints> endpoints() {
         return servers.stream()
                 .map(server -> new Endpoints(
-                        server.address(),
-                        server.grpcAddress(),
+                        externalPort == 0 ? server.address() : "127.0.0.1:" + externalPort,
+                        externalPort == 0 ? server.grpcAddress() : "127.0.0.1:" + (externalPort - 1),
                         "127.0.0.1:" + server.mqttPort(),
                         "127.0.0.1:" + server.httpPort()))
                 .toList();

@@ -109,6 +109,17 @@ final class NodeNetwork implements AutoCloseable {
         }
     }
 
+    /** Drops all that this process sends to the node. Other namespaces still reach it. */
+    void hideFromClients(int node) {
+        try {
+            inside(node, "nft", "add", "table", "inet", "hidden");
+            inside(node, "nft", "add chain inet hidden in { type filter hook input priority 0; }");
+            inside(node, "nft", "add rule inet hidden in ip saddr " + subnet + "1 drop");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     private void drop(int node, String what) throws IOException {
         inside(node, "nft", "add rule inet cut " + what + " drop");
     }

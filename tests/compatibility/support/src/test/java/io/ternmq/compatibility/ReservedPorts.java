@@ -33,17 +33,22 @@ final class ReservedPorts {
 
     /** @return a port that is free, as are the two below it and, for each more shard of a cluster, the same ones 10 above */
     static int take(int shards) throws IOException {
+        return take(shards, 1);
+    }
+
+    /** @param above how many ports above each shard's are reserved as well */
+    static int take(int shards, int above) throws IOException {
         for (int tried = 0; tried < TRIES_MAX; tried++) {
             int port = FIRST_PORT + RANDOM.nextInt(COUNT) * PORTS_EACH + 2;
-            if (IntStream.range(0, shards).allMatch(shard -> isOurs(port + shard * SHARD_DISTANCE))) {
+            if (IntStream.range(0, shards).allMatch(shard -> isOurs(port + shard * SHARD_DISTANCE, above))) {
                 return port;
             }
         }
         throw new IOException("no free port after " + TRIES_MAX + " tries");
     }
 
-    private static boolean isOurs(int port) {
-        return IntStream.rangeClosed(port - 2, port + 1)
+    private static boolean isOurs(int port, int above) {
+        return IntStream.rangeClosed(port - 2, port + above)
                         .map(each -> (each - FIRST_PORT) / PORTS_EACH)
                         .distinct()
                         .allMatch(ReservedPorts::reserves)

@@ -88,7 +88,7 @@ final class ServerProcess implements AutoCloseable {
         try {
             var ports = new ArrayList<Integer>();
             for (int i = 0; i < count; i++) {
-                ports.add(ReservedPorts.take(shards(settings)));
+                ports.add(ReservedPorts.take(shards(settings), settings.containsKey("cluster.follower-reads") ? 4 : 1));
             }
             String nodes = ports.stream().map(port -> LOOPBACK + ":" + port).collect(Collectors.joining(","));
             var certificates = NodeCertificates.make(newFolder("certificates"), List.of(LOOPBACK));
@@ -174,6 +174,23 @@ final class ServerProcess implements AutoCloseable {
 
     String address() {
         return host + ":" + port;
+    }
+
+    String host() {
+        return host;
+    }
+
+    int port() {
+        return port;
+    }
+
+    boolean isAlive() {
+        return process.isAlive();
+    }
+
+    /** Reads a file of its data directory. */
+    String text(String file) throws IOException {
+        return Files.readString(folder.resolve("data").resolve(file));
     }
 
     /** Where MQTT clients connect, if that was set. */

@@ -53,11 +53,20 @@ final class BrokerSeries {
         waiting(metrics, adminService.serverStats().waiting());
         storage(metrics, adminService.serverStats().stats());
         replicas(metrics, broker.replicas());
+        followerReads(metrics, broker.followerReads().servedCounts());
         return metrics.list();
     }
 
     private static void histogram(MetricFamilies metrics, String name, String help, Latencies latencies) {
         metrics.histogram(name, help, Latencies.boundsMs(), latencies.counts(), latencies.sumMs());
+    }
+
+    private static void followerReads(MetricFamilies metrics, Map<String, Long> servedCounts) {
+        if (!servedCounts.isEmpty()) {
+            metrics.counter(
+                    "ternmq_follower_read_messages", "Messages that a follower read from its log for consumers");
+            servedCounts.forEach((node, count) -> metrics.value(count, "follower", node));
+        }
     }
 
     private static void replicas(MetricFamilies metrics, Replicas replicas) {

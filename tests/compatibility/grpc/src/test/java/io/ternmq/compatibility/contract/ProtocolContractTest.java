@@ -62,6 +62,13 @@ class ProtocolContractTest {
 
     @Tag("soak")
     @TestFactory
+    Stream<DynamicTest> threeShardsBehindOneAddress() throws Exception {
+        servers = ServerGroup.behindOneAddress(Map.of("server.shards", "3"));
+        return play(Deployment.secure(servers, 3));
+    }
+
+    @Tag("soak")
+    @TestFactory
     Stream<DynamicTest> threeNodesThroughAFollower() throws Exception {
         servers = ServerGroup.cluster(3, THREE_REPLICATED_SHARDS);
         return play(Deployment.secure(servers, 3));

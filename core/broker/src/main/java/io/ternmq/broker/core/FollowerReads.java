@@ -1,0 +1,125 @@
+package io.ternmq.broker.core;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A leader's list of the nodes that offer to serve reads by offset. Every node sends its offers to every shard, because
+ * any shard answers route lookups for all of them. Thread-safe.
+ */
+public final class FollowerReads {
+
+    /** A follower gets no more reads once its last offer is this old. */
+    static final long CURRENT_MS = 2_000;
+
+    /** It stays in routes for longer, so that a short pause does not change them. */
+    static final long LISTED_MS = 5_000;
+
+    private static final int NODES_MAX = 256;
+
+    private final LongSupplier nowMs;
+    private final LongSupplier leaderPosition;
+    private final Map<String, Standing> byNode = new ConcurrentSkipListMap<>();
+
+    /**
+     * What a node offers to one shard.
+     *
+     * @param node its broker address for that shard
+     * @param port the port for reads of that shard
+     * @param followedShards one bit for each shard of which it has a follower's replica
+     * @param lagMin the number of unread messages in a queue from which it serves the queue's consumer
+     * @param position the log position up to which it reads; 0 if it does not
+     * @param servedCount the messages that it has read for consumers since its previous offer
+     */
+    public record Offer(
+            String node, String host, int port, int followedShards, long lagMin, long position, long servedCount) {
+
+        /**
+         * Returns the node's broker id in routes, on which all leaders agree. It is odd and small, so that the leader's
+         * id, 0, comes first in the hash map from which RocketMQ's client picks if an id has gone.
+         */
+        public int brokerId(int portOffset) {
+            return (address(portOffset).hashCode() & 0x7FFF) << 1 | 1;
+        }
+
+        /** @param portOffset the distance of the wanted shard's ports from those of the offer's shard */
+        public String address(int portOffset) {
+            return host + ":" + (port + portOffset);
+        }
+    }
+
+    /** @param isInSync whether the node has all that the leader had at its previous offer */
+    private record Standing(Offer offer, boolean isInSync, long leaderPosition, long timeMs, long servedCount) {}
+
+    FollowerReads(LongSupplier nowMs, LongSupplier leaderPosition) {
+        this.nowMs = nowMs;
+        this.leaderPosition = leaderPosition;
+    }
+
+    public synchronized void onOffer(Offer offer) {
+        Standing before = byNode.get(offer.node);
+        if (byNode.size() >= NODES_MAX) {
+            byNode.values().removeIf(standing -> ageMs(standing) >= LISTED_MS);
+        }
+        long position = leaderPosition.getAsLong();
+        byNode.put(
+                offer.node,
+                new Standing(
+                        offer,
+                        offer.position > 0 && offer.position >= (before == null ? position : before.leaderPosition),
+                        position,
+                        nowMs.getAsLong(),
+                        offer.servedCount + (before == null ? 0 : before.servedCount)));
+    }
+
+    /** Returns how many messages each node has read for consumers under this leader. */
+    public Map<String, Long> servedCounts() {
+        Map<String, Long> counts = new TreeMap<>();
+        byNode.forEach((node, standing) -> counts.put(node, standing.servedCount));
+        return counts;
+    }
+
+    /** Returns the addresses of a shard's followers for routes, by broker id. */
+    public Map<Integer, String> addresses(int shard, int portOffset) {
+        Map<Integer, String> addresses = new TreeMap<>();
+        for (Standing standing : byNode.values()) {
+            if (ageMs(standing) < LISTED_MS && (standing.offer.followedShards >>> shard & 1) != 0) {
+                addresses.put(standing.offer.brokerId(portOffset), standing.offer.address(portOffset));
+            }
+        }
+        return addresses;
+    }
+
+    /**
+     * Returns the position up to which the node reads the records for a consumer, or 0 if the leader does.
+     *
+     * @param lag the number of messages from the consumer's offset to the end of its queue
+     */
+    public long readableTo(String node, long lag) {
+        Standing standing = byNode.get(node);
+        return standing != null && serves(standing, lag) ? standing.offer.position : 0;
+    }
+
+    /** Returns the follower for a consumer's next read, or null for the leader. A queue keeps its follower. */
+    public @Nullable Offer choose(int queueNo, long lag) {
+        if (lag == 0 || byNode.isEmpty()) {
+            return null;
+        }
+        List<Standing> able = byNode.values().stream()
+                .filter(standing -> serves(standing, lag))
+                .toList();
+        return able.isEmpty() ? null : able.get(queueNo % able.size()).offer;
+    }
+
+    private boolean serves(Standing standing, long lag) {
+        return lag >= standing.offer.lagMin && standing.isInSync && ageMs(standing) < CURRENT_MS;
+    }
+
+    private long ageMs(Standing standing) {
+        return nowMs.getAsLong() - standing.timeMs;
+    }
+}

@@ -1,0 +1,168 @@
+package io.ternmq.node.gateway;
+
+import io.netty.channel.ChannelOutboundBuffer;
+import io.netty.channel.ChannelPromise;
+import io.ternmq.broker.request.Callback;
+import io.ternmq.node.Caller;
+import io.ternmq.node.Cancellable;
+import io.ternmq.node.ShardHandle;
+import io.ternmq.node.ShardRequest;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
+import java.net.ConnectException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The end of a tunnel at a gateway. It connects to the shard's leader, whatever address it is given. */
+final class GatewayEnd extends TunnelEnd {
+
+    /** Longer than a call waits for a leader. */
+    private static final long CONNECT_MS_MAX = 10_000;
+
+    private static final long BUSY_RETRY_MS = 20;
+
+    private final ShardHandle shard;
+    private final Caller caller;
+    private final GatewayRequest.ConnectGateway open;
+    private @Nullable ChannelPromise connecting;
+    private @Nullable Cancellable receive;
+    private volatile boolean isConnected;
+    private boolean isReceiving;
+    private boolean isSending;
+
+    /** @param caller has the client's address, and the event loop that this channel will be registered with */
+    GatewayEnd(ShardHandle shard, Caller caller, GatewayRequest.ConnectGateway open) {
+        super(caller.address().toSocketAddress());
+        this.shard = shard;
+        this.caller = caller;
+        this.open = open;
+    }
+
+    @Override
+    void doConnect(ChannelPromise promise) {
+        connecting = promise;
+        Future<?> timeout = eventLoop()
+                .schedule(() -> fail(shard.brokerName() + " does not respond"), CONNECT_MS_MAX, TimeUnit.MILLISECONDS);
+        var unused = promise.addListener(done -> timeout.cancel(false));
+        call(open, isAccepted -> {
+            if (isAccepted) {
+                isConnected = true;
+                promise.trySuccess();
+                pipeline().fireChannelActive();
+            } else {
+                fail(shard.brokerName() + " accepts no more connections");
+            }
+        });
+    }
+
+    @Override
+    protected void doBeginRead() {
+        if (isConnected && !isReceiving) {
+            isReceiving = true;
+            call(new GatewayRequest.ReceiveAtGateway(open.id()), bytes -> {
+                isReceiving = false;
+                if (bytes.length == 0) {
+                    abort();
+                } else {
+                    deliver(bytes);
+                }
+            });
+        }
+    }
+
+    @Override
+    protected void doWrite(ChannelOutboundBuffer flushed) throws Exception {
+        while (!isSending && !flushed.isEmpty()) {
+            byte[] chunk = peek(flushed);
+            if (chunk.length == 0) {
+                flushed.removeBytes(0);
+                continue;
+            }
+            isSending = true;
+            call(new GatewayRequest.SendFromGateway(open.id(), chunk), isRead -> {
+                // If the tunnel has ended, the next receive says so, after the last responses.
+                flushed.removeBytes(chunk.length);
+                isSending = false;
+                resumeWriting();
+            });
+        }
+    }
+
+    private <R> void call(ShardRequest<R> request, Consumer<R> next) {
+        if (!isOpen()) {
+            return;
+        }
+        Cancellable call = shard.call(caller, request, new Callback<R>() {
+            @Override
+            public void onSuccess(R result) {
+                if (isOpen()) {
+                    next.accept(result);
+                }
+            }
+
+            @Override
+            public void onRejected(RejectedException rejection) {
+                if (rejection.errorCode() == ErrorCode.BUSY) {
+                    caller.later(BUSY_RETRY_MS, () -> call(request, next));
+                } else {
+                    fail(rejection.detail());
+                }
+            }
+
+            @Override
+            public void onUnknown(String detail) {
+                fail(detail);
+            }
+        });
+        if (request instanceof GatewayRequest.ReceiveAtGateway) {
+            receive = call;
+        }
+    }
+
+    private void fail(String reason) {
+        if (connecting != null) {
+            connecting.tryFailure(new ConnectException(reason));
+        }
+        abort();
+    }
+
+    @Override
+    void onClosed() {
+        if (connecting == null) {
+            return;
+        }
+        connecting.tryFailure(new ConnectException("the tunnel to " + shard.brokerName() + " was closed"));
+        if (receive != null && isReceiving) {
+            receive.cancel();
+        }
+        closeLeaderEnd();
+    }
+
+    private void closeLeaderEnd() {
+        var unused = shard.call(caller, new GatewayRequest.DisconnectGateway(open.id()), new CloseResult());
+    }
+
+    @Override
+    public boolean isActive() {
+        return isConnected && isOpen();
+    }
+
+    /** If the request is lost, so is the link to the leader, which then closes its end. */
+    private final class CloseResult implements Callback<Boolean> {
+
+        @Override
+        public void onSuccess(Boolean result) {}
+
+        @Override
+        public void onRejected(RejectedException rejection) {
+            if (rejection.errorCode() == ErrorCode.BUSY) {
+                caller.later(BUSY_RETRY_MS, GatewayEnd.this::closeLeaderEnd);
+            }
+        }
+
+        @Override
+        public void onUnknown(String detail) {}
+    }
+}

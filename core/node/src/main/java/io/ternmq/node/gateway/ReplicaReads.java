@@ -1,0 +1,148 @@
+package io.ternmq.node.gateway;
+
+import io.ternmq.broker.core.FollowerReads;
+import io.ternmq.broker.request.Callback;
+import io.ternmq.broker.request.Client;
+import io.ternmq.log.CommitLog;
+import io.ternmq.log.LogReader;
+import io.ternmq.log.RecordSink;
+import io.ternmq.node.LocalShard;
+import io.ternmq.node.Node;
+import io.ternmq.node.ShardHandle;
+import io.ternmq.node.ShardRequest;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicIntegerArray;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Serves reads from this node's replicas. The leader decides every read and only names the records, so all its rules
+ * hold. It learns of this node from regular offers. Thread-safe.
+ */
+public final class ReplicaReads {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaReads.class);
+
+    private static final long OFFER_MS = 500;
+
+    /** How many offers say that nothing is readable after a read has failed. */
+    private static final int OFFERS_AFTER_FAILURE = 20;
+
+    private final Node node;
+    private final String host;
+    private final long lagMin;
+    private final List<Source> sources;
+    private final AtomicLongArray unreportedCounts;
+    private final AtomicIntegerArray suspendedOffers;
+
+    /**
+     * One shard on this node.
+     *
+     * @param name this node's broker address for the shard
+     * @param port the port for consumers
+     * @param log supplies null while this node has no open replica
+     */
+    public record Source(String name, int port, Supplier<@Nullable CommitLog> log) {}
+
+    record OfferReads(FollowerReads.Offer offer) implements ShardRequest<Boolean> {
+
+        @Override
+        public void execute(LocalShard shard, Client client, Callback<Boolean> callback) {
+            shard.broker().followerReads().onOffer(offer);
+            callback.onSuccess(true);
+        }
+    }
+
+    /**
+     * @param host the advertised host
+     * @param lagMin the number of unread messages in a queue from which this node serves its consumer
+     * @param sources indexed by shard number; empty if this node serves no reads
+     */
+    public ReplicaReads(Node node, String host, long lagMin, List<Source> sources) {
+        this.node = node;
+        this.host = host;
+        this.lagMin = lagMin;
+        this.sources = List.copyOf(sources);
+        this.unreportedCounts = new AtomicLongArray(sources.size());
+        this.suspendedOffers = new AtomicIntegerArray(sources.size());
+    }
+
+    /** Sends offers until the node closes. */
+    public void start() {
+        if (!sources.isEmpty()) {
+            node.internalCaller().callerLoop().later(OFFER_MS, this::start);
+            IntStream.range(0, sources.size()).forEach(this::offer);
+        }
+    }
+
+    private void offer(int shard) {
+        ShardHandle handle = node.router().shard(shard);
+        if (handle.state() == ShardHandle.State.LEADERLESS) {
+            return;
+        }
+        int followed = IntStream.range(0, sources.size())
+                .filter(number -> followerLog(number) != null)
+                .map(number -> 1 << number)
+                .sum();
+        CommitLog log = followerLog(shard);
+        boolean isSuspended = suspendedOffers.getAndUpdate(shard, count -> Math.max(0, count - 1)) > 0;
+        var offer = new FollowerReads.Offer(
+                name(shard),
+                host,
+                sources.get(shard).port(),
+                followed,
+                lagMin,
+                log == null || isSuspended ? 0 : log.committedPosition(),
+                unreportedCounts.getAndSet(shard, 0));
+        var unused =
+                node.callAsync(handle, node.internalCaller(), new OfferReads(offer)); // the next replaces a lost one
+    }
+
+    private @Nullable CommitLog followerLog(int shard) {
+        return node.router().shard(shard).local() == null
+                ? sources.get(shard).log().get()
+                : null;
+    }
+
+    /** Returns the name by which the shard's leader knows this node's offers; empty if there are none. */
+    String name(int shard) {
+        return sources.isEmpty() ? "" : sources.get(shard).name();
+    }
+
+    void read(int shard, long[] locations, RecordSink sink, Consumer<Boolean> done) {
+        boolean isAccepted = node.readers().submit(scratch -> {
+            boolean[] isRead = {false};
+            try {
+                CommitLog log = sources.get(shard).log().get();
+                boolean unused = log != null
+                        && log.readIfOpen(open -> isRead[0] = open.reader().readLocated(locations, sink, scratch));
+            } finally {
+                onRead(shard, isRead[0], locations);
+                done.accept(isRead[0]);
+            }
+        });
+        if (!isAccepted) {
+            onRead(shard, false, locations);
+            done.accept(false);
+        }
+    }
+
+    private void onRead(int shard, boolean isRead, long[] locations) {
+        if (isRead) {
+            unreportedCounts.addAndGet(shard, locations.length / LogReader.LONGS_PER_LOCATION);
+        } else if (suspendedOffers.getAndSet(shard, OFFERS_AFTER_FAILURE) == 0) {
+            LOG.warn(
+                    "Failed to read at position {} of {} for a consumer; the leader serves the reads for {} s",
+                    locations[0],
+                    node.router().shard(shard).brokerName(),
+                    TimeUnit.MILLISECONDS.toSeconds(OFFERS_AFTER_FAILURE * OFFER_MS));
+            offer(shard);
+        }
+    }
+}

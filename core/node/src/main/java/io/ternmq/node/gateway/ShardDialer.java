@@ -1,0 +1,140 @@
+package io.ternmq.node.gateway;
+
+import io.netty.channel.Channel;
+import io.netty.channel.EventLoop;
+import io.netty.util.AttributeKey;
+import io.ternmq.broker.account.Authentication;
+import io.ternmq.log.RecordSink;
+import io.ternmq.node.Caller;
+import io.ternmq.node.CallerLoop;
+import io.ternmq.node.DetachedCaller;
+import io.ternmq.node.Node;
+import io.ternmq.node.ShardHandle;
+import io.ternmq.protocol.message.HostAddress;
+import io.ternmq.shard.memory.MemoryAccount;
+import io.ternmq.shard.memory.MemoryUse;
+import io.ternmq.shard.timer.RecallHandle;
+import java.net.InetSocketAddress;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
+import org.agrona.concurrent.EpochClock;
+import org.jspecify.annotations.Nullable;
+
+/** What a gateway needs of its node: tunnels to all shards, and the local replicas' records. Thread-safe. */
+public final class ShardDialer {
+
+    private final Node node;
+    private final ReplicaReads replicas;
+    private final Map<EventLoop, CallerLoop> loops = new ConcurrentHashMap<>();
+
+    /**
+     * What the leader knows about the gateway of a tunnel.
+     *
+     * @param externalAddress HOST:PORT for routes; empty for a client that reaches the nodes directly
+     * @param follower the gateway's node if it reads records from its own replica, or else empty
+     */
+    public record Origin(int shard, int shardCount, String externalAddress, String follower) {
+
+        static final AttributeKey<Origin> KEY = AttributeKey.valueOf(Origin.class, "origin");
+
+        /** Returns null unless the channel is a tunnel. */
+        public static @Nullable Origin of(Channel channel) {
+            return channel instanceof LeaderEnd ? channel.attr(KEY).get() : null;
+        }
+    }
+
+    public ShardDialer(Node node, ReplicaReads replicas) {
+        this.node = node;
+        this.replicas = replicas;
+    }
+
+    /**
+     * Returns a channel that connects to the shard's leader, whatever address it is given. It must be registered with
+     * the client's event loop. During an election, connecting takes up to five seconds.
+     */
+    public Channel newTunnel(Channel client, int shard, String protocol, String externalAddress) {
+        Caller internal = node.internalCaller();
+        var caller = new DetachedCaller(
+                "",
+                internal.principal(),
+                HostAddress.of((InetSocketAddress) client.remoteAddress()),
+                internal.memory(),
+                loops.computeIfAbsent(client.eventLoop(), loop -> new CallerLoop(loop, () -> {})));
+        var origin = new Origin(shard, shardCount(), externalAddress, replicas.name(shard));
+        var open = new GatewayRequest.ConnectGateway(ThreadLocalRandom.current().nextLong(), protocol, origin);
+        return new GatewayEnd(node.router().shard(shard), caller, open);
+    }
+
+    /**
+     * Reads the records that the leader has located, on a reader thread.
+     *
+     * @param done receives false if the sink did not get all of them; called on any thread
+     */
+    public void read(int shard, long[] locations, RecordSink sink, Consumer<Boolean> done) {
+        replicas.read(shard, locations, sink, done);
+    }
+
+    public int shardCount() {
+        return node.router().shards().size();
+    }
+
+    public String brokerName(int shard) {
+        return node.router().shard(shard).brokerName();
+    }
+
+    /** Returns the number of the shard with this broker name, or -1. */
+    public int shardOf(String brokerName) {
+        for (ShardHandle shard : node.router().shards()) {
+            if (shard.brokerName().equals(brokerName)) {
+                return shard.number();
+            }
+        }
+        return -1;
+    }
+
+    /** Returns the number of the shard that issued the handle, or -1. */
+    public int shardOfRecallHandle(String text) {
+        RecallHandle handle = RecallHandle.decode(text);
+        return handle == null ? -1 : shardOf(handle.brokerName());
+    }
+
+    /** Returns whether the shard has a leader that this node reaches. */
+    public boolean isAvailable(int shard) {
+        return node.router().shard(shard).state() != ShardHandle.State.LEADERLESS;
+    }
+
+    /** Returns whether the shard has the topic, as far as this node knows. */
+    public boolean hasTopic(int shard, String topic) {
+        return node.router().shard(shard).catalog().topic(topic) != null;
+    }
+
+    public Authentication authentication() {
+        return node.authentication();
+    }
+
+    /** Charges the node's memory budget. Returns null if the bytes fit, or else the reason to reject them. */
+    public @Nullable String chargeConnection(int bytes) {
+        return memory().tryCharge(MemoryUse.CONNECTIONS, bytes)
+                ? null
+                : memory().reportRejection(MemoryUse.CONNECTIONS);
+    }
+
+    public void releaseConnection(int bytes) {
+        memory().release(MemoryUse.CONNECTIONS, bytes);
+    }
+
+    public MemoryAccount memory() {
+        return node.memory();
+    }
+
+    public EpochClock clock() {
+        return node.clock();
+    }
+
+    /** Runs work that is too slow for an event loop. */
+    public void offload(Runnable work) {
+        node.offload(work);
+    }
+}

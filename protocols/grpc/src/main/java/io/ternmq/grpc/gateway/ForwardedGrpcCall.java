@@ -1,0 +1,126 @@
+package io.ternmq.grpc.gateway;
+
+import apache.rocketmq.v2.Code;
+import com.google.protobuf.Message;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.ternmq.grpc.call.CallRejectedException;
+import io.ternmq.grpc.call.GrpcCall;
+import io.ternmq.grpc.call.Statuses;
+import io.ternmq.node.gateway.ShardDialer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+
+/**
+ * A client's call with one request, as it is forwarded to one or several shards. The shards' calls inherit its deadline
+ * and its cancellation. Confined to the client's event loop.
+ */
+final class ForwardedGrpcCall<Q, R extends Message> {
+
+    private final ShardDialer dialer;
+    private final MethodDescriptor<Q, R> method;
+    private final GrpcCall<R> call;
+    private final Metadata headers;
+
+    ForwardedGrpcCall(ShardDialer dialer, MethodDescriptor<Q, R> method, GrpcCall<R> call, Metadata headers) {
+        this.dialer = dialer;
+        this.method = method;
+        this.call = call;
+        this.headers = headers;
+    }
+
+    void to(int shard, Q request) {
+        to(shard, request, UnaryOperator.identity());
+    }
+
+    void to(int shard, Q request, UnaryOperator<R> converter) {
+        start(shard, request, responses -> {
+            call.chargeResponse(
+                    responses.stream().mapToLong(Message::getSerializedSize).sum());
+            responses.stream().map(converter).forEach(call::write);
+            call.end();
+        });
+    }
+
+    /**
+     * Forwards a call that delivers messages.
+     *
+     * @param isRenewed whether a response has a message whose lease the shard renews while this client is connected
+     */
+    void deliver(int shard, Q request, UnaryOperator<R> converter, Predicate<R> isRenewed) {
+        if (!call.memory().hasCapacity()) {
+            throw new CallRejectedException(Code.TOO_MANY_REQUESTS, Statuses.BUSY);
+        }
+        start(shard, request, responses -> {
+            // The shard cannot see that messages were lost here, except by the end of the connection.
+            Runnable onLost = responses.stream().anyMatch(isRenewed) ? call.connection()::close : () -> {};
+            long bytes =
+                    responses.stream().mapToLong(Message::getSerializedSize).sum();
+            if (!call.isOpen() || !call.memory().tryHold(bytes)) {
+                call.reject(Code.TOO_MANY_REQUESTS, Statuses.BUSY);
+                onLost.run();
+                return;
+            }
+            call.memory().release(bytes);
+            call.chargeResponse(bytes);
+            call.whenCancelled(onLost);
+            responses.stream().map(converter).forEach(call::write);
+            call.end();
+        });
+    }
+
+    /** Responds once all shards have, or fails with the first shard that does. */
+    void toEach(Map<Integer, Q> requests, Function<List<R>, R> merger) {
+        toEach(requests, (shard, response) -> response, merger);
+    }
+
+    void toEach(Map<Integer, Q> requests, BiFunction<Integer, R, R> converter, Function<List<R>, R> merger) {
+        List<R> all = new ArrayList<>();
+        requests.forEach((shard, request) -> start(shard, request, responses -> {
+            responses.forEach(response -> all.add(converter.apply(shard, response)));
+            if (all.size() == requests.size()) {
+                call.respond(merger.apply(all));
+            }
+        }));
+    }
+
+    private void start(int shard, Q request, Consumer<List<R>> onSuccess) {
+        ClientCall<Q, R> toShard = ShardChannels.of(call.connection(), dialer).newCall(shard, method);
+        List<R> responses = new ArrayList<>();
+        toShard.start(
+                new ClientCall.Listener<>() {
+                    @Override
+                    public void onMessage(R response) {
+                        responses.add(response);
+                    }
+
+                    @Override
+                    public void onClose(Status status, Metadata trailers) {
+                        if (status.isOk()) {
+                            onSuccess.accept(responses);
+                        } else {
+                            call.end(status);
+                        }
+                    }
+                },
+                copy(headers));
+        toShard.request(Integer.MAX_VALUE);
+        toShard.sendMessage(request);
+        toShard.halfClose();
+    }
+
+    /** A call takes over its headers. */
+    static Metadata copy(Metadata headers) {
+        var copy = new Metadata();
+        copy.merge(headers);
+        return copy;
+    }
+}

@@ -1,0 +1,96 @@
+package io.ternmq.grpc.gateway;
+
+import apache.rocketmq.v2.Code;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ConnectivityState;
+import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
+import io.grpc.netty.NettyChannelBuilder;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelOption;
+import io.netty.util.AttributeKey;
+import io.ternmq.grpc.call.CallRejectedException;
+import io.ternmq.grpc.call.GrpcConnection;
+import io.ternmq.node.gateway.ShardDialer;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The gRPC channels of one client connection to the shards. Each client has its own, because the shards keep limits and
+ * leases by connection. Confined to the client's event loop.
+ */
+final class ShardChannels {
+
+    /** The heap estimate of a channel with its HTTP/2 connection. */
+    private static final int CHANNEL_BYTES = 32 * 1024;
+
+    /** Names the tunnels in gRPC's messages; nothing connects to it. */
+    private static final InetSocketAddress LEADER = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
+
+    private static final AttributeKey<ShardChannels> KEY = AttributeKey.valueOf(ShardChannels.class, "channels");
+
+    private final ShardDialer dialer;
+    private final Channel client;
+    private final @Nullable ManagedChannel[] channels;
+
+    private ShardChannels(ShardDialer dialer, Channel client) {
+        this.dialer = dialer;
+        this.client = client;
+        this.channels = new ManagedChannel[dialer.shardCount()];
+    }
+
+    static ShardChannels of(GrpcConnection connection, ShardDialer dialer) {
+        Channel client = connection.channel();
+        ShardChannels known = client.attr(KEY).get();
+        if (known != null) {
+            return known;
+        }
+        var created = new ShardChannels(dialer, client);
+        client.attr(KEY).set(created);
+        var unused = client.closeFuture()
+                .addListener(
+                        closed -> IntStream.range(0, created.channels.length).forEach(created::close));
+        return created;
+    }
+
+    /** @throws CallRejectedException if there is no memory for a new channel, or the client has gone */
+    <Q, R> ClientCall<Q, R> newCall(int shard, MethodDescriptor<Q, R> method) {
+        ManagedChannel channel = channels[shard];
+        // A failed channel rejects calls until its backoff ends, whereas a new one waits for the next leader.
+        if (channel == null || channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
+            close(shard);
+            channel = open(shard);
+            channels[shard] = channel;
+        }
+        return channel.newCall(method, CallOptions.DEFAULT);
+    }
+
+    private ManagedChannel open(int shard) {
+        String rejectionReason =
+                client.isActive() ? dialer.chargeConnection(CHANNEL_BYTES) : "the client has disconnected";
+        if (rejectionReason != null) {
+            throw new CallRejectedException(Code.TOO_MANY_REQUESTS, rejectionReason);
+        }
+        return NettyChannelBuilder.forAddress(LEADER)
+                .channelFactory(() -> dialer.newTunnel(client, shard, GrpcGateway.PROTOCOL, ""))
+                .eventLoopGroup(client.eventLoop())
+                .withOption(ChannelOption.ALLOCATOR, client.alloc())
+                .executor(client.eventLoop())
+                .usePlaintext()
+                .disableRetry()
+                .maxInboundMessageSize(Integer.MAX_VALUE)
+                .build();
+    }
+
+    private void close(int shard) {
+        ManagedChannel channel = channels[shard];
+        if (channel != null) {
+            channels[shard] = null;
+            channel.shutdownNow();
+            dialer.releaseConnection(CHANNEL_BYTES);
+        }
+    }
+}

@@ -1,0 +1,114 @@
+package io.ternmq.remoting.connection;
+
+import io.ternmq.protocol.message.MalformedMessageException;
+import io.ternmq.protocol.message.OffsetMessageId;
+import io.ternmq.protocol.remoting.LanguageCode;
+import io.ternmq.protocol.remoting.RemotingFrame;
+import io.ternmq.protocol.remoting.RequestCode;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How requests name their shard when all shards have the same address.
+ *
+ * <ul>
+ *   <li>Most requests carry the broker name.
+ *   <li>A log position, also in a message id, carries the shard number in its highest byte.
+ *   <li>Older clients send no broker name. They see one broker with <b>merged queues</b>, in which queue {@code q} of
+ *       shard {@code s} has the id {@code q * shardCount + s}. An id keeps its meaning when queues are added.
+ * </ul>
+ *
+ * A gateway picks the shard and converts responses. The shard converts requests, after checking their signatures.
+ */
+public final class ShardAddressing {
+
+    private static final String MERGED_SUFFIX = "-all";
+    private static final int SHARD_SHIFT = 56;
+    private static final long POSITION_MASK = (1L << SHARD_SHIFT) - 1;
+
+    // RocketMQ's version numbers. The Java client sends broker names from 4.9.5 on, except in 5.0.
+    private static final int V4_9_5 = 403;
+    private static final int V5_0_0_SNAPSHOT = 412;
+    private static final int V5_1_0 = 433;
+
+    private ShardAddressing() {}
+
+    /** Returns whether the request's client sees merged queues at an address that has this many shards. */
+    public static boolean isMerged(RemotingFrame request, int shardCount) {
+        int version = request.version();
+        boolean namesBrokers = request.language() == LanguageCode.JAVA
+                && (version >= V5_1_0 || (version >= V4_9_5 && version < V5_0_0_SNAPSHOT));
+        return shardCount > 1 && !namesBrokers;
+    }
+
+    public static String mergedName(String firstBrokerName) {
+        return firstBrokerName + MERGED_SUFFIX;
+    }
+
+    public static long tagged(long position, int shard) {
+        return position | (long) shard << SHARD_SHIFT;
+    }
+
+    public static int shardOf(long taggedPosition) {
+        return (int) (taggedPosition >>> SHARD_SHIFT);
+    }
+
+    /** Returns the name of the request's field for a queue id. */
+    public static String queueField(RemotingFrame request) {
+        return hasShortNames(request) ? "e" : "queueId";
+    }
+
+    /** Returns whether the request's fields have single-letter names. */
+    public static boolean hasShortNames(RemotingFrame request) {
+        return switch (request.code()) {
+            case RequestCode.SEND_MESSAGE_V2, RequestCode.SEND_BATCH_MESSAGE, RequestCode.SEND_REPLY_MESSAGE_V2 ->
+                request.get("b") != null;
+            default -> false;
+        };
+    }
+
+    /** Returns the log position that the request refers to, or -1. */
+    public static long position(RemotingFrame request) {
+        if (request.code() == RequestCode.CONSUME_MESSAGE_DIRECTLY) {
+            OffsetMessageId id = messageId(request);
+            return id == null ? -1 : id.position();
+        }
+        String field = positionField(request);
+        return field == null ? -1 : request.getLong(field, -1);
+    }
+
+    /** Returns the request in the shard's own terms. It shares the body of the given one. */
+    static RemotingFrame toLocal(RemotingFrame request, boolean isMerged, int shardCount) {
+        long position = position(request);
+        if (position > POSITION_MASK) {
+            String field = positionField(request);
+            return field != null
+                    ? request.with(field, Long.toString(position & POSITION_MASK))
+                    : request.with(
+                            "msgId",
+                            new OffsetMessageId(
+                                            Objects.requireNonNull(messageId(request))
+                                                    .host(),
+                                            position & POSITION_MASK)
+                                    .encode());
+        }
+        int queueId = isMerged ? request.getInt(queueField(request), -1) : -1;
+        return queueId < 0 ? request : request.with(queueField(request), Integer.toString(queueId / shardCount));
+    }
+
+    private static @Nullable String positionField(RemotingFrame request) {
+        return switch (request.code()) {
+            case RequestCode.CONSUMER_SEND_MSG_BACK, RequestCode.VIEW_MESSAGE_BY_ID -> "offset";
+            case RequestCode.END_TRANSACTION -> "commitLogOffset";
+            default -> null;
+        };
+    }
+
+    private static @Nullable OffsetMessageId messageId(RemotingFrame request) {
+        try {
+            return OffsetMessageId.decode(Objects.requireNonNullElse(request.get("msgId"), ""));
+        } catch (MalformedMessageException otherForm) {
+            return null; // the handler reports it
+        }
+    }
+}

@@ -1,0 +1,91 @@
+package io.ternmq.remoting.gateway;
+
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.ternmq.protocol.remoting.RemotingFrame;
+import io.ternmq.protocol.remoting.RemotingFrameDecoder;
+import io.ternmq.remoting.connection.RemotingConnectionHandler;
+import org.jspecify.annotations.Nullable;
+
+/** The last handler of a gateway client's pipeline: admits the connection and passes its events to its session. */
+@SuppressWarnings("FutureReturnValueIgnored") // Nothing depends on the result of closing.
+final class GatewayClientHandler extends ChannelInboundHandlerAdapter {
+
+    private final GatewayPort port;
+    private final RemotingFrameDecoder decoder;
+    private @Nullable GatewaySession session;
+    private long unparsedBytes;
+
+    GatewayClientHandler(GatewayPort port, RemotingFrameDecoder decoder) {
+        this.port = port;
+        this.decoder = decoder;
+    }
+
+    @Override
+    public void channelActive(ChannelHandlerContext ctx) {
+        String rejectionReason = port.admission().admitConnection();
+        if (rejectionReason == null) {
+            session = new GatewaySession(port, ctx.channel());
+        } else {
+            port.warnings()
+                    .warn(
+                            "too many connections",
+                            "Rejected connection from " + ctx.channel().remoteAddress() + ": " + rejectionReason);
+            ctx.close();
+        }
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext ctx) {
+        if (session != null) {
+            port.admission().unparsedChanged(-unparsedBytes);
+            port.admission().releaseConnection();
+            session.onClosed();
+            session = null;
+        }
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object message) {
+        RemotingFrame frame = (RemotingFrame) message;
+        try {
+            if (session != null) {
+                session.onClientFrame(frame);
+            }
+        } finally {
+            frame.release();
+        }
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext ctx) {
+        if (session == null) {
+            return;
+        }
+        long change = decoder.unparsedBytes() - unparsedBytes;
+        unparsedBytes += change;
+        boolean isAdmitted = change == 0 || port.admission().unparsedChanged(change) || change < 0;
+        session.flush();
+        if (!isAdmitted) {
+            port.warnings()
+                    .warn(
+                            "incomplete frames",
+                            "Closed connection from " + ctx.channel().remoteAddress()
+                                    + ": the total size of incomplete frames is too large (expected: at most "
+                                    + port.admission().limits().unparsedBytesMax() + " bytes)");
+            ctx.close();
+        }
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext ctx) {
+        if (session != null) {
+            session.updateReading();
+        }
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        RemotingConnectionHandler.closeAfter(cause, ctx.channel(), port.warnings());
+    }
+}

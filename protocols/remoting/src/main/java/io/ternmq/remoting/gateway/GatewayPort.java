@@ -1,0 +1,18 @@
+package io.ternmq.remoting.gateway;
+
+import io.ternmq.broker.core.RateLimitedLog;
+import io.ternmq.node.gateway.ShardDialer;
+import io.ternmq.remoting.connection.AdmissionControl;
+
+/**
+ * What the connections of one gateway port share.
+ *
+ * @param externalAddress empty on a port for reads from a follower
+ */
+record GatewayPort(
+        ShardDialer dialer,
+        AdmissionControl admission,
+        RateLimitedLog warnings,
+        RequestRouter router,
+        ResponseConverter converter,
+        String externalAddress) {}

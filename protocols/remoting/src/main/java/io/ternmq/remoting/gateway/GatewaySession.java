@@ -1,0 +1,416 @@
+package io.ternmq.remoting.gateway;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.ternmq.broker.request.MemoryLimit;
+import io.ternmq.protocol.remoting.BadFieldException;
+import io.ternmq.protocol.remoting.HeaderFormat;
+import io.ternmq.protocol.remoting.PullRedirect;
+import io.ternmq.protocol.remoting.RemotingFrame;
+import io.ternmq.protocol.remoting.RemotingFrameEncoder;
+import io.ternmq.protocol.remoting.RequestCode;
+import io.ternmq.protocol.remoting.ResponseCode;
+import io.ternmq.remoting.body.BodyFormatException;
+import io.ternmq.remoting.connection.RemotingConnectionHandler;
+import io.ternmq.remoting.connection.RemotingErrorCodes;
+import io.ternmq.remoting.connection.RemotingLimits;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One client's connection to a gateway, with a tunnel to each shard that it uses. Confined to its event loop.
+ *
+ * <p>When a shard's leader changes, the client keeps its connection, and its last heartbeat is repeated to the new
+ * leader. The connection is closed if a request's outcome is unknown, because only then do clients treat it so.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // A failed write or close surfaces as a closed connection.
+final class GatewaySession {
+
+    private static final long SWEEP_MS = 1_000;
+    private static final long RECONNECT_MS = 200;
+
+    /** Clients send one every 30 s. */
+    private static final long HEARTBEAT_REPEATED_MS_MAX = 60_000;
+
+    /** A shard leaves some failed requests without a response. Longer than any request takes. */
+    private static final long PENDING_MS_MAX = 15 * 60_000;
+
+    /** Limits the queries of all shards, whose responses are held until the last one arrives. */
+    private static final int QUERIES_MAX = 64;
+
+    /** The heap estimate of a tunnel. */
+    private static final int TUNNEL_BYTES = 4 * 1024;
+
+    /** The low bits of the opaque of a request to the client, which say what shard it came from. */
+    private static final int SHARD_BITS = 5;
+
+    private final GatewayPort port;
+    private final Channel client;
+    private final @Nullable ShardTunnel[] tunnels;
+    private final Map<Integer, Pending> pending = new HashMap<>();
+    private final RemotingFrameEncoder encoder = new RemotingFrameEncoder();
+    private final MemoryLimit.Share outbound;
+    private final LocatedPulls locatedPulls;
+    private final Future<?> sweeper;
+    private byte @Nullable [] heartbeat;
+    private boolean isMerged;
+    private int unwrittenCount;
+
+    /** The session's age, which advances with each sweep. */
+    private long ageMs;
+
+    private long heartbeatMs;
+    private long activeMs;
+    private long writableMs;
+
+    /** A request that awaits responses. */
+    private static final class Pending {
+        final int code;
+        final int opaque;
+        final HeaderFormat format;
+        final boolean isMerged;
+        final long sinceMs;
+        final BitSet shards = new BitSet();
+
+        /** Null unless all shards got the request. */
+        @Nullable
+        List<GatewayFrame> responses;
+
+        Pending(RemotingFrame request, boolean isMerged, long sinceMs) {
+            this.code = request.code();
+            this.opaque = request.opaque();
+            this.format = request.format();
+            this.isMerged = isMerged;
+            this.sinceMs = sinceMs;
+        }
+    }
+
+    GatewaySession(GatewayPort port, Channel client) {
+        this.port = port;
+        this.client = client;
+        this.tunnels = new ShardTunnel[port.dialer().shardCount()];
+        this.outbound = port.admission().outbound().newShare();
+        this.locatedPulls = new LocatedPulls(port.dialer(), client);
+        this.sweeper =
+                client.eventLoop().scheduleWithFixedDelay(this::sweep, SWEEP_MS, SWEEP_MS, TimeUnit.MILLISECONDS);
+    }
+
+    // ---- from the client
+
+    /** The caller releases the frame. */
+    void onClientFrame(RemotingFrame frame) {
+        activeMs = ageMs;
+        if (frame.isResponse()) {
+            forwardResponse(frame);
+            return;
+        }
+        isMerged = port.router().isMerged(frame);
+        var request = new Pending(frame, isMerged, ageMs);
+        try {
+            forward(frame, request);
+        } catch (BadFieldException | BodyFormatException e) {
+            reject(frame, request, ResponseCode.SYSTEM_ERROR, e.getMessage());
+        } catch (RejectedException rejection) {
+            reject(frame, request, RemotingErrorCodes.code(rejection.errorCode()), rejection.detail());
+        }
+    }
+
+    private void reject(RemotingFrame frame, Pending request, int code, @Nullable String reason) {
+        if (frame.isOneway()) {
+            port.warnings().warn("one-way", "Dropped a one-way request from " + client.remoteAddress() + ": " + reason);
+        } else {
+            respond(request, GatewayFrame.error(code, reason));
+        }
+    }
+
+    private void forward(RemotingFrame frame, Pending request) {
+        if (frame.skippedBytes() > 0) {
+            throw RemotingConnectionHandler.tooLarge(frame);
+        }
+        int shard = port.router().route(frame);
+        boolean isForAll = shard == RequestRouter.ALL_SHARDS;
+        int first = isForAll ? 0 : shard;
+        int end = isForAll ? tunnels.length : shard + 1;
+        RemotingLimits limits = port.admission().limits();
+        if (pending.size() >= tunnels.length * (limits.requestsInFlightMax() + (long) limits.waitingPullsMax())) {
+            throw RejectedException.busy();
+        }
+        if (isForAll && FanOut.isQueryOfAllShards(frame.code()) && queryCount() >= QUERIES_MAX) {
+            throw RejectedException.busy();
+        }
+        if (frame.code() == RequestCode.HEART_BEAT || frame.code() == RequestCode.UNREGISTER_CLIENT) {
+            forgetHeartbeat();
+        }
+        for (int i = first; i < end; i++) {
+            ShardTunnel unused = tunnel(i);
+        }
+        // The tunnels share the frame, but each may be the last to send it.
+        int bytes = frame.bytes().readableBytes();
+        if (!port.admission().admitRequest((long) bytes * (end - first))) {
+            throw RejectedException.busy();
+        }
+        for (int i = first; i < end; i++) {
+            tunnel(i).write(frame.bytes().retainedDuplicate(), bytes);
+            // Waiting for an election would make the client give up on the shards that work.
+            request.shards.set(
+                    i,
+                    !isForAll
+                            || FanOut.isQueryOfAllShards(frame.code())
+                            || port.dialer().isAvailable(i));
+        }
+        if (request.shards.isEmpty()) {
+            request.shards.set(first, end);
+        }
+        if (!frame.isOneway()) {
+            request.responses = isForAll ? new ArrayList<>() : null;
+            pending.put(request.opaque, request);
+        }
+        if (frame.code() == RequestCode.HEART_BEAT && port.dialer().chargeConnection(bytes) == null) {
+            heartbeat = ByteBufUtil.getBytes(frame.bytes());
+            heartbeatMs = ageMs;
+        }
+    }
+
+    private long queryCount() {
+        return pending.values().stream()
+                .filter(request -> request.responses != null && FanOut.isQueryOfAllShards(request.code))
+                .count();
+    }
+
+    private void forwardResponse(RemotingFrame response) {
+        int shard = response.opaque() & ((1 << SHARD_BITS) - 1);
+        ShardTunnel tunnel = shard < tunnels.length ? tunnels[shard] : null;
+        int bytes = response.bytes().readableBytes();
+        if (tunnel != null && port.admission().admitRequest(bytes)) {
+            encoder.beginResponse(
+                    response.format(), response.opaque() >>> SHARD_BITS, response.code(), response.remark());
+            GatewayFrame.of(response).fields().forEach(encoder::field);
+            ByteBuf frame = client.alloc().buffer();
+            encoder.end(frame, response.body().readableBytes());
+            tunnel.write(frame.writeBytes(response.body()), bytes);
+        }
+    }
+
+    /** @throws RejectedException if there is no memory for a new tunnel */
+    private ShardTunnel tunnel(int shard) {
+        ShardTunnel tunnel = tunnels[shard];
+        if (tunnel == null) {
+            String rejectionReason = port.dialer().chargeConnection(TUNNEL_BYTES);
+            if (rejectionReason != null) {
+                throw new RejectedException(ErrorCode.BUSY, rejectionReason);
+            }
+            tunnel = new ShardTunnel(this, port, client, shard);
+            tunnels[shard] = tunnel;
+            if (heartbeat != null) {
+                tunnel.write(Unpooled.wrappedBuffer(heartbeat), 0);
+            }
+        }
+        return tunnel;
+    }
+
+    private void forgetHeartbeat() {
+        if (heartbeat != null) {
+            port.dialer().releaseConnection(heartbeat.length);
+            heartbeat = null;
+        }
+    }
+
+    // ---- from the shards
+
+    /** Takes over the frame. */
+    void onShardFrame(int shard, RemotingFrame frame) {
+        GatewayFrame content = GatewayFrame.of(frame);
+        if (frame.isResponse()) {
+            onResponse(shard, frame.opaque(), content);
+            return;
+        }
+        int opaque = frame.opaque() << SHARD_BITS | shard;
+        GatewayFrame request = port.converter().request(content, shard, isMerged);
+        if (frame.isOneway()) {
+            encoder.beginOneway(frame.format(), opaque, frame.code());
+        } else {
+            encoder.beginRequest(frame.format(), opaque, frame.code());
+        }
+        write(request);
+    }
+
+    private void onResponse(int shard, int opaque, GatewayFrame response) {
+        Pending request = pending.get(opaque);
+        if (request == null || !request.shards.get(shard)) {
+            response.body().release();
+            return;
+        }
+        request.shards.clear(shard);
+        if (request.shards.isEmpty()) {
+            pending.remove(opaque);
+        }
+        List<GatewayFrame> responses = request.responses;
+        if (responses != null) {
+            GatewayFrame converted = convert(request, shard, response);
+            responses.add(converted.withBody(Unpooled.wrappedBuffer(ByteBufUtil.getBytes(converted.body()))));
+
+            if (request.shards.isEmpty()) {
+
+                respond(request, FanOut.merge(request.code, responses));
+            }
+        } else if (response.fields().containsKey(PullRedirect.LOCATED_FROM)) {
+            locatedPulls.add(shard, response, complete -> {
+                respond(request, convert(request, shard, complete));
+                flush();
+            });
+        } else {
+            respond(request, convert(request, shard, response));
+        }
+    }
+
+    private GatewayFrame convert(Pending request, int shard, GatewayFrame response) {
+        return port.converter().response(request.code, response, shard, request.isMerged);
+    }
+
+    /** @param wasConnected whether requests may have reached the leader */
+    void onTunnelEnded(int shard, boolean wasConnected, String reason) {
+        if (tunnels[shard] == null) {
+            return;
+        }
+        tunnels[shard] = null;
+        port.dialer().releaseConnection(TUNNEL_BYTES);
+        List<Pending> affected = pending.values().stream()
+                .filter(request -> request.shards.get(shard))
+                .toList();
+        if (wasConnected && !affected.stream().allMatch(request -> isRepeatable(request.code))) {
+            disconnect();
+            return;
+        }
+        affected.forEach(request ->
+                onResponse(shard, request.opaque, GatewayFrame.error(ResponseCode.SERVICE_NOT_AVAILABLE, reason)));
+        flush();
+        if (!wasConnected && Arrays.stream(tunnels).noneMatch(other -> other != null && other.isConnected())) {
+            disconnect(); // This node may be cut off, and a load balancer can pick another one.
+        } else if (heartbeat != null) {
+            client.eventLoop()
+                    .schedule(() -> rejoin(shard), wasConnected ? RECONNECT_MS : SWEEP_MS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void rejoin(int shard) {
+        try {
+            if (heartbeat != null) {
+                tunnel(shard).flush();
+            }
+        } catch (RejectedException noMemory) {
+            disconnect();
+        }
+    }
+
+    /** Returns whether an error response is right even if the shard has executed the request. */
+    private static boolean isRepeatable(int code) {
+        return switch (code) {
+            case RequestCode.PULL_MESSAGE,
+                    RequestCode.LITE_PULL_MESSAGE,
+                    RequestCode.POP_MESSAGE,
+                    RequestCode.NOTIFICATION,
+                    RequestCode.HEART_BEAT,
+                    RequestCode.LOCK_BATCH_MQ,
+                    RequestCode.QUERY_CONSUMER_OFFSET,
+                    RequestCode.UPDATE_CONSUMER_OFFSET,
+                    RequestCode.GET_CONSUMER_LIST_BY_GROUP,
+                    RequestCode.GET_ROUTEINFO_BY_TOPIC -> true;
+            default -> false;
+        };
+    }
+
+    // ---- to the client
+
+    private void respond(Pending request, GatewayFrame response) {
+        encoder.beginResponse(request.format, request.opaque, response.code(), response.remark());
+        write(response);
+    }
+
+    /** Completes the frame begun in the encoder, and releases its body. */
+    private void write(GatewayFrame frame) {
+        frame.fields().forEach(encoder::field);
+        ByteBuf header = client.alloc().directBuffer();
+        encoder.end(header, frame.body().readableBytes());
+        int bytes = header.readableBytes() + frame.body().readableBytes();
+        outbound.hold(bytes);
+        unwrittenCount++;
+        client.write(header);
+        client.write(frame.body()).addListener(written -> {
+            outbound.release(bytes);
+            unwrittenCount--;
+            writableMs = ageMs;
+            updateReading();
+        });
+    }
+
+    void flush() {
+        for (ShardTunnel tunnel : tunnels) {
+            if (tunnel != null) {
+                tunnel.flush();
+            }
+        }
+        client.flush();
+        updateReading();
+    }
+
+    /** Applies back-pressure in both directions. */
+    void updateReading() {
+        boolean takesResponses = client.isWritable() && outbound.hasCapacity();
+        if (takesResponses) {
+            locatedPulls.readNext();
+        }
+        boolean takesRequests = client.isWritable();
+        for (ShardTunnel tunnel : tunnels) {
+            if (tunnel != null) {
+                takesRequests &= tunnel.isWritable();
+                tunnel.setReading(takesResponses && !locatedPulls.isFull());
+            }
+        }
+        client.config().setAutoRead(takesRequests);
+    }
+
+    private void sweep() {
+        ageMs += SWEEP_MS;
+        activeMs = pending.isEmpty() ? activeMs : ageMs;
+        writableMs = unwrittenCount == 0 || (client.isWritable() && outbound.hasCapacity()) ? ageMs : writableMs;
+        if (ageMs - heartbeatMs > HEARTBEAT_REPEATED_MS_MAX) {
+            forgetHeartbeat();
+        }
+        pending.values().removeIf(request -> ageMs - request.sinceMs > PENDING_MS_MAX);
+        RemotingLimits limits = port.admission().limits();
+        if (ageMs - activeMs >= limits.idleMs() || ageMs - writableMs >= outbound.stallTimeoutMs(limits.stalledMs())) {
+            disconnect();
+        }
+        updateReading();
+    }
+
+    void disconnect() {
+        client.close();
+    }
+
+    void onClosed() {
+        sweeper.cancel(false);
+        forgetHeartbeat();
+        pending.clear();
+        outbound.close();
+        for (int shard = 0; shard < tunnels.length; shard++) {
+            ShardTunnel tunnel = tunnels[shard];
+            if (tunnel != null) {
+                tunnels[shard] = null;
+                port.dialer().releaseConnection(TUNNEL_BYTES);
+                tunnel.close();
+            }
+        }
+    }
+}

@@ -1,0 +1,82 @@
+package io.ternmq.remoting.gateway;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.ternmq.node.gateway.ShardDialer;
+import io.ternmq.protocol.remoting.PullRedirect;
+import io.ternmq.protocol.remoting.ResponseCode;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Queue;
+import java.util.function.Consumer;
+
+/**
+ * Completes a client's pull responses whose records the leader has left to this node's replica. It reads one at a time,
+ * and only while the client takes responses. Confined to the client's event loop.
+ */
+final class LocatedPulls {
+
+    /** At this many, the session stops reading from the shards. */
+    private static final int WAITING_MAX = 64;
+
+    private final ShardDialer dialer;
+    private final Channel client;
+    private final Queue<Pull> waiting = new ArrayDeque<>();
+    private boolean isReading;
+
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Pull(int shard, GatewayFrame response, long[] locations, Consumer<GatewayFrame> next) {}
+
+    LocatedPulls(ShardDialer dialer, Channel client) {
+        this.dialer = dialer;
+        this.client = client;
+    }
+
+    /** @param next receives the complete response, and must release its body */
+    void add(int shard, GatewayFrame located, Consumer<GatewayFrame> next) {
+        long[] locations = new long[located.body().readableBytes() / Long.BYTES];
+        Arrays.setAll(locations, i -> located.body().readLong());
+        waiting.add(new Pull(shard, located.withBody(Unpooled.EMPTY_BUFFER), locations, next));
+    }
+
+    boolean isFull() {
+        return waiting.size() >= WAITING_MAX;
+    }
+
+    void readNext() {
+        Pull pull = isReading ? null : waiting.poll();
+        if (pull == null) {
+            return;
+        }
+        ByteBuf records = client.alloc().directBuffer();
+        isReading = true;
+        dialer.read(
+                pull.shard,
+                pull.locations,
+                (buffer, index, length, offset) -> {
+                    records.ensureWritable(length);
+                    buffer.getBytes(index, records.internalNioBuffer(records.writerIndex(), length), length);
+                    records.writerIndex(records.writerIndex() + length);
+                    return true;
+                },
+                isRead -> client.eventLoop().execute(() -> complete(pull, records, isRead)));
+    }
+
+    private void complete(Pull pull, ByteBuf records, boolean isRead) {
+        isReading = false;
+        Map<String, String> fields = pull.response.fields();
+        String offset = fields.remove(PullRedirect.LOCATED_FROM);
+        if (isRead) {
+            pull.next.accept(pull.response.withBody(records));
+            return;
+        }
+        // The client repeats the pull, at the same offset and at the leader.
+        records.release();
+        fields.put("nextBeginOffset", offset);
+        fields.put(PullRedirect.BROKER_ID, "0");
+        fields.remove(PullRedirect.ADDRESS);
+        pull.next.accept(new GatewayFrame(ResponseCode.PULL_RETRY_IMMEDIATELY, null, fields, Unpooled.EMPTY_BUFFER));
+    }
+}

@@ -1,0 +1,122 @@
+package io.ternmq.remoting.gateway;
+
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.WriteBufferWaterMark;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.util.concurrent.ImmediateEventExecutor;
+import io.ternmq.broker.core.CannotListenException;
+import io.ternmq.broker.core.RateLimitedLog;
+import io.ternmq.node.gateway.ShardDialer;
+import io.ternmq.protocol.message.HostAddress;
+import io.ternmq.protocol.net.EventLoops;
+import io.ternmq.protocol.remoting.RemotingFrameDecoder;
+import io.ternmq.remoting.connection.AdmissionControl;
+import io.ternmq.remoting.connection.RemotingLimits;
+import io.ternmq.tls.ServerTls;
+import io.ternmq.tls.TlsDetector;
+import java.net.InetSocketAddress;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A node's gateway ports for remoting clients, which share one set of limits. Thread-safe. */
+public final class RemotingGateway implements AutoCloseable {
+
+    /** The protocol name of its tunnels. */
+    public static final String PROTOCOL = "remoting";
+
+    private static final Logger LOG = LoggerFactory.getLogger(RemotingGateway.class);
+    private static final int BACKLOG = 1024;
+
+    private final String host;
+    private final EventLoops loops;
+    private final ShardDialer dialer;
+    private final AdmissionControl admission;
+    private final RateLimitedLog warnings;
+    private final TlsDetector tls;
+    private final ChannelGroup listeners = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
+    private final ChannelGroup clients = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE, true);
+
+    /** @param host the bind address */
+    public RemotingGateway(String host, ServerTls tls, RemotingLimits limits, EventLoops loops, ShardDialer dialer) {
+        this.host = host;
+        this.loops = loops;
+        this.dialer = dialer;
+        this.admission = new AdmissionControl(limits, dialer::chargeConnection, dialer::releaseConnection);
+        RateLimitedLog log = new RateLimitedLog(LOG, dialer.clock());
+        this.warnings = log;
+        this.tls = new TlsDetector(tls, dialer.clock()::time, dialer::offload, line -> log.warn("plain text", line));
+    }
+
+    /**
+     * Serves all shards on one port.
+     *
+     * @param address HOST:PORT at which clients reach that port
+     * @param idHost that address for message ids
+     * @throws CannotListenException if the port is in use
+     */
+    public void serveExternal(int port, String address, HostAddress idHost) {
+        listen(port, new RequestRouter(dialer), new ResponseConverter(dialer, idHost), address);
+    }
+
+    /**
+     * Serves one shard to the consumers that its leader sends to this node.
+     *
+     * @throws CannotListenException if the port is in use
+     */
+    public void serveFollowerReads(int port, int shard) {
+        listen(port, new RequestRouter(dialer, shard), new ResponseConverter(dialer, null), "");
+    }
+
+    /** Changes the limits of open and future connections, except their frame and buffer sizes. */
+    public void setLimits(RemotingLimits limits) {
+        admission.setLimits(limits);
+    }
+
+    private void listen(int port, RequestRouter router, ResponseConverter converter, String externalAddress) {
+        RemotingLimits limits = admission.limits();
+        var context = new GatewayPort(dialer, admission, warnings, router, converter, externalAddress);
+        ChannelFuture binding = new ServerBootstrap()
+                .group(loops.group())
+                .channelFactory(loops.serverChannels())
+                .option(ChannelOption.SO_BACKLOG, BACKLOG)
+                .option(ChannelOption.SO_REUSEADDR, true)
+                .childOption(ChannelOption.TCP_NODELAY, true)
+                .childOption(ChannelOption.SO_KEEPALIVE, true)
+                .childOption(ChannelOption.ALLOCATOR, loops.allocator())
+                .childOption(
+                        ChannelOption.WRITE_BUFFER_WATER_MARK,
+                        new WriteBufferWaterMark(limits.writeLowBytes(), limits.writeHighBytes()))
+                .childHandler(new ChannelInitializer<>() {
+                    @Override
+                    protected void initChannel(Channel client) {
+                        clients.add(client);
+                        var decoder = new RemotingFrameDecoder(limits.wire(), RemotingLimits.FRAME_BYTES_READ_MAX)
+                                .keepingBytes();
+                        client.pipeline()
+                                .addLast(
+                                        tls.newHandler(false, admission::admitTls),
+                                        decoder,
+                                        new GatewayClientHandler(context, decoder));
+                    }
+                })
+                .bind(new InetSocketAddress(host, port))
+                .awaitUninterruptibly();
+        if (!binding.isSuccess()) {
+            throw new CannotListenException(host, port, binding.cause());
+        }
+        listeners.add(binding.channel());
+    }
+
+    /** Releases the ports and closes all connections. */
+    @Override
+    public void close() {
+        listeners.close().awaitUninterruptibly();
+        clients.close().awaitUninterruptibly();
+        loops.awaitPoll();
+    }
+}

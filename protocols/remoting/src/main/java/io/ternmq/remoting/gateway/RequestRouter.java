@@ -1,0 +1,124 @@
+package io.ternmq.remoting.gateway;
+
+import io.ternmq.node.gateway.ShardDialer;
+import io.ternmq.protocol.remoting.BadFieldException;
+import io.ternmq.protocol.remoting.RemotingFrame;
+import io.ternmq.protocol.remoting.RequestCode;
+import io.ternmq.remoting.body.BatchAcknowledgeBody;
+import io.ternmq.remoting.connection.ShardAddressing;
+import io.ternmq.remoting.route.RouteRequests;
+import java.util.stream.IntStream;
+
+/** Picks the shard of each request, by the rules of {@link ShardAddressing}. Thread-safe. */
+final class RequestRouter {
+
+    /** Every shard gets the request; see {@link FanOut}. */
+    static final int ALL_SHARDS = -1;
+
+    private static final int NO_SHARD = -1;
+
+    private final ShardDialer dialer;
+    private final int onlyShard;
+
+    RequestRouter(ShardDialer dialer) {
+        this(dialer, dialer.shardCount() == 1 ? 0 : NO_SHARD);
+    }
+
+    RequestRouter(ShardDialer dialer, int onlyShard) {
+        this.dialer = dialer;
+        this.onlyShard = onlyShard;
+    }
+
+    boolean isMerged(RemotingFrame request) {
+        return onlyShard == NO_SHARD && ShardAddressing.isMerged(request, dialer.shardCount());
+    }
+
+    /**
+     * Returns a shard number or {@link #ALL_SHARDS}. A request that concerns no queue or message goes to the first
+     * shard, which passes changes of topics and groups on to the others.
+     *
+     * @throws BadFieldException if the request does not say which shard it is for
+     */
+    int route(RemotingFrame request) {
+        if (onlyShard != NO_SHARD) {
+            return onlyShard;
+        }
+        return switch (request.code()) {
+            case RequestCode.HEART_BEAT,
+                    RequestCode.UNREGISTER_CLIENT,
+                    RequestCode.LOCK_BATCH_MQ,
+                    RequestCode.UNLOCK_BATCH_MQ -> ALL_SHARDS;
+            // Requesters and repliers meet at the first shard, whatever the reply's route says.
+            case RequestCode.SEND_REPLY_MESSAGE, RequestCode.SEND_REPLY_MESSAGE_V2 -> 0;
+            case RequestCode.CHECK_CLIENT_CONFIG -> anyAvailable();
+            case RequestCode.BATCH_ACK_MESSAGE -> named(BatchAcknowledgeBody.brokerName(request.body()));
+            default -> byFields(request);
+        };
+    }
+
+    private int byFields(RemotingFrame request) {
+        long position = ShardAddressing.position(request);
+        int ofPosition = position < 0 ? NO_SHARD : ShardAddressing.shardOf(position);
+        if (ofPosition >= dialer.shardCount()) {
+            throw new BadFieldException("position", Long.toString(position), "one from a message id of this server");
+        }
+        if (ofPosition > 0) {
+            return ofPosition;
+        }
+        String queueField = ShardAddressing.queueField(request);
+        int queueId = request.getInt(queueField, -1);
+        if (isMerged(request)) {
+            if (queueId >= 0) {
+                return ofMergedQueue(request, queueId);
+            }
+        } else {
+            String brokerName = request.get(ShardAddressing.hasShortNames(request) ? "n" : "bname");
+            if (brokerName != null) {
+                return named(brokerName);
+            }
+        }
+        if (queueId >= 0 || needsBrokerName(request.code())) {
+            throw new BadFieldException(
+                    "bname",
+                    null,
+                    "a broker name, because all shards have this address; TernMQ's current client and RocketMQ's "
+                            + "Java client from 5.1 on send one");
+        }
+        return FanOut.isQueryOfAllShards(request.code()) ? ALL_SHARDS : 0;
+    }
+
+    private static boolean needsBrokerName(int code) {
+        return code == RequestCode.POP_MESSAGE
+                || code == RequestCode.PEEK_MESSAGE
+                || code == RequestCode.NOTIFICATION
+                || code == RequestCode.RECALL_MESSAGE;
+    }
+
+    /** Only the first shard creates topics, so it gets the sends that would create one. */
+    private int ofMergedQueue(RemotingFrame request, int queueId) {
+        int shard = queueId % dialer.shardCount();
+        boolean isSend = request.code() == RequestCode.SEND_MESSAGE
+                || request.code() == RequestCode.SEND_MESSAGE_V2
+                || request.code() == RequestCode.SEND_BATCH_MESSAGE;
+        String topic = isSend ? request.get(ShardAddressing.hasShortNames(request) ? "b" : "topic") : null;
+        return topic == null || dialer.hasTopic(shard, topic) ? shard : 0;
+    }
+
+    private int named(String brokerName) {
+        int shard = dialer.shardOf(brokerName);
+        if (shard < 0 && brokerName.endsWith(RouteRequests.PROXY_SUFFIX)) {
+            shard = dialer.shardOf(brokerName.substring(0, brokerName.length() - RouteRequests.PROXY_SUFFIX.length()));
+        }
+        if (shard < 0) {
+            throw new BadFieldException("bname", brokerName, "the name of a broker in this server's routes");
+        }
+        return shard;
+    }
+
+    private int anyAvailable() {
+        return IntStream.range(0, dialer.shardCount())
+                .filter(dialer::isAvailable)
+                .findFirst()
+                .orElse(0);
+    }
+}

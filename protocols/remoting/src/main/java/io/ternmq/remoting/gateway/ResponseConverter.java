@@ -1,0 +1,124 @@
+package io.ternmq.remoting.gateway;
+
+import io.netty.buffer.ByteBuf;
+import io.ternmq.node.gateway.ShardDialer;
+import io.ternmq.protocol.message.HostAddress;
+import io.ternmq.protocol.message.MessageRecordLayout;
+import io.ternmq.protocol.message.OffsetMessageId;
+import io.ternmq.protocol.remoting.PullRedirect;
+import io.ternmq.protocol.remoting.RequestCode;
+import io.ternmq.remoting.connection.ShardAddressing;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Puts what a shard sends into the terms of {@link ShardAddressing}, and the external address into message ids.
+ * Thread-safe.
+ */
+final class ResponseConverter {
+
+    /** The start of a queue as the shards write it. */
+    private static final Pattern QUEUE =
+            Pattern.compile("\\{\"brokerName\":\"[^\"]*\",(\"offset\":-?\\d+,)?\"queueId\":(\\d+)");
+
+    private final ShardDialer dialer;
+    private final @Nullable HostAddress idHost;
+
+    /** @param idHost null for clients that reach the nodes directly, which need no conversion */
+    ResponseConverter(ShardDialer dialer, @Nullable HostAddress idHost) {
+        this.dialer = dialer;
+        this.idHost = idHost;
+    }
+
+    /** Converts a response to the request code, and takes over its body. */
+    GatewayFrame response(int request, GatewayFrame response, int shard, boolean isMerged) {
+        Map<String, String> fields = response.fields();
+        // An abridged heartbeat could not be repeated to a new leader.
+        fields.replace("IS_SUPPORT_HEART_BEAT_V2", "false");
+        if (idHost == null) {
+            return response;
+        }
+        fields.replace(PullRedirect.BROKER_ID, "0");
+        fields.remove(PullRedirect.ADDRESS);
+        if (!response.isSuccess()) {
+            return response;
+        }
+        switch (request) {
+            case RequestCode.SEND_MESSAGE, RequestCode.SEND_MESSAGE_V2, RequestCode.SEND_BATCH_MESSAGE -> {
+                fields.computeIfPresent("msgId", (name, ids) -> messageIds(ids, shard, idHost));
+                if (isMerged) {
+                    fields.computeIfPresent(
+                            "queueId", (name, id) -> Integer.toString(merged(Integer.parseInt(id), shard)));
+                }
+            }
+            case RequestCode.PULL_MESSAGE,
+                    RequestCode.LITE_PULL_MESSAGE,
+                    RequestCode.POP_MESSAGE,
+                    RequestCode.PEEK_MESSAGE,
+                    RequestCode.QUERY_MESSAGE,
+                    RequestCode.VIEW_MESSAGE_BY_ID -> records(response.body(), shard, isMerged, idHost);
+            default -> {}
+        }
+        return isMerged && FanOut.listsQueues(request) ? mergeQueues(response, shard) : response;
+    }
+
+    /** Converts a shard's request to the client, and takes over its body. */
+    GatewayFrame request(GatewayFrame request, int shard, boolean isMerged) {
+        if (idHost != null && request.code() == RequestCode.CHECK_TRANSACTION_STATE) {
+            request.fields().computeIfPresent("offsetMsgId", (name, id) -> messageIds(id, shard, idHost));
+            request.fields()
+                    .computeIfPresent(
+                            "commitLogOffset",
+                            (name, position) -> Long.toString(ShardAddressing.tagged(Long.parseLong(position), shard)));
+            records(request.body(), shard, isMerged, idHost);
+        }
+        return isMerged && request.code() == RequestCode.RESET_CONSUMER_CLIENT_OFFSET
+                ? mergeQueues(request, shard)
+                : request;
+    }
+
+    private static String messageIds(String ids, int shard, HostAddress host) {
+        return Arrays.stream(ids.split(",", -1))
+                .map(id -> new OffsetMessageId(
+                                host,
+                                ShardAddressing.tagged(
+                                        OffsetMessageId.decode(id).position(), shard))
+                        .encode())
+                .collect(Collectors.joining(","));
+    }
+
+    /** Clients make a message's id from its record. A host of the other IP version does not fit, and is kept. */
+    private void records(ByteBuf records, int shard, boolean isMerged, HostAddress host) {
+        byte[] hostBytes = new byte[host.encodedLength()];
+        host.encode(new UnsafeBuffer(hostBytes), 0);
+        for (int at = records.readerIndex(); at < records.writerIndex(); at += records.getInt(at)) {
+            int position = at + MessageRecordLayout.PHYSICAL_OFFSET;
+            records.setLong(position, ShardAddressing.tagged(records.getLong(position), shard));
+            int sysFlag = records.getInt(at + MessageRecordLayout.SYS_FLAG);
+            if (MessageRecordLayout.storeHostBytes(sysFlag) == hostBytes.length) {
+                records.setBytes(at + MessageRecordLayout.storeHost(sysFlag), hostBytes);
+            }
+            if (isMerged) {
+                int queueId = at + MessageRecordLayout.QUEUE_ID;
+                records.setInt(queueId, merged(records.getInt(queueId), shard));
+            }
+        }
+    }
+
+    private GatewayFrame mergeQueues(GatewayFrame frame, int shard) {
+        String start = "{\"brokerName\":\"" + ShardAddressing.mergedName(dialer.brokerName(0)) + "\",";
+        return frame.withText(QUEUE.matcher(frame.text())
+                .replaceAll(queue -> Matcher.quoteReplacement(start + Objects.requireNonNullElse(queue.group(1), "")
+                        + "\"queueId\":" + merged(Integer.parseInt(queue.group(2)), shard))));
+    }
+
+    private int merged(int queueId, int shard) {
+        return queueId * dialer.shardCount() + shard;
+    }
+}
