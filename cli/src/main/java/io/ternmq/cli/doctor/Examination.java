@@ -1,11 +1,14 @@
 package io.ternmq.cli.doctor;
 
 import io.ternmq.admin.AdminException;
+import io.ternmq.admin.BackupAdmin;
 import io.ternmq.admin.Capability;
 import io.ternmq.admin.ClusterAdmin.NodeStatus;
 import io.ternmq.admin.MonitorAdmin;
 import io.ternmq.admin.NodeReport;
 import io.ternmq.admin.ServerAdmin;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -15,6 +18,9 @@ import org.agrona.concurrent.EpochClock;
 
 /** Runs the checks against a running installation. A check that fails does not keep the others from running. */
 public final class Examination {
+    /** The time that a backup may take after it is due. */
+    private static final Duration BACKUP_GRACE = Duration.ofHours(2);
+
     private final ServerAdmin admin;
     private final EpochClock clock;
     private final Consumer<Finding> findings;
@@ -57,6 +63,12 @@ public final class Examination {
             findings.accept(Finding.warn("version", "the nodes run " + versions, "finish the rolling upgrade"));
         }
         attempt("groups", "", this::groups);
+        if (admin.capabilities().contains(Capability.BACKUPS)) {
+            attempt(
+                    "backup",
+                    "",
+                    () -> findings.accept(backup(admin.backups().status(), Instant.ofEpochMilli(clock.time()))));
+        }
     }
 
     private void attempt(String check, String node, Runnable work) {
@@ -87,6 +99,23 @@ public final class Examination {
         versions.add(report.version());
         NodeChecks.of(report).forEach(finding -> findings.accept(finding.on(node)));
         findings.accept(AddressCheck.ofListener(report.listener()).on(node));
+    }
+
+    static Finding backup(BackupAdmin.BackupStatus status, Instant now) {
+        if (status.failure() != null) {
+            return Finding.fail("backup", status.failure(), "fix backup.destination, then run 'tern backup'");
+        }
+        BackupAdmin.BackupSummary last = status.last();
+        if (last == null) {
+            return Finding.warn(
+                    "backup", "none yet", "set backup.destination and backup.interval, or run 'tern backup DEST'");
+        }
+        String detail = "the last is from " + last.time() + ", in " + last.destination();
+        Duration due = Duration.ofSeconds(
+                Math.max(status.intervalSeconds(), Duration.ofDays(1).toSeconds()));
+        return last.time().plus(due).plus(BACKUP_GRACE).isBefore(now)
+                ? Finding.warn("backup", detail, "run 'tern backup', and check backup.interval")
+                : Finding.ok("backup", detail);
     }
 
     /** The failure reason of a dead letter is left out, because it may quote the message. */

@@ -2,6 +2,7 @@ package io.ternmq.cli.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.admin.BackupAdmin;
 import io.ternmq.admin.NodeReport;
 import io.ternmq.cli.doctor.Finding.Level;
 import java.time.Duration;
@@ -59,6 +60,16 @@ class NodeChecksTest {
             assertThat(finding.level()).isEqualTo(finding.check().equals(check) ? level : Level.OK);
             assertThat(finding.remedy().isEmpty()).isEqualTo(finding.level().compareTo(Level.WARN) < 0);
         });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"25, 0, , OK", "27, 0, , WARN", "100, 168, , OK", "171, 168, , WARN", "1, 6, disk full, FAIL"})
+    void judgesTheLastBackupByItsSchedule(long ageHours, long intervalHours, String failure, Level level) {
+        Instant time = NOW.minus(Duration.ofHours(ageHours));
+        var last = new BackupAdmin.BackupSummary("1", "/backups", time, time, 1, 1, 1, false, false);
+        var status = new BackupAdmin.BackupStatus("/backups", intervalHours * 3600, 0, last, null, failure);
+
+        assertThat(Examination.backup(status, NOW).level()).isEqualTo(level);
     }
 
     @ParameterizedTest

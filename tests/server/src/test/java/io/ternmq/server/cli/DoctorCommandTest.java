@@ -59,7 +59,11 @@ class DoctorCommandTest {
                     .containsPattern("certificate +tls.certificate .* expires on")
                     .containsPattern("ok +address +the advertised address 127.0.0.1:\\d+ is reachable")
                     .containsPattern("ok +clock")
-                    .containsPattern("ok +groups");
+                    .containsPattern("ok +groups")
+                    .containsPattern("warn +backup +none yet");
+            tern.succeed("backup " + folder.resolve("backups") + " --credentials " + admin);
+            tern.succeed("doctor --credentials " + operator);
+            assertThat(tern.out()).containsPattern("ok +backup +the last is from");
             tern.fail("doctor --bundle " + folder.resolve("denied.zip") + " --credentials " + operator);
             assertThat(read(folder.resolve("denied.zip"))).doesNotContainKey("server/server.log");
 
