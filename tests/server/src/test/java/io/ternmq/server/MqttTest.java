@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -106,6 +107,36 @@ class MqttTest {
                                     .asLong(-1))
                             .isZero());
             sharing.destroyForcibly();
+        }
+    }
+
+    @Test
+    void delayedMessagesOfAllShardsReachAnMqtt31Client() throws Exception {
+        String port = Integer.toString(freePort());
+        try (var unused = sharded(3, NodePorts.find(1).get(0), port)) {
+            List<String> subscriber =
+                    List.of("mosquitto_sub", "-p", port, "-V", "mqttv31", "-i", "old", "-c", "-q", "2", "-t", "jobs/+");
+            run(Stream.concat(subscriber.stream(), Stream.of("-E")).toArray(String[]::new));
+            for (int i = 0; i < NAMES; i++) {
+                run(
+                        "mosquitto_pub",
+                        "-p",
+                        port,
+                        "-i",
+                        "from",
+                        "-c",
+                        "-q",
+                        "2",
+                        "-t",
+                        "$delayed/1/jobs/" + i,
+                        "-m",
+                        "late");
+            }
+            assertThat(lines(Stream.concat(subscriber.stream(), Stream.of("-v", "-C", Integer.toString(NAMES)))
+                            .toArray(String[]::new)))
+                    .containsExactlyInAnyOrderElementsOf(IntStream.range(0, NAMES)
+                            .mapToObj(i -> "jobs/" + i + " late")
+                            .toList());
         }
     }
 

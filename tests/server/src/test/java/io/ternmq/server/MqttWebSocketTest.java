@@ -33,6 +33,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
@@ -284,6 +285,36 @@ final class MqttWebSocketTest {
 
     private static long used(Node node, MemoryUse use) {
         return node.memory().budget().usedBytes(use);
+    }
+
+    @Test
+    @Tag("soak")
+    @Order(Integer.MAX_VALUE - 1)
+    void theNextLeaderPublishesOnlyTheWillOfAClientThatDoesNotReturn() throws Exception {
+        ClusteredServer leader = nodes(true).get(0);
+        int port = port(nodes(false).get(0));
+        try (var watcher = new MqttOverWebSocket(port);
+                var returns = new MqttOverWebSocket(port(leader));
+                var gone = new MqttOverWebSocket(port)) {
+            assertThat(watcher.connect("watcher", 0)).isZero();
+            watcher.subscribed("wills", 1);
+            assertThat(returns.connect("returns", 0x0E, "wills", "returns")).isZero();
+            assertThat(gone.connect("stays-away", 0x0E, "wills", "gone")).isZero();
+            var api = new HttpApi(port, "");
+            await().atMost(PATIENCE).until(() -> {
+                var unused = api.send("POST", "cluster/nodes/127.0.0.1:" + (port + 3) + "/lead", "");
+                return leader.ledShards().isEmpty();
+            });
+            gone.awaitEnd();
+        }
+        await().atMost(PATIENCE)
+                .ignoreExceptions()
+                .untilAsserted(
+                        () -> new MqttOverWebSocket(port).connected("returns").close());
+        try (var watcher = new MqttOverWebSocket(port)) {
+            assertThat(watcher.connect("watcher", 0)).isZero();
+            assertThat(watcher.message()).endsWith("gone");
+        }
     }
 
     @Test

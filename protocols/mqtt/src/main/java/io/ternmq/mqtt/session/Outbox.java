@@ -190,8 +190,8 @@ final class Outbox implements ApplicationMessageCache.Loader {
 
     /** Sends the next message of the session queue. Returns whether there may be more. */
     private boolean sendQueued(SessionQueue queue) {
-        MqttDelivery next = !isClosed && hasWindow() ? queue.next() : null;
-        if (next == null) {
+        MqttDelivery next = isClosed ? null : queue.next();
+        if (next == null || !(hasWindow() || queue.isReceived(next.offset()))) { // A PUBREL needs no window.
             return false;
         }
         int packetId = SessionQueue.packetId(next.offset());
