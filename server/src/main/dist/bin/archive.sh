@@ -7,11 +7,11 @@ make_archives() { # role: server, or node for a server of a cluster
     if [ -e "$(archive_of "$1")" ] && archives_are_of_here; then
         return
     fi
-    mkdir -p "$home/cds" 2>/dev/null && [ -w "$home/cds" ] || return 0
-    archives_are_of_here || rm -f "$home"/cds/*.jsa
+    mkdir -p "$cds" 2>/dev/null && [ -w "$cds" ] || return 0
+    archives_are_of_here || rm -f "$cds"/*.jsa
     local work role
     become_maker || return 0
-    work=$(mktemp -d "$home/cds/making.XXXXXX" 2>/dev/null) || return 0
+    work=$(mktemp -d "$cds/making.XXXXXX" 2>/dev/null) || return 0
     echo "tern: preparing fast starts (once for each version of Java) …" >&2
     (rehearse "$1" "$work") >"$work/output" 2>&1 </dev/null || true
     for role in command "$1"; do
@@ -19,17 +19,17 @@ make_archives() { # role: server, or node for a server of a cluster
         [ -e "$work/$role.jsa" ] || : >"$work/$role.jsa"
         mv -f "$work/$role.jsa" "$(archive_of "$role")" 2>/dev/null || true
     done
-    echo "$home" >"$home/cds/made-in"
-    rm -rf "$work" "$home/cds/maker"
+    echo "$home" >"$cds/made-in"
+    rm -rf "$work" "$cds/maker"
 }
 
 # Several nodes may be started from one folder at once: one of them makes the archives, the others start without.
 become_maker() {
-    local maker=$home/cds/maker
+    local maker=$cds/maker
     if ! ln -s "$$" "$maker" 2>/dev/null; then
         ! kill -0 "$(readlink "$maker")" 2>/dev/null || return 1
         ln -sfn "$$" "$maker" # the one before was killed
-        rm -rf "$home"/cds/making.*
+        rm -rf "$cds"/making.*
     fi
 }
 

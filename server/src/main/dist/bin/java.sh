@@ -13,6 +13,10 @@ find_java() {
         [ -x "$java" ] || die "JAVA_HOME is $JAVA_HOME, but there is no bin/java in it. Set it to a JDK 17 or newer."
     else
         java=$(command -v java) || die "no Java found. Install a JDK 17 or newer, or set JAVA_HOME to one."
+        # On macOS, /usr/bin/java is a stub that exists even without Java.
+        if [ "$java" = /usr/bin/java ] && [ -x /usr/libexec/java_home ]; then
+            java=$(/usr/libexec/java_home 2>/dev/null)/bin/java || die "no Java found. Install a JDK 17 or newer."
+        fi
         # Past the links of PATH: the file that names the version stands beside the real one.
         java=$(readlink -f "$java" 2>/dev/null || echo "$java")
     fi

@@ -21,6 +21,8 @@ import io.ternmq.engine.Engine;
 import io.ternmq.jdbc.DatabaseTools;
 import io.ternmq.protocol.remoting.HostPort;
 import io.ternmq.runtime.EngineMQ;
+import io.ternmq.runtime.FileAddress;
+import io.ternmq.spi.Address;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -201,7 +203,7 @@ final class CopyCommand implements Callable<Integer> {
         if (DatabaseUrl.isJdbc(address)) {
             DatabaseUrl.requireDriver(address);
         } else if (address.startsWith(FILE)) {
-            Path directory = Path.of(address.substring(FILE.length()));
+            Path directory = FileAddress.directory(Address.parse(address));
             if ((mustExist && !Files.isDirectory(directory.resolve("shard-0")))
                     || Files.exists(directory.resolve("shard-1"))) {
                 throw new UsageException(

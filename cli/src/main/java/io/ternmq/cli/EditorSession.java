@@ -1,5 +1,6 @@
 package io.ternmq.cli;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,7 +10,8 @@ import java.util.Map;
 /** Lets the user edit a text in their preferred editor. */
 final class EditorSession {
 
-    private static final String DEFAULT_EDITOR = "vi";
+    private static final boolean IS_WINDOWS = File.separatorChar == '\\';
+    private static final String DEFAULT_EDITOR = IS_WINDOWS ? "notepad" : "vi";
 
     private EditorSession() {}
 
@@ -24,10 +26,7 @@ final class EditorSession {
         Path file = Files.createTempFile("tern-", ".txt");
         try {
             Files.write(file, text);
-            // through a shell, because EDITOR may include options
-            Process process = new ProcessBuilder("sh", "-c", editor + " \"$1\"", "sh", file.toString())
-                    .inheritIO()
-                    .start();
+            Process process = shellCommand(editor, file).inheritIO().start();
             int status = process.waitFor();
             if (status != 0) {
                 throw new IOException("editor '" + editor + "' ended with " + status
@@ -42,9 +41,21 @@ final class EditorSession {
         }
     }
 
+    /** Uses a shell, because the editor may include options. */
+    private static ProcessBuilder shellCommand(String editor, Path file) {
+        if (!IS_WINDOWS) {
+            return new ProcessBuilder("sh", "-c", editor + " \"$1\"", "sh", file.toString());
+        }
+        // In a variable, because Java would add quotes that cmd.exe does not understand.
+        var command = new ProcessBuilder("cmd.exe", "/d", "/c", "%TERN_EDIT%");
+        command.environment().put("TERN_EDIT", editor + " \"" + file + "\"");
+        return command;
+    }
+
     static byte[] withoutAddedLineEnd(byte[] before, byte[] after) {
         boolean added = endsLine(after) && !endsLine(before);
-        return added ? Arrays.copyOf(after, after.length - 1) : after;
+        int lineEndBytes = IS_WINDOWS && after.length > 1 && after[after.length - 2] == '\r' ? 2 : 1;
+        return added ? Arrays.copyOf(after, after.length - lineEndBytes) : after;
     }
 
     private static boolean endsLine(byte[] text) {

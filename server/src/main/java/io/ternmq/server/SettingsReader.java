@@ -2,10 +2,12 @@ package io.ternmq.server;
 
 import io.ternmq.cli.text.NearestWord;
 import io.ternmq.cli.text.TextFile;
+import java.io.File;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.TreeSet;
@@ -28,7 +30,11 @@ public final class SettingsReader {
     public SettingsReader file(Path file) {
         Properties properties = new Properties();
         try {
-            properties.load(new StringReader(TextFile.read(file)));
+            String text = TextFile.read(file);
+            if (File.separatorChar == '\\') {
+                rejectSingleBackslash(text);
+            }
+            properties.load(new StringReader(text));
         } catch (IOException | IllegalArgumentException unreadable) {
             throw new SettingException(
                     "--config: '" + file + "' (expected: a properties file in UTF-8): " + unreadable.getMessage());
@@ -42,6 +48,18 @@ public final class SettingsReader {
             text(key, value, file.toString());
         }
         return this;
+    }
+
+    /** The properties format would silently turn the Windows path {@code C:\data\mq} into {@code C:datamq}. */
+    private static void rejectSingleBackslash(String text) {
+        List<String> lines = text.lines().map(String::strip).toList();
+        for (int i = 0; i < lines.size(); i++) {
+            String unescaped = lines.get(i).replaceAll("\\\\([\\\\:=]|u\\p{XDigit}{4}|$)", "");
+            if (!unescaped.startsWith("#") && !unescaped.startsWith("!") && unescaped.contains("\\")) {
+                throw new IllegalArgumentException(
+                        "line " + (i + 1) + " has a single backslash; write paths as C:/data or C:\\\\data");
+            }
+        }
     }
 
     /**

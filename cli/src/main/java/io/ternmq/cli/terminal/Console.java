@@ -3,12 +3,11 @@ package io.ternmq.cli.terminal;
 import java.io.InputStream;
 import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
 
 /**
  * A command's standard streams; tests supply their own.
  *
- * @param out the stream for results, in UTF-8; the code that writes to it must flush it
+ * @param out the stream for results, in UTF-8 except to a Windows console; the code that writes to it must flush it
  * @param err the stream for errors and progress
  * @param terminal whether {@code err} is a terminal
  * @param interactiveInput whether {@code in} is a terminal
@@ -31,14 +30,15 @@ public record Console(
     public static Console system() {
         // System.out swallows write errors. A PrintWriter's checkError reports them only if the PrintWriter wraps
         // System.out directly.
-        var out = new PrintWriter(System.out, false, StandardCharsets.UTF_8);
-        var err = new PrintWriter(new OutputStreamWriter(System.err, StandardCharsets.UTF_8), true);
+        var out = new PrintWriter(System.out, false, WindowsConsole.charset("stdout"));
+        var err = new PrintWriter(new OutputStreamWriter(System.err, WindowsConsole.charset("stderr")), true);
+        boolean isWindowsConsole = WindowsConsole.isAttached();
         return new Console(
                 System.in,
                 out,
                 err,
-                Boolean.getBoolean(TERMINAL_PROPERTY),
-                Boolean.getBoolean(TYPED_PROPERTY),
+                isWindowsConsole || Boolean.getBoolean(TERMINAL_PROPERTY),
+                isWindowsConsole || Boolean.getBoolean(TYPED_PROPERTY),
                 PipeReader.ofStandardOutput());
     }
 }

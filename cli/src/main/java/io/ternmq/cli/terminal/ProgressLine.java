@@ -7,12 +7,11 @@ import org.agrona.concurrent.NanoClock;
 public final class ProgressLine {
 
     private static final long EVERY_NS = 200_000_000;
-    private static final String CLEAR_TO_END = "\033[K";
 
     private final Console console;
     private final NanoClock clock;
     private long shownNs;
-    private boolean visible;
+    private int shownChars;
 
     public ProgressLine(Console console, NanoClock clock) {
         this.console = console;
@@ -24,16 +23,21 @@ public final class ProgressLine {
         long nowNs = clock.nanoTime();
         if (console.terminal() && nowNs - shownNs >= EVERY_NS) {
             shownNs = nowNs;
-            visible = true;
-            console.err().print("\r" + text.get() + CLEAR_TO_END);
-            console.err().flush();
+            draw(text.get());
         }
     }
 
     public void clear() {
-        if (visible) {
-            console.err().print("\r" + CLEAR_TO_END);
-            console.err().flush();
+        if (shownChars > 0) {
+            draw("");
         }
+    }
+
+    private void draw(String text) {
+        // The classic console of Windows prints escape sequences as text.
+        String line = WindowsConsole.IS_WINDOWS ? " ".repeat(shownChars) + "\r" + text : text + "\033[K";
+        console.err().print("\r" + line);
+        console.err().flush();
+        shownChars = text.length();
     }
 }

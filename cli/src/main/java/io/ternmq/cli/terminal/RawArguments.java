@@ -26,7 +26,7 @@ import java.util.List;
  */
 public final class RawArguments {
 
-    /** Linux only; elsewhere the JVM's arguments are used. */
+    /** Linux only. On macOS, the JVM always decodes arguments as UTF-8. */
     private static final Path COMMAND_LINE = Path.of("/proc/self/cmdline");
 
     private static final String BODY = "--body";
@@ -42,6 +42,10 @@ public final class RawArguments {
      * @throws UsageException if an argument that must be text cannot be decoded
      */
     public static List<String> read(String[] decoded) {
+        String windowsLine = WindowsConsole.IS_WINDOWS ? System.getenv(WindowsCommandLine.VARIABLE) : null;
+        if (windowsLine != null) {
+            return WindowsCommandLine.split(windowsLine);
+        }
         if (Arrays.stream(decoded).allMatch(RawArguments::isIntact)) {
             return List.of(decoded);
         }

@@ -13,6 +13,7 @@ import io.ternmq.node.backup.Restore;
 import io.ternmq.protocol.BufferAccess;
 import io.ternmq.runtime.CallbackThread;
 import io.ternmq.runtime.EngineMQ;
+import io.ternmq.runtime.FileAddress;
 import io.ternmq.shard.Shard;
 import io.ternmq.spi.Address;
 import io.ternmq.spi.EngineProvider;
@@ -85,7 +86,7 @@ public final class EmbeddedProvider implements EngineProvider {
                     new EmbeddedEngine(
                             access,
                             settings,
-                            inMemory ? null : Path.of(address.rest()),
+                            inMemory ? null : FileAddress.directory(address),
                             options,
                             time,
                             replies,
@@ -130,12 +131,12 @@ public final class EmbeddedProvider implements EngineProvider {
 
     private static LogDirectory directory(Address address, EmbeddedSettings settings) throws IOException {
         if (address.scheme().equals(FILE)) {
-            Restore.requireComplete(Path.of(address.rest()));
+            Restore.requireComplete(FileAddress.directory(address));
         }
         if (address.scheme().equals(MEMORY)) {
             return MemoryDirectory.of(settings.memoryBytes() + INDEX_BYTES);
         }
-        Path data = Path.of(address.rest());
+        Path data = FileAddress.directory(address);
         DataFormat.check(data);
         return DiskDirectory.open(data.resolve(SHARD));
     }

@@ -23,6 +23,9 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 final class DirectoryLock implements Closeable {
     private static final int PID_BYTES_MAX = 32;
 
+    /** The locked byte is far past the process id, because Windows does not let others read a locked range. */
+    private static final long LOCKED_BYTE = 1L << 30;
+
     /** Files that this process has locked. */
     private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
 
@@ -58,7 +61,7 @@ final class DirectoryLock implements Closeable {
         FileChannel channel = OwnerOnly.open(
                 file, Set.of(StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE));
         try {
-            if (channel.tryLock() == null) {
+            if (channel.tryLock(LOCKED_BYTE, 1, false) == null) {
                 throw lockedBy(file, ownerOf(channel));
             }
             channel.truncate(0);

@@ -56,6 +56,7 @@ public final class DiskDirectory implements LogDirectory {
         try (Stream<Path> files = Files.list(path)) {
             return files.filter(Files::isRegularFile)
                     .map(file -> String.valueOf(file.getFileName()))
+                    .filter(name -> !name.startsWith(WindowsFiles.FSYNC_PREFIX))
                     .sorted()
                     .toList();
         }
@@ -63,16 +64,28 @@ public final class DiskDirectory implements LogDirectory {
 
     @Override
     public void delete(String name) throws IOException {
-        Files.deleteIfExists(path.resolve(name));
+        change(() -> Files.deleteIfExists(path.resolve(name)));
     }
 
     @Override
     public void rename(String from, String to) throws IOException {
-        Files.move(path.resolve(from), path.resolve(to), StandardCopyOption.ATOMIC_MOVE);
+        change(() -> Files.move(path.resolve(from), path.resolve(to), StandardCopyOption.ATOMIC_MOVE));
+    }
+
+    private static void change(WindowsFiles.NameChange change) throws IOException {
+        if (WindowsFiles.IS_WINDOWS) {
+            WindowsFiles.retryWhileInUse(change);
+        } else {
+            change.run();
+        }
     }
 
     @Override
     public void fsync() throws IOException {
+        if (WindowsFiles.IS_WINDOWS) {
+            WindowsFiles.fsyncDirectory(path);
+            return;
+        }
         try (FileChannel directory = FileChannel.open(path, StandardOpenOption.READ)) {
             directory.force(true);
         }

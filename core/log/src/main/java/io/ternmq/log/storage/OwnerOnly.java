@@ -7,23 +7,46 @@ import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
- * Creates files and directories that only their owner can access, from the moment they exist. Existing ones keep their
- * permissions, and file systems without POSIX permissions apply their defaults.
+ * Creates files and directories that only their owner can access, before they hold any data. Existing ones keep
+ * their permissions, and file systems with neither POSIX permissions nor access lists apply their defaults.
  */
 public final class OwnerOnly {
     private OwnerOnly() {}
 
     /** Creates the directory and its missing parents with mode 0700, and returns it. */
     public static Path createDirectories(Path directory) throws IOException {
-        return Files.createDirectories(directory, mode(directory, "rwx------"));
+        List<Path> needAccessList = WindowsFiles.IS_WINDOWS
+                ? Stream.iterate(
+                                directory.toAbsolutePath(),
+                                path -> path != null && Files.notExists(path),
+                                Path::getParent)
+                        .toList()
+                : List.of();
+        Path created = Files.createDirectories(directory, mode(directory, "rwx------"));
+        for (Path path : needAccessList) {
+            WindowsFiles.restrictToOwner(path);
+        }
+        return created;
     }
 
     /** Opens a file. If the options create it, its mode is 0600. */
     public static FileChannel open(Path file, Set<? extends OpenOption> options) throws IOException {
-        return FileChannel.open(file, options, mode(file, "rw-------"));
+        boolean needsAccessList = WindowsFiles.IS_WINDOWS && Files.notExists(file);
+        FileChannel channel = FileChannel.open(file, options, mode(file, "rw-------"));
+        if (needsAccessList) {
+            try {
+                WindowsFiles.restrictToOwner(file);
+            } catch (IOException e) {
+                channel.close();
+                throw e;
+            }
+        }
+        return channel;
     }
 
     private static FileAttribute<?>[] mode(Path path, String permissions) {

@@ -23,6 +23,7 @@ final class FaultyDirectory implements LogDirectory {
         disk.requireAlive(generation);
         @Nullable FaultyFile file = disk.find(path + name);
         if (mode == OpenMode.CREATE) {
+            disk.windowsRules().create(path + name, file != null);
             if (file == null) {
                 file = disk.create(path + name);
             } else {
@@ -32,7 +33,7 @@ final class FaultyDirectory implements LogDirectory {
         if (file == null) {
             throw new NoSuchFileException(path + name);
         }
-        return new FaultyHandle(disk, file, generation);
+        return new FaultyHandle(disk, file, generation, disk.windowsRules().open(path + name));
     }
 
     @Override
@@ -55,6 +56,7 @@ final class FaultyDirectory implements LogDirectory {
         if (disk.nextDeleteFails()) {
             throw new IOException("injected: a file could not be deleted");
         }
+        disk.windowsRules().delete(path + name);
         disk.delete(path + name);
     }
 
@@ -64,6 +66,7 @@ final class FaultyDirectory implements LogDirectory {
         if (disk.find(path + from) == null) {
             throw new NoSuchFileException(path + from);
         }
+        disk.windowsRules().rename(path + from, path + to);
         disk.rename(path + from, path + to);
     }
 

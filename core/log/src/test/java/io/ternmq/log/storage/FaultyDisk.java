@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An in-memory disk with seeded faults: a power loss drops or tears data and directory entries that were not fsynced,
- * writes and fsyncs fail on request, and its capacity is limited. Not thread-safe.
+ * writes and fsyncs fail on request, and its capacity is limited. It enforces {@link WindowsRules}. Not thread-safe.
  */
 public final class FaultyDisk {
     private sealed interface NameChange {
@@ -29,6 +29,7 @@ public final class FaultyDisk {
     private NavigableMap<String, FaultyFile> storedNames = new TreeMap<>();
     private final List<NameChange> unforcedChanges = new ArrayList<>();
     private final Set<String> locks = new HashSet<>();
+    private final WindowsRules windowsRules = new WindowsRules();
     private long capacityBytes = Long.MAX_VALUE / 2;
     private int writesUntilFailure = -1;
     private int forcesUntilFailure = -1;
@@ -51,6 +52,7 @@ public final class FaultyDisk {
     public void kill() {
         generation++;
         locks.clear();
+        windowsRules.endProcess();
         writesUntilFailure = -1;
         forcesUntilFailure = -1;
         failingDeletes = 0;
@@ -156,6 +158,10 @@ public final class FaultyDisk {
 
     int generation() {
         return generation;
+    }
+
+    WindowsRules windowsRules() {
+        return windowsRules;
     }
 
     Random random() {

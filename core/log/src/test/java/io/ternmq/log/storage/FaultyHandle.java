@@ -9,11 +9,13 @@ final class FaultyHandle implements StorageFile {
     private final FaultyDisk disk;
     private final FaultyFile file;
     private final int generation;
+    private final WindowsRules.Use use;
 
-    FaultyHandle(FaultyDisk disk, FaultyFile file, int generation) {
+    FaultyHandle(FaultyDisk disk, FaultyFile file, int generation, WindowsRules.Use use) {
         this.disk = disk;
         this.file = file;
         this.generation = generation;
+        this.use = use;
     }
 
     @Override
@@ -61,6 +63,7 @@ final class FaultyHandle implements StorageFile {
     @Override
     public void truncate(long size) throws IOException {
         disk.requireAlive(generation);
+        use.truncate();
         file.truncate(size);
     }
 
@@ -68,6 +71,7 @@ final class FaultyHandle implements StorageFile {
     public MappedRegion map(long at, int length) throws IOException {
         disk.requireAlive(generation);
         UnsafeBuffer memory = file.map(at, length);
+        WindowsRules.Use mapping = use.map();
         return new MappedRegion() {
             @Override
             public UnsafeBuffer buffer() {
@@ -80,10 +84,14 @@ final class FaultyHandle implements StorageFile {
             }
 
             @Override
-            public void close() {}
+            public void close() {
+                mapping.close();
+            }
         };
     }
 
     @Override
-    public void close() {}
+    public void close() {
+        use.close();
+    }
 }

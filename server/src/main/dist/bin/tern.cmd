@@ -1,0 +1,47 @@
+@echo off
+rem Starts TernMQ on Windows: tern server, tern --help. Reads the same variables as bin/tern, which lists them.
+setlocal EnableExtensions DisableDelayedExpansion
+for %%d in ("%~dp0..") do set "TERN_ROOT=%%~fd"
+
+set "TERN_JAVA=java.exe"
+if not defined JAVA_HOME goto find_version
+set "TERN_JAVA=%JAVA_HOME:"=%\bin\java.exe"
+if exist "%TERN_JAVA%" goto find_version
+echo tern: JAVA_HOME is "%JAVA_HOME:"=%", but there is no bin\java.exe in it. Set it to a JDK 17 or newer. 1>&2
+exit /b 1
+
+:find_version
+rem The first line is like 'openjdk 17.0.15 2025-04-15'. Java 8 prints none.
+set "TERN_FEATURE="
+for /f "tokens=2 delims=.- " %%v in ('call "%TERN_JAVA%" --version 2^>nul') do if not defined TERN_FEATURE set "TERN_FEATURE=%%v"
+if not defined TERN_FEATURE set "TERN_FEATURE=0"
+if %TERN_FEATURE% geq 17 goto choose_options
+echo tern: "%TERN_JAVA%" is missing or older than 17. Install a JDK 17 or newer, or set JAVA_HOME to one. 1>&2
+exit /b 1
+
+:choose_options
+set "TERN_NEWER="
+if %TERN_FEATURE% geq 24 set "TERN_NEWER=--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED"
+if not defined TERN_DRIVERS set "TERN_DRIVERS=%TERN_ROOT%\drivers"
+if "%~1"=="prepare" exit /b 0
+if "%~1"=="server" goto server
+set TERN_OPTIONS="@%TERN_ROOT%\bin\jvm\command.options"
+set "TERN_LIMITS=-Xmx64m -XX:TieredStopAtLevel=1"
+if "%~1"=="copy" set "TERN_LIMITS="
+if "%~1"=="restore" set "TERN_LIMITS="
+if "%~1"=="backup" set "TERN_LIMITS=-Xmx512m -Xmn32m"
+set TERN_OPTIONS=%TERN_OPTIONS% %TERN_LIMITS%
+goto run
+
+:server
+if not defined TERN_DIRECT set "TERN_DIRECT=96m"
+set TERN_OPTIONS="@%TERN_ROOT%\bin\jvm\heap.options"
+if defined TERN_HEAP set TERN_OPTIONS=-Xmx%TERN_HEAP%
+set TERN_OPTIONS=%TERN_OPTIONS% "@%TERN_ROOT%\bin\jvm\server.options" -XX:MaxDirectMemorySize=%TERN_DIRECT%
+
+:run
+rem Java would lose the characters that are not in the system's code page; variables keep them.
+set TERN_COMMAND_LINE=%*
+rem The '\.' keeps a trailing backslash from escaping the quote.
+"%TERN_JAVA%" "@%TERN_ROOT%\bin\jvm\common.options" %TERN_NEWER% %TERN_OPTIONS% "-Dtern.drivers=%TERN_DRIVERS%\." %TERN_JAVA_OPTS% -cp "%TERN_ROOT%\lib\*;%TERN_DRIVERS%\*" io.ternmq.server.cli.Main %*
+exit /b %ERRORLEVEL%
