@@ -17,6 +17,7 @@
 
   <!-- Arrows point only to modules above: a module may use what is listed before it, never what comes after. -->
   <modules>
+    <module>bom</module>
     <module>api</module>
     <module>admin</module>
     <module>engine/runtime</module>
@@ -51,6 +52,7 @@
     <!-- Takes longest, so it begins first of those that nothing else waits for. -->
     <module>tests/compatibility</module>
     <module>tests/server</module>
+    <module>distribution</module>
     <module>tests/contract</module>
     <module>tests/console</module>
     <module>tests/spring/scenarios</module>

@@ -199,7 +199,7 @@
 
   <profiles>
     <profile>
-      <!-- mvn -pl server -am package -P tarball: target/ternmq-VERSION.tar.gz, to be unpacked and run anywhere. -->
+      <!-- For existing build scripts: a tar.gz in this module's build directory. The module distribution builds all packages. -->
       <id>tarball</id>
       <build>
         <plugins>

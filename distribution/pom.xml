@@ -1,0 +1,214 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project>
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>io.ternmq</groupId>
+    <artifactId>ternmq</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+  </parent>
+
+  <artifactId>ternmq-distribution</artifactId>
+  <name>TernMQ distribution</name>
+  <description>The TernMQ server and command line, with all libraries.</description>
+
+  <properties>
+    <!-- The same with and without -Drun-only. -->
+    <packages.directory>${project.basedir}/target</packages.directory>
+    <packages.name>ternmq-${project.version}</packages.name>
+    <packages.test.phase>integration-test</packages.test.phase>
+    <deb.maintainer>TernMQ maintainers &lt;maintainers@ternmq.invalid&gt;</deb.maintainer>
+    <!-- These tests start real processes. One that fails runs once more, and is listed under "Flakes" if it passes. -->
+    <surefire.rerunFailingTestsCount>1</surefire.rerunFailingTestsCount>
+    <maven.install.skip>true</maven.install.skip>
+    <maven.deploy.skip>true</maven.deploy.skip>
+  </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.ternmq</groupId>
+      <artifactId>ternmq-server</artifactId>
+    </dependency>
+    <dependency>
+      <!-- The server ships it; the parent's scope would leave it out of the SBOM. -->
+      <groupId>org.jspecify</groupId>
+      <artifactId>jspecify</artifactId>
+      <version>${jspecify.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.commons</groupId>
+      <artifactId>commons-compress</artifactId>
+      <version>1.28.0</version>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <skipIfEmpty>true</skipIfEmpty>
+        </configuration>
+      </plugin>
+      <plugin>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>prepare-the-packages</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <delete>
+                  <fileset dir="${packages.directory}" includes="*.deb,*.tar.gz,*.zip,*.cdx.json"
+                           erroronmissingdir="false"/>
+                </delete>
+                <copy file="../deploy/ternmq.service" todir="${project.build.directory}/deb" overwrite="true">
+                  <filterchain>
+                    <replacestring from="/opt/ternmq/bin/tern" to="/usr/bin/tern"/>
+                  </filterchain>
+                </copy>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- In this order: the archives contain the SBOM, and the .deb contains the files of the tar.gz. -->
+      <plugin>
+        <groupId>org.cyclonedx</groupId>
+        <artifactId>cyclonedx-maven-plugin</artifactId>
+        <version>2.9.3</version>
+        <executions>
+          <execution>
+            <id>sbom</id>
+            <phase>package</phase>
+            <goals>
+              <goal>makeBom</goal>
+            </goals>
+            <configuration>
+              <projectType>application</projectType>
+              <includeProvidedScope>false</includeProvidedScope>
+              <skipNotDeployed>false</skipNotDeployed>
+              <skipAttach>true</skipAttach>
+              <outputFormat>json</outputFormat>
+              <outputDirectory>${packages.directory}</outputDirectory>
+              <outputName>${packages.name}.cdx</outputName>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-assembly-plugin</artifactId>
+        <version>3.8.0</version>
+        <executions>
+          <execution>
+            <id>archives</id>
+            <phase>package</phase>
+            <goals>
+              <goal>single</goal>
+            </goals>
+            <configuration>
+              <descriptors>
+                <descriptor>src/assembly/archive.xml</descriptor>
+              </descriptors>
+              <outputDirectory>${packages.directory}</outputDirectory>
+              <finalName>${packages.name}</finalName>
+              <appendAssemblyId>false</appendAssemblyId>
+              <attach>false</attach>
+              <tarLongFileMode>gnu</tarLongFileMode>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.vafer</groupId>
+        <artifactId>jdeb</artifactId>
+        <version>1.15</version>
+        <executions>
+          <execution>
+            <id>deb</id>
+            <phase>package</phase>
+            <goals>
+              <goal>jdeb</goal>
+            </goals>
+            <configuration>
+              <deb>${packages.directory}/ternmq_[[version]]_all.deb</deb>
+              <attach>false</attach>
+              <dataSet>
+                <data>
+                  <type>archive</type>
+                  <src>${packages.directory}/${packages.name}.tar.gz</src>
+                  <excludes>**/tern.cmd,**/ternmq.service</excludes>
+                  <mapper>
+                    <type>perm</type>
+                    <strip>1</strip>
+                    <prefix>/usr/share/ternmq</prefix>
+                    <user>root</user>
+                    <group>root</group>
+                  </mapper>
+                </data>
+                <data>
+                  <type>link</type>
+                  <linkName>/usr/bin/tern</linkName>
+                  <linkTarget>../share/ternmq/bin/tern</linkTarget>
+                </data>
+                <data>
+                  <type>file</type>
+                  <src>${project.build.directory}/deb/ternmq.service</src>
+                  <dst>/lib/systemd/system/ternmq.service</dst>
+                </data>
+                <data>
+                  <type>file</type>
+                  <src>${project.basedir}/src/deb/copyright</src>
+                  <dst>/usr/share/doc/ternmq/copyright</dst>
+                </data>
+                <data>
+                  <type>file</type>
+                  <src>${project.basedir}/src/deb/etc/ternmq.properties</src>
+                  <dst>/etc/ternmq/ternmq.properties</dst>
+                </data>
+                <data>
+                  <type>file</type>
+                  <src>${project.basedir}/src/deb/etc/environment</src>
+                  <dst>/etc/ternmq/environment</dst>
+                </data>
+              </dataSet>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <systemPropertyVariables>
+            <maven.offline>${settings.offline}</maven.offline>
+          </systemPropertyVariables>
+        </configuration>
+        <executions>
+          <execution>
+            <!-- The tests need the packages. -->
+            <id>default-test</id>
+            <phase>${packages.test.phase}</phase>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+
+  <profiles>
+    <profile>
+      <id>run-only</id>
+      <activation>
+        <property>
+          <name>run-only</name>
+        </property>
+      </activation>
+      <properties>
+        <packages.test.phase>none</packages.test.phase>
+      </properties>
+    </profile>
+  </profiles>
+</project>

@@ -1,0 +1,46 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<!-- Every mode is given, so that the archives do not depend on the umask of the build. -->
+<assembly>
+  <id>archive</id>
+  <formats>
+    <format>tar.gz</format>
+    <format>zip</format>
+  </formats>
+  <fileSets>
+    <fileSet>
+      <directory>${project.basedir}/../server/target/dist</directory>
+      <outputDirectory/>
+      <includes>
+        <include>LICENSE</include>
+        <include>bin/**</include>
+        <include>lib/**</include>
+      </includes>
+      <excludes>
+        <exclude>bin/tern</exclude>
+      </excludes>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
+      <!-- A file set, because an offline build has no SBOM. -->
+      <directory>${packages.directory}</directory>
+      <outputDirectory/>
+      <includes>
+        <include>${packages.name}.cdx.json</include>
+      </includes>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+  </fileSets>
+  <files>
+    <file>
+      <source>${project.basedir}/../server/target/dist/bin/tern</source>
+      <outputDirectory>bin</outputDirectory>
+      <fileMode>0755</fileMode>
+    </file>
+    <file>
+      <source>${project.basedir}/../deploy/ternmq.service</source>
+      <fileMode>0644</fileMode>
+    </file>
+  </files>
+</assembly>
