@@ -1,0 +1,111 @@
+{{/* At most 45 characters: Kubernetes allows 52 for a CronJob, whose name adds "-backup". */}}
+{{- define "ternmq.name" -}}
+{{- contains "ternmq" .Release.Name | ternary .Release.Name (printf "%s-ternmq" .Release.Name) | trunc 45 | trimSuffix "-" -}}
+{{- end -}}
+
+{{/* Not empty for a cluster. */}}
+{{- define "ternmq.isCluster" -}}
+{{- if eq (int .Values.replicas) 2 -}}
+{{- fail "replicas: 2 (expected: 1, or 3 or more; two nodes stop when either fails)" -}}
+{{- else if gt (int .Values.replicas) 2 -}}true{{- end -}}
+{{- end -}}
+
+{{- define "ternmq.labels" -}}
+app.kubernetes.io/name: ternmq
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+app.kubernetes.io/managed-by: {{ .Release.Service }}
+app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
+{{- end -}}
+
+{{/* Selects the servers, and not the backup job. */}}
+{{- define "ternmq.selector" -}}
+app.kubernetes.io/name: ternmq
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+app.kubernetes.io/component: server
+{{- end -}}
+
+{{/* The ports for clients inside Kubernetes, as JSON. Each shard's are 10 above the previous one's. */}}
+{{- define "ternmq.clientPorts" -}}
+{{- $ports := dict "nameserver" 9876 "http" 8080 "mqtt" 1883 -}}
+{{- range $shard := until (int .Values.shards) -}}
+{{- range $name, $port := dict "broker" 10911 "vip" 10909 "grpc" 8081 -}}
+{{- $_ := set $ports (eq $shard 0 | ternary $name (printf "%s-%d" $name $shard)) (add $port (mul 10 $shard)) -}}
+{{- end -}}
+{{- end -}}
+{{- toJson $ports -}}
+{{- end -}}
+
+{{/* The ports behind the external service, by the names in external.ports, as JSON. */}}
+{{- define "ternmq.externalPorts" -}}
+{{- dict "remoting" 10913 "grpc" 10914 "http" 8080 "mqtt" 1883 | toJson -}}
+{{- end -}}
+
+{{/* Not empty if other machines must use HTTPS. */}}
+{{- define "ternmq.requiresTls" -}}
+{{- if eq (index .Values.settings "tls.required" | toString | lower) "true" -}}true{{- end -}}
+{{- end -}}
+
+{{/* The arguments of tern server, which the image's entry point runs. */}}
+{{- define "ternmq.arguments" -}}
+{{- $name := include "ternmq.name" . -}}
+{{- $namespace := .Release.Namespace -}}
+{{- $domain := printf "%s-nodes.%s.svc" $name $namespace -}}
+{{- $isCluster := include "ternmq.isCluster" . -}}
+{{- $fixed := dict "http.port" "8080" "mqtt.port" "1883" -}}
+{{- $_ := set $fixed ($isCluster | empty | ternary "server.shards" "cluster.shards") (int .Values.shards) -}}
+{{- if $isCluster -}}
+{{- $_ := required "keySecret: '' (expected for a cluster: the name of a secret with the entry access.key)" .Values.keySecret -}}
+{{- $nodes := list -}}
+{{- range until (int .Values.replicas) -}}
+{{- $nodes = append $nodes (printf "%s-%d.%s:10911" $name . $domain) -}}
+{{- end -}}
+{{- $_ := set $fixed "cluster.nodes" (join "," $nodes) -}}
+{{- end -}}
+{{- if .Values.keySecret -}}
+{{- $_ := set $fixed "access.key-file" "/etc/ternmq/key/access.key" -}}
+{{- end -}}
+{{- $settings := deepCopy .Values.settings -}}
+{{- with .Values.external -}}
+{{- if .enabled -}}
+{{- $host := required "external.host: '' (expected: the name or IP address that clients dial)" .host -}}
+{{- $_ := set $fixed "external.address" (printf "%s:%d" $host (int .ports.remoting)) -}}
+{{- $_ := set $settings "access" (dig "access" "required" $settings) -}}
+{{- end -}}
+{{- end -}}
+{{- range $key := concat (keys $fixed) (list "data.dir" "server.host" "server.advertise" "nameserver.port" "broker.port" "grpc.port" "external.port" "external.grpc-port") -}}
+{{- if hasKey $settings $key -}}
+{{- fail (printf "settings: %s (expected: a setting that the chart does not set itself)" $key) -}}
+{{- end -}}
+{{- end -}}
+{{- $hosts := list $name (printf "%s.%s" $name $namespace) (printf "%s.%s.svc" $name $namespace) (printf "%s.%s.svc.cluster.local" $name $namespace) (get $settings "http.host-names") -}}
+{{- $_ := set $settings "http.host-names" (compact $hosts | join ",") -}}
+- --advertise=$(POD).{{ $domain }}
+{{- range $key, $value := merge $settings $fixed }}
+{{- /* Helm reads numbers as floats, and Kubernetes would expand $(NAME). */}}
+- {{ printf "--set=%s=%v" $key (kindIs "float64" $value | ternary (int64 $value) $value) | replace "$" "$$" | quote }}
+{{- end -}}
+{{- end -}}
+
+{{- define "ternmq.pod" -}}
+automountServiceAccountToken: false
+enableServiceLinks: false
+securityContext:
+  runAsNonRoot: true
+  runAsUser: 10001
+  runAsGroup: 10001
+  fsGroup: 10001
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: {type: RuntimeDefault}
+{{- with .Values.imagePullSecrets }}
+imagePullSecrets: {{ toJson . }}
+{{- end }}
+{{- end -}}
+
+{{- define "ternmq.container" -}}
+image: {{ printf "%s:%s" .Values.image.repository .Values.image.tag | quote }}
+imagePullPolicy: {{ .Values.image.pullPolicy }}
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities: {drop: [ALL]}
+{{- end -}}

@@ -1,0 +1,82 @@
+# Where you have pushed the image that the Dockerfile builds.
+image:
+  repository: ternmq
+  tag: latest
+  pullPolicy: IfNotPresent
+imagePullSecrets: []
+
+# 1 is a single server; 3 or more are a cluster. Before you lower it, remove the last nodes with 'tern cluster remove'.
+replicas: 1
+# Fixed once there is data.
+shards: 1
+
+# A secret whose entry access.key encrypts users' secrets. Required for a cluster.
+keySecret: ""
+
+# Any of 'tern server --help' but addresses and ports, such as {log.retention-time: 7d}.
+settings: {}
+
+# The container's memory is the heap plus 384 MiB, unless resources says otherwise.
+heapMiB: 256
+resources:
+  requests:
+    cpu: 500m # a starved leader loses elections
+
+# Per server. Fixed after the installation, but the claims can be enlarged.
+persistence:
+  size: 20Gi
+  storageClass: ""
+
+# One address for clients outside Kubernetes. Sets access=required, unless settings has another value.
+external:
+  enabled: false
+  type: LoadBalancer # or NodePort: the ports below are then node ports, usually 30000 to 32767
+  host: "" # the name or IP address that clients dial
+  ports:
+    remoting: 9876 # RocketMQ's remoting clients and TernMQ's
+    grpc: 8081
+    http: 8080
+    mqtt: 1883
+  annotations: {}
+  loadBalancerSourceRanges: []
+
+# For a cluster: a drain evicts one node at a time.
+podDisruptionBudget:
+  enabled: true
+
+# Only other nodes may reach the inter-node ports, which trust every caller.
+networkPolicy:
+  enabled: true
+
+# For the Prometheus Operator.
+serviceMonitor:
+  enabled: false
+  tokenSecret: "" # a secret whose entry token is a reader's token, from 'tern token create'
+  interval: 30s
+  tlsConfig: {} # required with the setting tls.required
+  labels: {}
+
+# A CronJob that runs 'tern backup'.
+backup:
+  enabled: false
+  schedule: "0 3 * * *"
+  keep: 7
+  # Either a bucket, s3+https://HOST/BUCKET/PREFIX?region=REGION, or the name of a PersistentVolumeClaim.
+  bucket: ""
+  claim: ""
+  bucketSecret: "" # a secret with the entries AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY
+  credentialsSecret: "" # once there are users: a secret whose entry credentials is an administrator's credentials file
+  extraArgs: [] # such as --rate=64MiB or --trust=FILE
+  resources:
+    requests: {cpu: 100m, memory: 384Mi}
+
+# For the servers and the backup job, such as certificates.
+extraVolumes: []
+extraVolumeMounts: []
+
+# For the servers.
+extraEnv: []
+podAnnotations: {}
+nodeSelector: {}
+tolerations: []
+affinity: {}

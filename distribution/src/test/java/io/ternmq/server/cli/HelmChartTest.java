@@ -1,0 +1,188 @@
+package io.ternmq.server.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.ternmq.server.TernServer;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ternmq.distribution.Program;
+import io.ternmq.server.ServerConfig;
+import io.ternmq.server.ServerSetting;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.yaml.snakeyaml.Yaml;
+
+/** Renders the chart with Helm, and gives the result to the server's own parser. */
+class HelmChartTest {
+    private static final Path CHART = Path.of("..", "deploy", "helm", "ternmq").toAbsolutePath();
+    private static final String CLUSTER =
+            "--values=" + Path.of("src/test/resources/cluster-values.yaml").toAbsolutePath();
+    private static final String CONTAINER = "/spec/template/spec/containers/0";
+
+    @TempDir
+    Path directory;
+
+    @BeforeEach
+    void requireHelm() {
+        assumeTrue(Program.works(directory, "helm", "version", "--short"), "helm is not installed");
+    }
+
+    private Program helm(String command, String... options) throws IOException {
+        List<String> words = new ArrayList<>(List.of("helm"));
+        words.addAll(List.of(command.split(" ", -1)));
+        words.addAll(List.of(CHART.toString(), "--namespace=shop"));
+        words.addAll(List.of(options));
+        // Keeps Helm away from the user's Kubernetes clusters.
+        return Program.start(
+                directory, Map.of("KUBECONFIG", directory.resolve("none").toString()), words);
+    }
+
+    /** Returns the objects by kind and name. */
+    private Map<String, JsonNode> render(String... options) throws IOException {
+        Map<String, JsonNode> objects = new HashMap<>();
+        for (Object document : new Yaml().loadAll(helm("template mq", options).succeeds())) {
+            JsonNode object = new ObjectMapper().valueToTree(document);
+            objects.put(
+                    object.at("/kind").asText() + "/"
+                            + object.at("/metadata/name").asText(),
+                    object);
+        }
+        return objects;
+    }
+
+    private static List<String> texts(JsonNode array) {
+        List<String> texts = new ArrayList<>();
+        array.forEach(element -> texts.add(element.asText()));
+        return texts;
+    }
+
+    private static List<Integer> numbers(JsonNode parent, String field) {
+        return parent.findValues(field).stream().map(JsonNode::intValue).toList();
+    }
+
+    private static ServerConfig settings(Map<String, JsonNode> objects) {
+        return ServerArguments.parse(texts(objects.get("StatefulSet/mq-ternmq").at(CONTAINER + "/args")).stream()
+                        .map(argument -> argument.replace("$(POD)", "mq-ternmq-0"))
+                        .toList())
+                .settings();
+    }
+
+    @Test
+    void passesLint() throws IOException {
+        helm("lint --strict").succeeds();
+        helm("lint --strict", CLUSTER).succeeds();
+    }
+
+    @Test
+    void isOneServerByDefault() throws IOException {
+        Map<String, JsonNode> objects = render();
+        ServerConfig settings = settings(objects);
+
+        assertThat(objects)
+                .containsOnlyKeys(
+                        "StatefulSet/mq-ternmq",
+                        "Service/mq-ternmq",
+                        "Service/mq-ternmq-nodes",
+                        "NetworkPolicy/mq-ternmq");
+        assertThat(ServerSetting.isInCluster(settings)).isFalse();
+        assertThat(settings.get(ServerSetting.ADVERTISE)).isEqualTo("mq-ternmq-0.mq-ternmq-nodes.shop.svc");
+        assertThat(numbers(objects.get("Service/mq-ternmq"), "port"))
+                .containsExactlyInAnyOrder(
+                        settings.get(ServerSetting.NAME_SERVER_PORT),
+                        settings.get(ServerSetting.BROKER_PORT),
+                        settings.get(ServerSetting.BROKER_PORT) - 2,
+                        settings.get(ServerSetting.GRPC_PORT),
+                        settings.get(ServerSetting.HTTP_PORTS).ports().get(0),
+                        settings.get(ServerSetting.MQTT_PORTS).ports().get(0));
+        assertThat(objects.get("StatefulSet/mq-ternmq").at(CONTAINER).findValuesAsText("path"))
+                .containsExactly("/health/ready", "/health/live", "/health/live");
+    }
+
+    @Test
+    void rendersAClusterWithEveryOption() throws IOException {
+        Map<String, JsonNode> objects = render(CLUSTER);
+        JsonNode servers = objects.get("StatefulSet/mq-ternmq");
+        ServerConfig settings = settings(objects);
+
+        assertThat(ServerSetting.isInCluster(settings)).isTrue();
+        assertThat(texts(servers.at(CONTAINER + "/args")))
+                .contains(
+                        "--set=access=required",
+                        "--set=cluster.shards=2",
+                        "--set=external.address=mq.example.org:30876",
+                        "--set=mqtt.session-messages-max=2000000",
+                        "--set=topic.auto-create=false")
+                .anyMatch(argument -> argument.contains("=" + settings.get(ServerSetting.ADVERTISE) + ":10911,"));
+        assertThat(servers.at(CONTAINER + "/resources/limits/memory").asText()).isEqualTo("896Mi");
+        assertThat(objects).containsKeys("PodDisruptionBudget/mq-ternmq", "ServiceMonitor/mq-ternmq");
+
+        JsonNode external = objects.get("Service/mq-ternmq-external");
+        assertThat(numbers(external, "nodePort")).containsExactly(30081, 30080, 31883, 30876);
+        assertThat(numbers(external, "targetPort")).containsExactly(10914, 8080, 1883, 10913);
+        assertThat(numbers(objects.get("NetworkPolicy/mq-ternmq"), "port"))
+                .containsAll(numbers(external, "targetPort"))
+                .containsAll(numbers(objects.get("Service/mq-ternmq"), "port"))
+                .contains(10921, 10925)
+                .doesNotContain(10912, 10922);
+
+        JsonNode podLabels = servers.at("/spec/template/metadata/labels");
+        JsonNode jobLabels =
+                objects.get("CronJob/mq-ternmq-backup").at("/spec/jobTemplate/spec/template/metadata/labels");
+        for (JsonNode selector : List.of(
+                external.at("/spec/selector"),
+                objects.get("Service/mq-ternmq").at("/spec/selector"),
+                objects.get("PodDisruptionBudget/mq-ternmq").at("/spec/selector/matchLabels"))) {
+            assertThat(selects(selector, podLabels)).isTrue();
+            assertThat(selects(selector, jobLabels)).isFalse();
+        }
+        JsonNode monitored = objects.get("ServiceMonitor/mq-ternmq").at("/spec/selector/matchLabels");
+        assertThat(objects.keySet())
+                .filteredOn(key -> selects(monitored, objects.get(key).at("/metadata/labels")))
+                .containsExactly("Service/mq-ternmq");
+    }
+
+    @Test
+    void theBackupJobsCommandBacksUpAServer() throws IOException {
+        JsonNode job = render("--set=backup.enabled=true,backup.claim=backups").get("CronJob/mq-ternmq-backup");
+        String tern = Path.of("../server/target/dist/bin/tern").toAbsolutePath().toString();
+        try (TernServer server = TernServer.start(ServerArguments.parse(
+                        List.of("--port=0", "--data=" + directory.resolve("data")))
+                .settings())) {
+            List<String> command = texts(job.at("/spec/jobTemplate" + CONTAINER + "/command")).stream()
+                    .map(word -> word.equals("tern") ? tern : word)
+                    .map(word -> word.startsWith("/backup/") ? directory + word : word)
+                    .map(word -> word.replace("mq-ternmq:9876", "127.0.0.1:" + server.nameServerPort()))
+                    .toList();
+            Program.start(directory, command).succeeds();
+        }
+        assertThat(directory.resolve("backup/ternmq")).isNotEmptyDirectory();
+    }
+
+    private static boolean selects(JsonNode selector, JsonNode labels) {
+        return selector.isObject() && labels.properties().containsAll(selector.properties());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            replicas=2                  | replicas: 2 (expected
+            replicas=3                  | keySecret: '' (expected
+            replica=3                   | replica
+            external.enabled=true       | external.host: '' (expected
+            serviceMonitor.enabled=true | serviceMonitor.tokenSecret: '' (expected
+            backup.enabled=true         | exactly one of them
+            settings.broker\\.port=1234 | settings: broker.port (expected
+            """)
+    void rejectsValuesThatCannotWork(String value, String message) throws IOException {
+        assertThat(helm("template mq", "--set", value).fails()).contains(message);
+    }
+}
