@@ -184,7 +184,8 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
-            <maven.offline>${settings.offline}</maven.offline>
+            <!-- With a prefix, because Surefire rejects a boolean. -->
+            <maven.settings>offline=${settings.offline}</maven.settings>
           </systemPropertyVariables>
         </configuration>
         <executions>

@@ -87,7 +87,9 @@ class ArchivesTest {
 
     @Test
     void theSbomListsExactlyTheShippedJars() throws IOException {
-        assumeFalse(Boolean.getBoolean("maven.offline"), "Maven builds no SBOM while it is offline");
+        assumeFalse(
+                "offline=true".equals(System.getProperty("maven.settings")),
+                "Maven builds no SBOM while it is offline");
         Path file = Packages.file(".cdx.json");
         JsonNode sbom = new ObjectMapper().readTree(file.toFile());
         Map<String, String> listed = new HashMap<>();

@@ -3,12 +3,12 @@ package io.ternmq.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.ternmq.server.TernServer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ternmq.distribution.Program;
 import io.ternmq.server.ServerConfig;
 import io.ternmq.server.ServerSetting;
+import io.ternmq.server.TernServer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -155,9 +155,9 @@ class HelmChartTest {
     void theBackupJobsCommandBacksUpAServer() throws IOException {
         JsonNode job = render("--set=backup.enabled=true,backup.claim=backups").get("CronJob/mq-ternmq-backup");
         String tern = Path.of("../server/target/dist/bin/tern").toAbsolutePath().toString();
-        try (TernServer server = TernServer.start(ServerArguments.parse(
-                        List.of("--port=0", "--data=" + directory.resolve("data")))
-                .settings())) {
+        try (TernServer server =
+                TernServer.start(ServerArguments.parse(List.of("--port=0", "--data=" + directory.resolve("data")))
+                        .settings())) {
             List<String> command = texts(job.at("/spec/jobTemplate" + CONTAINER + "/command")).stream()
                     .map(word -> word.equals("tern") ? tern : word)
                     .map(word -> word.startsWith("/backup/") ? directory + word : word)
