@@ -30,6 +30,8 @@ public interface AdminAreas {
 
     SettingAdmin settings();
 
+    MqttAdmin mqtt();
+
     ScheduleAdmin schedules();
 
     AlertAdmin alerts();

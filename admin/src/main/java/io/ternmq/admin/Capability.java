@@ -27,5 +27,6 @@ public enum Capability {
     METRICS,
     /** A queue in a database is backed up with its database. */
     BACKUPS,
+    MQTT,
     CLUSTER
 }

@@ -77,6 +77,11 @@ public abstract class ForwardingAdmin implements AdminAreas {
     }
 
     @Override
+    public final MqttAdmin mqtt() {
+        return area("mqtt", MqttAdmin.class);
+    }
+
+    @Override
     public final ScheduleAdmin schedules() {
         return area("schedules", ScheduleAdmin.class);
     }

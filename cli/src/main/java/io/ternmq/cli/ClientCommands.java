@@ -18,7 +18,8 @@ public final class ClientCommands {
         this.context = context;
     }
 
-    public int run(List<String> arguments) {
+    public int run(List<String> words) {
+        List<String> arguments = GomqctlWords.translate(words);
         boolean isDatabase = DatabaseUrl.isSelectedBy(arguments);
         if (isDatabase && !arguments.isEmpty() && CommandTree.ONLY_FOR_SERVERS.contains(arguments.get(0))) {
             context.console()

@@ -16,7 +16,7 @@ final class CommandTree {
 
     /** Commands that are unavailable for a queue in a database. */
     static final Set<String> ONLY_FOR_SERVERS =
-            Set.of("alert", "cluster", "audit", "bench", "user", "grant", "token", "settings");
+            Set.of("alert", "cluster", "audit", "bench", "user", "grant", "token", "settings", "mqtt");
 
     private final CommandContext context;
     private final boolean isDatabase;
@@ -59,6 +59,7 @@ final class CommandTree {
         commands.put(
                 "timer",
                 () -> family("Lists, reschedules and cancels pending delayed messages.", timerCommands(), arguments));
+        commands.put("mqtt", () -> new CommandLine(new MqttCommands(context)));
         commands.put("copy", () -> new CommandLine(new CopyCommand(context)));
         commands.put("backup", () -> context.serverParts().backup(context));
         commands.put("restore", () -> context.serverParts().restore(context));

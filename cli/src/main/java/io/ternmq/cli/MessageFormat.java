@@ -1,5 +1,6 @@
 package io.ternmq.cli;
 
+import io.ternmq.cli.mqtt.CliMqttClient;
 import io.ternmq.admin.MessageKeys;
 import io.ternmq.admin.NameEscaping;
 import io.ternmq.cli.client.MessageDetails;
@@ -37,11 +38,25 @@ final class MessageFormat {
         fields.put("storedMs", message.storedMs());
         fields.put("reconsumeTimes", message.reconsumeTimes());
         fields.put("properties", message.properties());
-        text(message.body())
+        putBody(fields, message.body());
+        return fields;
+    }
+
+    static void putBody(Map<String, Object> fields, byte[] bytes) {
+        text(bytes)
                 .ifPresentOrElse(
                         body -> fields.put("body", body),
-                        () -> fields.put("bodyBase64", Base64.getEncoder().encodeToString(message.body())));
-        return fields;
+                        () -> fields.put("bodyBase64", Base64.getEncoder().encodeToString(bytes)));
+    }
+
+    static String json(CliMqttClient.Incoming message) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("topic", message.topic());
+        fields.put("qos", message.qos());
+        fields.put("retained", message.isRetained());
+        fields.put("properties", message.properties());
+        putBody(fields, message.body());
+        return JsonText.line(fields);
     }
 
     static String line(MessageDetails message, boolean hex) {
@@ -58,10 +73,13 @@ final class MessageFormat {
         if (message.reconsumeTimes() > 0) {
             line.append("  retries=").append(message.reconsumeTimes());
         }
-        Optional<String> body = hex ? Optional.empty() : text(message.body()).filter(MessageFormat::isPrintable);
-        return line.append("  ")
-                .append(body.orElseGet(() -> "0x" + HexFormat.of().formatHex(message.body())))
-                .toString();
+        return line.append("  ").append(body(message.body(), hex)).toString();
+    }
+
+    /** Returns a body as text if it is printable, and otherwise in hex. */
+    static String body(byte[] bytes, boolean hex) {
+        Optional<String> body = hex ? Optional.empty() : text(bytes).filter(MessageFormat::isPrintable);
+        return body.orElseGet(() -> "0x" + HexFormat.of().formatHex(bytes));
     }
 
     private static Optional<String> text(byte[] body) {

@@ -1,5 +1,8 @@
 package io.ternmq.cli;
 
+import io.ternmq.client.json.JsonText;
+import io.ternmq.protocol.mqtt.TopicName;
+import io.ternmq.cli.mqtt.CliMqttClient;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.admin.MessageKeys;
 import io.ternmq.admin.NameEscaping;
@@ -33,7 +36,8 @@ import picocli.CommandLine.Parameters;
             "While the server is unavailable, lines of standard input are retried until it is back " + "(--retry-for).",
             "With --json it prints a line for each message: topic, broker, queue, offset, id, "
                     + "offsetId; and recallHandle for a delayed message. If standard input starts with a line of 'tern sub "
-                    + "--json' or of an export, --json sends those messages with their ids, keys, tags and properties."
+                    + "--json' or of an export, --json sends those messages with their ids, keys, tags and properties.",
+            "With MQTT nothing is retried, --connect may be mqtt://HOST:PORT, and --json prints one object: topic, sent."
         },
         footer = {
             "",
@@ -43,7 +47,9 @@ import picocli.CommandLine.Parameters;
             "  tern pub orders --file order.json --at '2026-12-24 18:00'",
             "  tern pub orders --size 1kb --count 100000",
             "  tail -f app.log | tern pub logs",
-            "  tern pub orders --json < orders.jsonl"
+            "  tern pub orders --json < orders.jsonl",
+            "  tern pub sensors/7/temp --body 21.5 --qos 1 --retain",
+            "  tern --topic orders pub hello world"
         })
 final class PubCommand implements Callable<Integer> {
 
@@ -66,6 +72,9 @@ final class PubCommand implements Callable<Integer> {
 
     @Mixin
     private final CommonOptions common = new CommonOptions();
+
+    @Mixin
+    private final MqttOptions mqtt = new MqttOptions();
 
     @Parameters(paramLabel = "TOPIC", description = "topic to send to")
     private String topic = "";
@@ -115,6 +124,9 @@ final class PubCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        if (mqtt.isSelected(server)) {
+            return publishWithMqtt();
+        }
         NameArguments.checkTopic(topic);
         Ranges.check("--delay-level", delayLevel, 0, DELAY_LEVEL_MAX);
         Map<String, String> allProperties = messageProperties();
@@ -132,6 +144,30 @@ final class PubCommand implements Callable<Integer> {
             }
             pipelinedSender.finish();
         }
+        return ExitStatus.OK;
+    }
+
+    private int publishWithMqtt() throws IOException {
+        List<String> unsupported =
+                List.of("--key", "--tag", "--id", "--priority", "--delay-level", "--delay", "--at", "--retry-for");
+        long count = 0;
+        try (MessageBodies source = bodies.open(context.console().in(), BodyOptions.SIZE_MAX);
+                CliMqttClient client = mqtt.connect(context, server, TopicName.validate(topic), unsupported)) {
+            for (byte[] body = source.next(); body.length > 0; body = source.next()) {
+                client.publish(topic, mqtt.qos(), mqtt.retains(), properties, body);
+                count++;
+                if (source.isIdle()) {
+                    client.flush();
+                }
+            }
+            client.finish();
+        }
+        context.console()
+                .out()
+                .println(
+                        common.json()
+                                ? JsonText.line(Map.of("topic", topic, "sent", count))
+                                : "sent " + count + (count == 1 ? " message" : " messages") + " to " + topic);
         return ExitStatus.OK;
     }
 

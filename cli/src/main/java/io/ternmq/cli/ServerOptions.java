@@ -1,5 +1,9 @@
 package io.ternmq.cli;
 
+import java.security.NoSuchAlgorithmException;
+import javax.net.ssl.SSLContext;
+import java.net.URI;
+import io.ternmq.cli.mqtt.CliMqttClient;
 import io.ternmq.Credentials;
 import io.ternmq.TernMQ;
 import io.ternmq.TernMQBuilder;
@@ -139,6 +143,37 @@ public final class ServerOptions {
             return new RestConnection(url, token(), credentials(), tls(), callTimeout);
         } catch (IllegalArgumentException invalid) {
             throw new UsageException(option + ": " + invalid.getMessage());
+        }
+    }
+
+    boolean isMqtt() {
+        return connect().startsWith("mqtt://");
+    }
+
+    /** Connects to an MQTT port: the given one, the one that a server names, or an HTTP port's WebSocket. */
+    CliMqttClient mqtt(CommandContext context, String clientId) {
+        requireServerFor("--qos, --retain or --client-id");
+        String target = isHttp() || isMqtt() ? connect() : "mqtt://" + query(context, admin -> admin.mqtt().addresses()).get(0);
+        URI address;
+        try {
+            address = URI.create(isHttp() ? "ws" + target.substring("http".length()).replaceAll("/+$", "") + "/mqtt" : target);
+        } catch (IllegalArgumentException invalid) {
+            address = URI.create("");
+        }
+        if (address.getHost() == null || (!isHttp() && (address.getPort() < 1 || address.getPort() > 0xFFFF))) {
+            throw new UsageException("--connect: '" + target + "' (expected: such as mqtt://127.0.0.1:1883)");
+        }
+        try {
+            Optional<Tls> tls = tls();
+            SSLContext secure = tls.isEmpty()
+                    ? null
+                    : tls.get().trusted().map(RestConnection::trusting).orElse(SSLContext.getDefault());
+            Credentials login = isHttp() && !token().isEmpty()
+                    ? new Credentials("token", token())
+                    : credentials().orElse(null);
+            return new CliMqttClient(address, secure, login, clientId, timeout());
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("This JVM has no TLS", e);
         }
     }
 

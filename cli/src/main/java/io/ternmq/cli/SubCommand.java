@@ -1,10 +1,14 @@
 package io.ternmq.cli;
 
+import java.util.function.Consumer;
+import java.util.function.Function;
+import io.ternmq.cli.client.OutageReporter;
+import io.ternmq.protocol.mqtt.TopicFilter;
+import io.ternmq.cli.mqtt.CliMqttClient;
 import io.ternmq.Filter;
 import io.ternmq.StartAt;
 import io.ternmq.admin.NameEscaping;
 import io.ternmq.cli.client.CliConsumer;
-import io.ternmq.cli.client.MessageDetails;
 import io.ternmq.cli.client.QueueAccess;
 import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
@@ -30,14 +34,18 @@ import picocli.CommandLine.Parameters;
             "Consumes a topic as a member of a consumer group, until Ctrl-C. A message counts as "
                     + "consumed once it is printed and, in a pipe, once the next program has read it.",
             "With --json it prints a line for each message: topic, queue, offset, id, offsetId, tag, keys, keyList, bornMs,"
-                    + " storedMs, reconsumeTimes, properties, body (or bodyBase64 where it is not text)."
+                    + " storedMs, reconsumeTimes, properties, body (or bodyBase64 where it is not text).",
+            "With MQTT, TOPIC is a filter, --connect may be mqtt://HOST:PORT, a lost connection ends the command, and"
+                    + " --json prints topic, qos, retained, properties and body."
         },
         footer = {
             "",
             "Examples:",
             "  tern sub orders --group billing --from earliest",
             "  tern sub orders --group audit --tag 'paid || refunded' --json",
-            "  tern sub orders --group billing --count 10 --wait 5"
+            "  tern sub orders --group billing --count 10 --wait 5",
+            "  tern sub 'sensors/+/temp' --qos 1 --retain",
+            "  tern --topic orders sub"
         })
 final class SubCommand implements Callable<Integer> {
 
@@ -54,11 +62,14 @@ final class SubCommand implements Callable<Integer> {
     @Mixin
     private final CommonOptions common = new CommonOptions();
 
+    @Mixin
+    private final MqttOptions mqtt = new MqttOptions();
+
     @Parameters(paramLabel = "TOPIC", description = "topic to consume")
     private String topic = "";
 
-    @Option(names = "--group", paramLabel = "GROUP", required = true, description = "consumer group to join")
-    private String group = "";
+    @Option(names = "--group", paramLabel = "GROUP", description = "consumer group to join; without one, all messages are printed and none is consumed")
+    private @Nullable String group;
 
     @Option(names = "--tag", paramLabel = "TAGS", defaultValue = "*", description = "only these tags, such as 'a || b'")
     private String tags = "*";
@@ -85,22 +96,72 @@ final class SubCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        NameArguments.checkTopic(topic);
-        NameArguments.checkGroup(group);
         Ranges.check("--count", countMax, 0, Long.MAX_VALUE);
         waitTime();
-        var subscription = new CliConsumer.Subscription(
-                NameEscaping.escape(group), NameEscaping.escape(topic), filter(), startAt());
+        if (mqtt.isSelected(server)) {
+            return subscribeWithMqtt();
+        }
+        NameArguments.checkTopic(topic);
+        if (group != null) {
+            NameArguments.checkGroup(group);
+        }
+        Filter filter = filter();
+        StartAt startAt = startAt();
         try (var signal = new StopSignal();
                 QueueAccess queue = server.queue(context, true);
-                QueueAccess.Member member = queue.member(subscription, this::notice)) {
+                QueueAccess.Member member = member(queue, filter, startAt)) {
             signal.onStop(member::wakeUp);
             warnIfTopicMissing(queue);
             member.join();
-            int status = consume(member, signal);
+            if (group == null) {
+                notice("following '" + topic + "' without a group");
+            }
+            int status = consume(
+                    member::next,
+                    message -> common.json() ? MessageFormat.json(message) : MessageFormat.line(message, false),
+                    message -> member.acknowledge(),
+                    signal);
             signal.setExitStatus(status);
             return status;
         }
+    }
+
+    private QueueAccess.Member member(QueueAccess queue, Filter filter, StartAt startAt) {
+        String stored = NameEscaping.escape(topic);
+        if (group != null) {
+            return queue.member(
+                    new CliConsumer.Subscription(NameEscaping.escape(group), stored, filter, startAt), this::notice);
+        }
+        List<String> wanted = wantedTags();
+        return new TopicTail(
+                queue,
+                stored,
+                startAt.equals(StartAt.LATEST),
+                message -> wanted.isEmpty() || wanted.contains(message.tag()),
+                new OutageReporter(this::notice, context.nanoClock()));
+    }
+
+    private int subscribeWithMqtt() {
+        try (var signal = new StopSignal();
+                CliMqttClient client =
+                        mqtt.connect(context, server, TopicFilter.validate(topic), List.of("--group", "--tag", "--from"))) {
+            client.subscribe(topic, mqtt.qos(), mqtt.retains());
+            int status = consume(
+                    timeout -> client.next(timeout, () -> notice("subscribed to '" + topic + "'")),
+                    message -> common.json()
+                            ? MessageFormat.json(message)
+                            : message.topic() + "  " + MessageFormat.body(message.body(), false),
+                    client::acknowledge,
+                    signal);
+            signal.setExitStatus(status);
+            return status;
+        }
+    }
+
+    /** Waits for a message; may return null before the timeout. */
+    private interface Source<M> {
+        @Nullable
+        M next(Duration timeout);
     }
 
     private void warnIfTopicMissing(QueueAccess queue) {
@@ -112,11 +173,11 @@ final class SubCommand implements Callable<Integer> {
         }
     }
 
-    private int consume(QueueAccess.Member member, StopSignal signal) {
+    private <M> int consume(Source<M> source, Function<M, String> format, Consumer<M> acknowledge, StopSignal signal) {
         OutputReader reader = context.console().reader();
         long count = 0;
         while (!signal.isStopped() && (countMax == 0 || count < countMax)) {
-            MessageDetails message = next(member, signal);
+            M message = next(source, signal);
             if (reader.isGone()) {
                 return ExitStatus.OK;
             }
@@ -125,7 +186,7 @@ final class SubCommand implements Callable<Integer> {
             }
             context.console()
                     .out()
-                    .println(common.json() ? MessageFormat.json(message) : MessageFormat.line(message, false));
+                    .println(format.apply(message));
             if (context.console().out().checkError() && !reader.isGone()) {
                 notice("cannot write to standard output");
                 return ExitStatus.FAILED;
@@ -133,7 +194,7 @@ final class SubCommand implements Callable<Integer> {
             if (context.console().out().checkError() || !reader.hasRead(signal::isStopped)) {
                 return ExitStatus.OK; // the reader has exited, so the message is not acknowledged
             }
-            member.acknowledge();
+            acknowledge.accept(message);
             count++;
         }
         if (count >= countMax) {
@@ -145,16 +206,16 @@ final class SubCommand implements Callable<Integer> {
     }
 
     /** Returns null on timeout, on a stop signal, or if the reader has exited. */
-    private @Nullable MessageDetails next(QueueAccess.Member member, StopSignal signal) {
+    private <M> @Nullable M next(Source<M> source, StopSignal signal) {
         OutputReader reader = context.console().reader();
         long deadlineMs = context.clock().time() + waitTime().toMillis();
-        MessageDetails message = null;
+        M message = null;
         while (message == null && !signal.isStopped() && !reader.isGone()) {
             long leftMs = deadlineMs - context.clock().time();
             if (leftMs < 0) {
                 return null;
             }
-            message = member.next(Duration.ofMillis(Math.min(leftMs, POLL_INTERVAL_MS)));
+            message = source.next(Duration.ofMillis(Math.min(leftMs, POLL_INTERVAL_MS)));
         }
         return message;
     }
@@ -165,12 +226,17 @@ final class SubCommand implements Callable<Integer> {
 
     /** Empty tags are ignored; no tags or a {@code *} selects all messages. */
     private Filter filter() {
-        String[] wanted = Arrays.stream(tags.split("\\|\\|", -1))
+        List<String> wanted = wantedTags();
+        return wanted.isEmpty() ? Filter.all() : Filter.tags(wanted.toArray(String[]::new));
+    }
+
+    private List<String> wantedTags() {
+        List<String> wanted = Arrays.stream(tags.split("\\|\\|", -1))
                 .map(String::strip)
                 .filter(tag -> !tag.isEmpty())
                 .distinct()
-                .toArray(String[]::new);
-        return wanted.length == 0 || List.of(wanted).contains("*") ? Filter.all() : Filter.tags(wanted);
+                .toList();
+        return wanted.contains("*") ? List.of() : wanted;
     }
 
     private StartAt startAt() {

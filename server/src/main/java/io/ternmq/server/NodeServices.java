@@ -1,5 +1,6 @@
 package io.ternmq.server;
 
+import io.ternmq.node.admin.local.ShardMqtt;
 import io.ternmq.alert.NodeAlerts;
 import io.ternmq.cluster.config.ShardSpec;
 import io.ternmq.http.HttpBackend;
@@ -39,6 +40,9 @@ final class NodeServices implements AutoCloseable {
         this.messaging = new Messaging(node);
         PubSub.register(node);
         TunnelAcceptor.register(node);
+        if (config.get(ServerSetting.MQTT_ENABLED)) {
+ ShardMqtt.register(node);
+ }
         this.admin = new NodeAdmin(node, adminSettings(config));
         admin.configureBackups(EngineSettings.backups(config));
         NodeAlerts.provide(node);

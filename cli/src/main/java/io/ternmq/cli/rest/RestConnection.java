@@ -80,7 +80,8 @@ public final class RestConnection {
         return address.toLowerCase(Locale.ROOT).matches("https?://.*");
     }
 
-    private static SSLContext trusting(Path pem) {
+    /** @throws IllegalArgumentException if the file holds no certificates in PEM */
+    public static SSLContext trusting(Path pem) {
         try (InputStream file = Files.newInputStream(pem)) {
             KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
             trusted.load(null, null);

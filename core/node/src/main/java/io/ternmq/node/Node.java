@@ -140,6 +140,10 @@ public final class Node implements AutoCloseable {
         factories.put(type, factory);
     }
 
+    public boolean provides(Class<?> type) {
+        return factories.containsKey(type);
+    }
+
     Function<LocalShard, ?> factory(Class<?> type) {
         return Objects.requireNonNull(factories.get(type), () -> "no factory was provided for " + type);
     }

@@ -50,7 +50,7 @@ final class EmbeddedServerAdmin extends ForwardingAdmin implements ServerAdmin {
     @Override
     public Set<Capability> capabilities() {
         return EnumSet.complementOf(
-                EnumSet.of(Capability.ALERTS, Capability.DEFINITIONS, Capability.HISTORY, Capability.CLUSTER));
+                EnumSet.of(Capability.ALERTS, Capability.DEFINITIONS, Capability.HISTORY, Capability.MQTT, Capability.CLUSTER));
     }
 
     @Override

@@ -49,6 +49,7 @@ public final class ConsolePages implements Pages {
             "pages/groups.js",
             "pages/message.js",
             "pages/messages.js",
+            "pages/mqtt.js",
             "pages/overview.js",
             "pages/backups.js",
             "pages/schedules.js",

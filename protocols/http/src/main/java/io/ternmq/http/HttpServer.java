@@ -1,5 +1,6 @@
 package io.ternmq.http;
 
+import io.ternmq.http.api.MqttResource;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.ternmq.broker.core.CannotListenException;
@@ -250,6 +251,7 @@ public final class HttpServer implements AutoCloseable {
         Stream.of(
                         DefinitionResource.operations(),
                         KeyValueResource.operations(),
+ MqttResource.operations(),
                         AdminCallResource.operations(),
                         UserResource.operations(),
                         ClusterResource.operations(),

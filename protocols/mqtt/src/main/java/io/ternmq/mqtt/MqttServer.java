@@ -1,5 +1,6 @@
 package io.ternmq.mqtt;
 
+import io.ternmq.node.admin.local.ShardMqtt;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
@@ -61,6 +62,7 @@ public final class MqttServer implements AutoCloseable {
     private final EventLoop loop;
     private final TlsDetector tls;
     private final Tunnels tunnels;
+    private final ShardMqtt administration;
     private final List<Channel> listeners = new ArrayList<>();
     /** Null until first needed. Confined to the event loop. */
     private @Nullable MqttConnections mqttConnections;
@@ -72,6 +74,7 @@ public final class MqttServer implements AutoCloseable {
         this.limits = settings.connections();
         this.shard = shard;
         this.messaging = messaging;
+        this.administration = shard.service(ShardMqtt.class);
         this.tunnels = shard.service(Tunnels.class);
         Node node = shard.node();
         IoHandlerFactory handlers = Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
@@ -95,6 +98,12 @@ public final class MqttServer implements AutoCloseable {
             }
             server.listen();
             server.tunnels.serve(server::openTunnel);
+            String host = shard.identity().address().replaceFirst("\\d+$", "");
+            List<String> addresses = server.ports().stream()
+                    .map(port -> host + port)
+                    .toList();
+            server.administration.set(
+                    new MqttAdministration(server.loop, server::connections, () -> server.mqttConnections, addresses));
             return server;
         } catch (RuntimeException failure) {
             server.close();
@@ -188,6 +197,7 @@ public final class MqttServer implements AutoCloseable {
     /** Stops accepting connections, then closes all open ones. In-flight requests get no response. */
     @Override
     public void close() {
+        administration.set(null);
         tunnels.serve(null);
         listeners.forEach(channel -> channel.close().syncUninterruptibly());
         loop.submit(() -> {

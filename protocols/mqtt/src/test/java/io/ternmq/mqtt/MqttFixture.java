@@ -1,5 +1,6 @@
 package io.ternmq.mqtt;
 
+import io.ternmq.node.admin.local.ShardMqtt;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -167,6 +168,7 @@ final class MqttFixture implements AutoCloseable {
         var node =
                 new Node(new ShardRouter(handles), broker.authentication(), broker.memory(), broker.readers(), clock);
         PubSub.register(node);
+        ShardMqtt.register(node);
         nodes.add(node);
         return node;
     }

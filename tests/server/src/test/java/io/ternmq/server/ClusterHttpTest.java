@@ -373,6 +373,7 @@ class ClusterHttpTest {
                 "host",
                 "key-values",
                 "login",
+                "mqtt",
                 "openapi.json",
                 "schedule-times",
                 "schedules",

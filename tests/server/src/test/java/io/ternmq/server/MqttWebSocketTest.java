@@ -205,6 +205,21 @@ final class MqttWebSocketTest {
         }
     }
 
+    @Test
+    void aFollowerListsAndDeletesSessionsAndRetainedMessages() throws Exception {
+        int port = port(nodes(false).get(0));
+        var api = new HttpApi(port, "");
+        try (var client = new MqttOverWebSocket(port).connected("listed")) {
+            client.publish("listed/a", "on".getBytes(UTF_8), true);
+            assertThat(api.text("GET", "mqtt/sessions?prefix=listed", "")).contains("\"connected\":true");
+            assertThat(api.text("GET", "mqtt/retained", "")).contains("listed/a", "\"on\"");
+            assertThat(api.text("GET", "/metrics", "")).containsPattern("ternmq_mqtt_retained_messages\\S* 1");
+            assertThat(api.text("DELETE", "mqtt/retained?filter=%23", "")).contains("\"deleted\":1");
+            api.text("DELETE", "mqtt/sessions?client=listed", "");
+            client.awaitEnd();
+        }
+    }
+
     @ParameterizedTest
     @CsvSource({
         "http://localhost:PORT, localhost:PORT, 101",

@@ -101,7 +101,8 @@ public final class Principal {
         return identity.equals(stored) || name.equals(stored);
     }
 
-    static String nameOf(String identity) {
+    /** Returns the user name in an {@link #identity()}. */
+    public static String nameOf(String identity) {
         int separator = identity.indexOf(IDENTITY_SEPARATOR);
         return separator < 0 ? identity : identity.substring(0, separator);
     }

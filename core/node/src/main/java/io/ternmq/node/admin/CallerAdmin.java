@@ -1,5 +1,6 @@
 package io.ternmq.node.admin;
 
+import io.ternmq.node.admin.local.ShardMqtt;
 import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.AdminCall;
 import io.ternmq.admin.AdminException;
@@ -23,11 +24,13 @@ final class CallerAdmin extends ForwardingAdmin implements ServerAdmin {
     private final AdminCaller caller;
     private final ShardCalls calls;
     private final AdminAreas all;
+    private final boolean hasMqtt;
 
     CallerAdmin(Node node, AdminDispatcher dispatcher, AdminCaller caller, int portsApart) {
         this.router = node.router();
         this.dispatcher = dispatcher;
         this.caller = caller;
+        this.hasMqtt = node.provides(ShardMqtt.class);
         this.calls = new ShardCalls(router.shards(), (shard, call) -> dispatcher.start(shard, caller, call));
         this.all = router.count() == 1 ? calls.metadata() : new AllShards(calls, node::timeMs, portsApart);
     }
@@ -44,7 +47,7 @@ final class CallerAdmin extends ForwardingAdmin implements ServerAdmin {
 
     @Override
     public Set<Capability> capabilities() {
-        return EnumSet.allOf(Capability.class);
+        return hasMqtt ? EnumSet.allOf(Capability.class) : EnumSet.complementOf(EnumSet.of(Capability.MQTT));
     }
 
     @Override

@@ -10,6 +10,7 @@ import { Find } from './find.js';
 import { Group } from './group.js';
 import { Groups } from './groups.js';
 import { Message } from './message.js';
+import { Mqtt } from './mqtt.js';
 import { Overview } from './overview.js';
 import { Schedules } from './schedules.js';
 import { Settings } from './settings.js';
@@ -29,6 +30,7 @@ const pages = [
   { title: phrase('Schedules'), path: ['schedules'], needs: 'schedules', show: Schedules },
   { title: phrase('Transactions'), path: ['transactions'], needs: 'transactions', show: Transactions, count: (stats) => stats.undecidedTransactions },
   { title: phrase('Clients'), path: ['clients'], needs: 'members', show: Clients, isApart: true },
+  { title: phrase('MQTT'), path: ['mqtt'], needs: 'mqtt', show: Mqtt },
   { title: phrase('Alerts'), path: ['alerts'], needs: 'alerts', show: Alerts, count: (stats) => stats.alerts, isBad: true },
   { title: phrase('Backups'), path: ['backups'], needs: 'backups', show: Backups },
   { title: phrase('Audit log'), path: ['changes'], needs: 'audit', show: Audit },

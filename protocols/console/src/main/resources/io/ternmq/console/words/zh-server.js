@@ -60,6 +60,9 @@ export default {
   'retry dead letters of {group}': '重试 {group} 的死信',
 
   // audit actions
+  'mqtt session delete': '删除 MQTT 会话',
+  'mqtt subscription delete': '删除 MQTT 订阅',
+  'mqtt retained delete': '删除 MQTT 保留消息',
   'alert channel delete': '删除通知渠道',
   'alert channel set': '设置通知渠道',
   'alert rule delete': '删除告警规则',

@@ -448,6 +448,15 @@ final class MqttConnection implements SessionConnection {
         switch (cause) {
             case TAKEN_OVER -> end(ReasonCode.SESSION_TAKEN_OVER, "");
             case TOO_SLOW -> end(ReasonCode.QUOTA_EXCEEDED, "too many messages are queued for this client");
+            case DELETED -> end(ReasonCode.ADMINISTRATIVE_ACTION, "an administrator has deleted the session");
+        }
+    }
+
+    @Override
+    public void subscriptionsChanged() {
+        if (mqttSession != null) {
+            mqttConnections.sys().update(this, mqttSession.systemSubscriptions());
+            presence().renew(mqttSession);
         }
     }
 

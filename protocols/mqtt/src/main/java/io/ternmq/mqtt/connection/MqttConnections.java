@@ -78,7 +78,7 @@ public final class MqttConnections {
         limits = newLimits;
     }
 
-    MqttSessions sessions() {
+    public MqttSessions sessions() {
         return mqttSessions;
     }
 
@@ -110,6 +110,11 @@ public final class MqttConnections {
 
     SysTopics sys() {
         return sys;
+    }
+
+    /** Call when an administrator has ended the client's session. */
+    public void sessionDeleted(String clientId) {
+        wills.sessionDeleted(clientId);
     }
 
     Wills wills() {

@@ -29,6 +29,7 @@ final class ReasonCode {
     static final int TOPIC_ALIAS_INVALID = 0x94;
     static final int PACKET_TOO_LARGE = 0x95;
     static final int QUOTA_EXCEEDED = 0x97;
+    static final int ADMINISTRATIVE_ACTION = 0x98;
 
     private static final Set<Integer> OF_PUBACK = Set.of(0x10, 0x80, 0x83, 0x87, 0x90, 0x91, 0x97, 0x99);
     private static final Set<Integer> NOT_OF_DISCONNECT = Set.of(0x84, 0x85, 0x86, 0x88, 0x8A, 0x91, 0x92);

@@ -189,6 +189,14 @@ final class Wills {
         }
     }
 
+    /** Publishes the client's delayed will now, because an administrator has deleted its session. */
+    void sessionDeleted(String clientId) {
+        LastWill will = byClientId.get(clientId);
+        if (will != null && !will.isPublishing) {
+            publish(will);
+        }
+    }
+
     private void schedule(LastWill will, long dueMs) {
         byDueTime.remove(will);
         will.dueMs = dueMs;

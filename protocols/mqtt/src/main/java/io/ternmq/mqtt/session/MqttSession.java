@@ -138,6 +138,11 @@ public final class MqttSession {
         return outbox == null && pendingConnects == 0 && nowMs >= expiresMs;
     }
 
+    /** Returns when the session ends if its client stays offline, in epoch milliseconds. */
+    long expiresMs() {
+        return expiresMs;
+    }
+
     public long expiryS() {
         return expiryS;
     }

@@ -1,5 +1,7 @@
 package io.ternmq.mqtt.session;
 
+import java.util.function.Predicate;
+import io.ternmq.admin.Page;
 import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.core.RateLimitedLog;
 import io.ternmq.broker.request.Callback;
@@ -396,6 +398,35 @@ public final class MqttSessions {
             putRow(mqttSession, atomicBatch);
             store(atomicBatch, new LoggingCallback<>("the session expiry interval"));
         }
+    }
+
+    @Nullable
+    MqttSession find(String clientId) {
+        return sessions.get(clientId);
+    }
+
+    /** Returns the next wanted sessions in the order of their client ids. The page may be short without being the last. */
+    Page<MqttSession> page(String prefix, Predicate<MqttSession> isWanted, Page.Request page) {
+        List<MqttSession> wanted = sessions.values().stream()
+                .filter(each -> each.clientId().startsWith(prefix) && isWanted.test(each))
+                .toList();
+        return Page.byName(wanted, MqttSession::clientId, page);
+    }
+
+    /** Closes the session's connection and ends the session. Completes once that is stored. */
+    void delete(MqttSession mqttSession, Callback<Boolean> callback) {
+        SessionConnection connection = mqttSession.connection();
+        if (connection != null) {
+            connection.end(SessionConnection.CloseReason.DELETED);
+        }
+        AtomicBatch atomicBatch = pubSub.state().newBatch();
+        if (isActive(mqttSession)) { // It may have ended with its connection.
+            remove(mqttSession, atomicBatch);
+        }
+        store(atomicBatch, callback.after(stored -> {
+            discardReceipts(mqttSession);
+            callback.onSuccess(true);
+        }));
     }
 
     private void endNow(MqttSession mqttSession) {

@@ -1,5 +1,7 @@
 package io.ternmq.mqtt.session;
 
+import java.util.function.Predicate;
+import io.ternmq.admin.Page;
 import io.ternmq.node.pubsub.RetainedRef;
 import io.ternmq.protocol.mqtt.TopicFilter;
 import io.ternmq.shard.memory.Charge;
@@ -65,6 +67,14 @@ final class RetainedIndex {
     /** Returns a live view by MQTT topic, which must not be modified. */
     Iterable<Map.Entry<String, RetainedRef>> entries() {
         return entries.entrySet();
+    }
+
+    /** Returns the next wanted topics in their order. The page may be short without being the last. */
+    Page<String> page(String prefix, Predicate<String> isWanted, Page.Request page) {
+        List<String> wanted = entries.keySet().stream()
+                .filter(topic -> topic.startsWith(prefix) && topic.compareTo(page.after()) > 0 && isWanted.test(topic))
+                .toList();
+        return Page.byName(wanted, topic -> topic, page);
     }
 
     int count() {

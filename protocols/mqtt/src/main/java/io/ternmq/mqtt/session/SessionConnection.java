@@ -34,12 +34,17 @@ public interface SessionConnection {
 
     void flush();
 
+    /** Called after an administrator has deleted a subscription. */
+    void subscriptionsChanged();
+
     void end(CloseReason reason);
 
     enum CloseReason {
         /** Another connection with the same client id took over the session. */
         TAKEN_OVER,
         /** Too many messages are queued for the client. */
-        TOO_SLOW
+        TOO_SLOW,
+        /** An administrator has deleted the session. */
+        DELETED
     }
 }

@@ -84,6 +84,11 @@ final class SessionQueue implements Callback<StateStore.QueuePage> {
         this.isDirty = inFlightState.sentTo() == InFlightState.ANY;
     }
 
+    /** Returns how many messages the client has yet to acknowledge, not counting those that will be dropped. */
+    long unacknowledgedCount() {
+        return Math.min(context.limits().messagesMax(), end - inFlightState.low() - inFlightState.done().size());
+    }
+
     String topic() {
         return topic;
     }

@@ -504,6 +504,8 @@ class ConsoleTest {
                 "transactions",
                 "clients",
                 "alerts",
+                "mqtt",
+                "mqtt?tab=retained",
                 "alerts?tab=rules",
                 "alerts?tab=channels",
                 "alerts?tab=silences",

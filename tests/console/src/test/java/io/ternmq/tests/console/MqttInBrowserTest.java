@@ -145,6 +145,53 @@ final class MqttInBrowserTest {
                 .isEqualTo("closed");
     }
 
+    @Test
+    void theConsoleListsAndDeletesWhatAClientLeaves() throws IOException {
+        Page page = browser.open(1280, 700);
+        page.go(origin("127.0.0.1"));
+        page.sees("Loaded");
+        page.eval("""
+                (async () => {
+                  const client = await mqtt.connectAsync('ws://127.0.0.1:%d/mqtt', { clientId: '<b>boiler</b>', clean: false });
+                  for (const room of ['hall', 'kitchen']) await client.publishAsync('heat/' + room, '21.5', { qos: 1, retain: true });
+                  await client.subscribeAsync(['valves/+', 'alarms/#'], { qos: 1 });
+                  await client.endAsync();
+                })()""".formatted(server.port()));
+
+        page.go(server.page("mqtt"));
+        page.sees("<b>boiler</b>");
+        page.screenshot(Path.of("target", "mqtt-sessions.png"));
+        page.click("Subscriptions");
+        page.sees("alarms/#");
+        page.fill("Matches the topic", "valves/3");
+        page.seesNoMore("alarms/#");
+        page.click("Delete");
+        page.sees("is not notified");
+        page.click("Delete");
+        page.sees("No subscriptions");
+
+        page.click("Retained messages");
+        page.fill("MQTT filter", "heat/+");
+        page.sees("heat/kitchen");
+        page.click("中文");
+        page.sees("保留消息");
+        page.screenshot(Path.of("target", "mqtt-retained.png"));
+        page.click("删除所有匹配项");
+        page.sees("删除 heat/+ 的保留消息？");
+        page.click("删除");
+        page.sees("已删除 2 条消息");
+
+        page.click("English");
+        page.click("Sessions");
+        page.sees("<b>boiler</b>");
+        page.click("Delete");
+        page.sees("loses its subscriptions");
+        page.click("Delete");
+        page.sees("No sessions");
+        assertThat(page.complaints()).isEmpty();
+        page.close();
+    }
+
     /** The page has the proxy's origin, which is not listed. */
     @Test
     void theDocumentedNginxRecipePassesWebSockets() throws Exception {

@@ -49,6 +49,8 @@ class UsageTest {
                 "audit",
                 "health",
                 "doctor",
+                "mqtt sessions",
+                "mqtt delete-retained",
                 "bench"
             })
     void everyCommandExplainsItselfWithExamples(String command) {
@@ -95,7 +97,11 @@ class UsageTest {
                 "pub or/ders --body x                  | TOPIC: 'or/ders' (expected: letters",
                 "pub orders --count many --body x      | Invalid value for option '--count': 'many'",
                 "pub --body x                          | Missing required parameter: 'TOPIC'",
-                "sub orders                            | Missing required option: '--group=GROUP'",
+                "sub a/# --qos 3                       | --qos: '3' (expected: a number, 0..2",
+                "sub a/#/b --retain                    | filter: 'a/#/b' (expected: + alone in a level",
+                "sub a --qos 1 --group g               | --group (expected: not together with --qos",
+                "pub a/+ --qos 1 --body x              | topic: 'a/+' (expected: a name without +",
+                "pub a --retain --key k --body x       | --key (expected: not together with --qos",
                 "sub orders --group g --from middle    | --from: 'middle' (expected: earliest or latest)",
                 "sub orders --group g --count -1       | --count: '-1' (expected: a number, 0..",
                 "list orders --from-offset 1 --from-time 2026-01-01 | --from-offset and --from-time together",

@@ -1,5 +1,6 @@
 package io.ternmq.node.admin.local;
 
+import io.ternmq.admin.MqttAdmin;
 import io.ternmq.admin.AccountAdmin;
 import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.AdminException;
@@ -93,6 +94,11 @@ public final class LocalAdmin implements AdminAreas {
     @Override
     public KeyValueAdmin keyValues() {
         return service.keyValues();
+    }
+
+    @Override
+    public MqttAdmin mqtt() {
+        return ShardMqtt.admin(shard);
     }
 
     @Override

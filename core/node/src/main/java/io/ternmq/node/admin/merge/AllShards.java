@@ -1,5 +1,6 @@
 package io.ternmq.node.admin.merge;
 
+import io.ternmq.admin.MqttAdmin;
 import io.ternmq.admin.AccountAdmin;
 import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.AlertAdmin;
@@ -92,6 +93,11 @@ public final class AllShards implements AdminAreas {
     @Override
     public KeyValueAdmin keyValues() {
         return calls.metadata().keyValues();
+    }
+
+    @Override
+    public MqttAdmin mqtt() {
+        return calls.metadata().mqtt();
     }
 
     @Override

@@ -1,0 +1,243 @@
+package io.ternmq.mqtt.session;
+
+import io.ternmq.admin.AdminException;
+import io.ternmq.admin.MqttAdmin;
+import io.ternmq.admin.Page;
+import io.ternmq.broker.account.Principal;
+import io.ternmq.broker.request.Callback;
+import io.ternmq.mqtt.message.ApplicationMessage;
+import io.ternmq.node.pubsub.PubSub;
+import io.ternmq.node.pubsub.RetainedRef;
+import io.ternmq.protocol.mqtt.TopicFilter;
+import io.ternmq.protocol.mqtt.TopicName;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Lists and deletes session state for {@link MqttAdmin}, one page at a time. Event loop only. */
+public final class SessionAdministration {
+    private static final int PAGE_BODY_BYTES_MAX = 4 * 1024 * 1024;
+
+    /** Limits one removal to about 256 KB of records. */
+    private static final int REMOVED_CHARS_MAX = 128 * 1024;
+
+    private static final int ROW_CHARS = 256;
+
+    private final MqttSessions sessions;
+    private final PubSub pubSub;
+
+    public SessionAdministration(MqttSessions sessions) {
+        this.sessions = sessions;
+        this.pubSub = sessions.context().pubSub();
+    }
+
+    public Page<MqttAdmin.MqttSessionView> sessions(MqttAdmin.SessionQuery query, Page.Request page) {
+        return sessions.page(
+                        query.prefix(),
+                        session -> (query.user().isEmpty() || query.user().equals(Principal.nameOf(session.owner())))
+                                && (query.connected() == null || query.connected() == (session.connection() != null)),
+                        page)
+                .map(SessionAdministration::view);
+    }
+
+    private static MqttAdmin.MqttSessionView view(MqttSession session) {
+        SessionConnection connection = session.connection();
+        SessionQueue queue = session.queue();
+        return new MqttAdmin.MqttSessionView(
+                session.clientId(),
+                session.owner().isEmpty() ? null : Principal.nameOf(session.owner()),
+                connection != null,
+                connection == null ? null : connection.remoteAddress(),
+                session.isPersistent(),
+                connection == null ? Instant.ofEpochMilli(session.expiresMs()) : null,
+                session.subscribers().size(),
+                queue == null ? 0 : queue.unacknowledgedCount());
+    }
+
+    private MqttSession require(String clientId) {
+        MqttSession session = sessions.find(clientId);
+        if (session == null) {
+            throw new RejectedException(
+                    ErrorCode.UNKNOWN_NAME, "client id: '" + clientId + "' (expected: one that has an MQTT session)");
+        }
+        return session;
+    }
+
+    public void deleteSession(String clientId, Callback<Boolean> callback) {
+        sessions.delete(require(clientId), callback);
+    }
+
+    /** The cursor is the length of the client id, a colon, the client id and the filter. */
+    public Page<MqttAdmin.MqttSubscriptionView> subscriptions(String clientId, String topic, Page.Request page) {
+        String afterClient = "";
+        String afterFilter = "";
+        if (!page.after().isEmpty()) {
+            try {
+                int start = page.after().indexOf(':') + 1;
+                int end = start + Integer.parseInt(page.after().substring(0, start - 1));
+                afterClient = page.after().substring(start, end);
+                afterFilter = page.after().substring(end);
+            } catch (NumberFormatException | IndexOutOfBoundsException malformed) {
+                throw AdminException.invalidCursor(page.after());
+            }
+        }
+        List<MqttAdmin.MqttSubscriptionView> found = new ArrayList<>();
+        // An empty filter in the cursor means that its session is complete.
+        MqttSession first = sessions.find(clientId.isEmpty() ? afterClient : clientId);
+        if (first != null && (!afterFilter.isEmpty() || afterClient.isEmpty())) {
+            addSubscriptions(first, topic, afterFilter, page.limit() + 1, found);
+        }
+        String next = null;
+        if (clientId.isEmpty() && found.size() <= page.limit()) {
+            Page<MqttSession> others = sessions.page(
+                    "",
+                    session -> matching(session, topic).findAny().isPresent(),
+                    new Page.Request(afterClient, page.limit()));
+            others.items().forEach(session -> addSubscriptions(session, topic, "", page.limit() + 1, found));
+            next = others.next() == null ? null : cursor(others.next(), "");
+        }
+        if (found.size() <= page.limit()) {
+            return new Page<>(found, next);
+        }
+        MqttAdmin.MqttSubscriptionView last = found.get(page.limit() - 1);
+        return new Page<>(found.subList(0, page.limit()), cursor(last.clientId(), last.filter()));
+    }
+
+    private static String cursor(String clientId, String filter) {
+        return clientId.length() + ":" + clientId + filter;
+    }
+
+    private static Stream<Subscriber> matching(MqttSession session, String topic) {
+        return session.subscribers().values().stream()
+                .filter(subscriber -> topic.isEmpty() || subscriber.filter().matches(topic));
+    }
+
+    private static void addSubscriptions(
+            MqttSession session, String topic, String after, int countMax, List<MqttAdmin.MqttSubscriptionView> found) {
+        matching(session, topic)
+                .map(Subscriber::options)
+                .filter(options -> options.filter().compareTo(after) > 0)
+                .sorted(Comparator.comparing(MqttSessionStore.Options::filter))
+                .limit(countMax - (long) found.size())
+                .forEach(options -> found.add(new MqttAdmin.MqttSubscriptionView(
+                        session.clientId(),
+                        options.filter(),
+                        options.qos(),
+                        options.isNoLocal(),
+                        options.isRetainAsPublished(),
+                        session.connection() != null)));
+    }
+
+    public void deleteSubscription(String clientId, String filter, Callback<Boolean> callback) {
+        MqttSession session = require(clientId);
+        if (!session.subscribers().containsKey(filter)) {
+            throw new RejectedException(
+                    ErrorCode.UNKNOWN_NAME,
+                    "filter: '" + filter + "' (expected: one that the client '" + clientId + "' subscribes to)");
+        }
+        new SubscriptionService(sessions)
+                .unsubscribe(session, List.of(filter), callback.after(existed -> callback.onSuccess(true)));
+        SessionConnection connection = session.connection();
+        if (connection != null) {
+            connection.subscriptionsChanged();
+        }
+    }
+
+    /** Returns whether the retained messages of all shards are known. */
+    public boolean isLoaded() {
+        return pubSub.publisher().isLoaded();
+    }
+
+    /** Returns the topic names that have a retained message. */
+    public Page<String> retainedTopics(TopicFilter filter, Page.Request page) {
+        String prefix = filter.levels().stream()
+                .takeWhile(level -> !level.equals(TopicFilter.SINGLE_LEVEL) && !level.equals(TopicFilter.MULTI_LEVEL))
+                .collect(Collectors.joining("/"));
+        return sessions.retained().page(prefix, filter::matches, page);
+    }
+
+    private @Nullable RetainedRef live(String topic) {
+        RetainedRef entry = sessions.retained().get(topic);
+        return entry == null
+                        || sessions.context()
+                                .topicIds()
+                                .isDeleted(TopicName.of(topic).topic(), entry.topicId(), entry.location())
+                ? null
+                : entry;
+    }
+
+    /** Reads the retained messages of the topics, except those that have expired or were deleted. */
+    public void readRetained(List<String> topics, int bodyBytesMax, Callback<List<MqttAdmin.RetainedMessage>> callback) {
+        long[] locations = topics.stream()
+                .map(this::live)
+                .filter(Objects::nonNull)
+                .mapToLong(RetainedRef::location)
+                .toArray();
+        int bytesMax = Math.min(bodyBytesMax, PAGE_BODY_BYTES_MAX / Math.max(1, locations.length));
+        MqttAdmin.@Nullable RetainedMessage[] found = new MqttAdmin.RetainedMessage[locations.length];
+        long nowMs = pubSub.nowMs();
+        var mapping = pubSub.mapping();
+        pubSub.locator()
+                .read(
+                        locations,
+                        (i, record) -> {
+                            ApplicationMessage message = ApplicationMessage.at(record, locations[i], mapping);
+                            byte[] body = message.payload();
+                            if (message.secondsLeft(nowMs) > 0) {
+                                found[i] = new MqttAdmin.RetainedMessage(
+                                        message.topic(),
+                                        message.qos(),
+                                        Instant.ofEpochMilli(record.storeTimestamp()),
+                                        body.length,
+                                        Arrays.copyOf(body, Math.min(body.length, bytesMax)));
+                            }
+                        },
+                        callback.after(all -> callback.onSuccess(
+                                Stream.of(found).filter(Objects::nonNull).toList())));
+    }
+
+    /** Deletes the retained messages of the topics, unless they are replaced meanwhile. The result is their number. */
+    public void deleteRetained(List<String> topics, Callback<Integer> callback) {
+        Queue<Map.Entry<String, RetainedRef>> left = topics.stream()
+                .flatMap(topic -> Stream.ofNullable(live(topic)).map(entry -> Map.entry(topic, entry)))
+                .sorted(Comparator.comparingInt(entry -> entry.getValue().shard()))
+                .collect(Collectors.toCollection(ArrayDeque::new));
+        deleteNext(left, 0, callback);
+    }
+
+    private void deleteNext(Queue<Map.Entry<String, RetainedRef>> left, int deleted, Callback<Integer> callback) {
+        if (left.isEmpty()) {
+            callback.onSuccess(deleted);
+            return;
+        }
+        int shard = left.element().getValue().shard();
+        Map<String, RetainedRef> batch = new HashMap<>();
+        for (long chars = 0;
+                chars < REMOVED_CHARS_MAX
+                        && !left.isEmpty()
+                        && left.element().getValue().shard() == shard; ) {
+            Map.Entry<String, RetainedRef> next = left.remove();
+            batch.put(next.getKey(), next.getValue());
+            chars += ROW_CHARS + next.getKey().length();
+        }
+        pubSub.publisher().removeRetained(shard, batch, callback.after(stored -> {
+            List<String> removed = batch.keySet().stream()
+                    .filter(topic -> Objects.equals(batch.get(topic), sessions.retained().get(topic)))
+                    .toList();
+            removed.forEach(topic -> sessions.retain(shard, topic, null));
+            deleteNext(left, deleted + removed.size(), callback);
+        }));
+    }
+}
