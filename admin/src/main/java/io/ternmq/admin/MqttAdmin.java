@@ -57,7 +57,8 @@ public interface MqttAdmin {
      * @param user the session's owner; empty for all
      * @param connected null for all
      */
-    record SessionQuery(String prefix, String user, @Nullable Boolean connected) {}
+    record SessionQuery(
+            String prefix, String user, @Nullable Boolean connected) {}
 
     /**
      * @param user its owner; null if it was created without a login

@@ -21,7 +21,9 @@ final class GomqctlWords {
             String[] option = words.get(at++).split("=", 2);
             options.put(option[0], option.length == 2 ? option[1] : words.get(at++));
         }
-        if (options.isEmpty() || at == words.size() || !List.of("pub", "sub", "list", "version").contains(words.get(at))) {
+        if (options.isEmpty()
+                || at == words.size()
+                || !List.of("pub", "sub", "list", "version").contains(words.get(at))) {
             return words;
         }
         String command = words.get(at++);
@@ -48,7 +50,8 @@ final class GomqctlWords {
         }
         // GoMQ's defaults, QoS 0 and not retained, need no MQTT, which a server without users may not offer.
         boolean retains = retain != null && !retain.equals("0");
-        if (!command.equals("list") && (retains || (qos != null && !qos.equals("0")) || (topic != null && topic.contains("/")))) {
+        if (!command.equals("list")
+                && (retains || (qos != null && !qos.equals("0")) || (topic != null && topic.contains("/")))) {
             translated.add("--qos=" + (qos == null ? "0" : qos));
             if (retains) {
                 translated.add("1".equals(retain) ? "--retain" : "--retain=" + retain);

@@ -1,9 +1,9 @@
 package io.ternmq.cli;
 
-import io.ternmq.cli.mqtt.CliMqttClient;
 import io.ternmq.admin.MessageKeys;
 import io.ternmq.admin.NameEscaping;
 import io.ternmq.cli.client.MessageDetails;
+import io.ternmq.cli.mqtt.CliMqttClient;
 import io.ternmq.client.json.JsonText;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;

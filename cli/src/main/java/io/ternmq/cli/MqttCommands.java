@@ -70,7 +70,11 @@ final class MqttCommands {
             footer = {"", "Example:", "  tern mqtt sessions sensor- --offline"})
     int sessions(
             @Mixin ListOptions options,
-            @Parameters(paramLabel = "PREFIX", arity = "0..1", defaultValue = "", description = "only client ids that begin with this")
+            @Parameters(
+                            paramLabel = "PREFIX",
+                            arity = "0..1",
+                            defaultValue = "",
+                            description = "only client ids that begin with this")
                     String prefix,
             @Option(names = "--user", paramLabel = "USER", defaultValue = "", description = "only this user's sessions")
                     String user,
@@ -80,7 +84,7 @@ final class MqttCommands {
         if (connected && offline) {
             throw new UsageException("--connected and --offline together (expected: one of them)");
         }
-        var query = new MqttAdmin.SessionQuery(prefix, user, connected || offline ? connected : null);
+        var query = new MqttAdmin.SessionQuery(prefix, user, (connected || offline) ? connected : null);
         return list(
                 options,
                 (mqtt, page) -> mqtt.sessions(query, page),
@@ -90,7 +94,10 @@ final class MqttCommands {
                         "connected", session.connected(),
                         "address", session.address(),
                         "persistent", session.persistent(),
-                        "expiresAt", session.expiresAt() == null ? null : session.expiresAt().toString(),
+                        "expiresAt",
+                                session.expiresAt() == null
+                                        ? null
+                                        : session.expiresAt().toString(),
                         "subscriptions", session.subscriptions(),
                         "queuedMessages", session.queuedMessages()));
     }
@@ -104,9 +111,17 @@ final class MqttCommands {
             footer = {"", "Example:", "  tern mqtt subscriptions --topic sensors/7/temp"})
     int subscriptions(
             @Mixin ListOptions options,
-            @Parameters(paramLabel = "CLIENT", arity = "0..1", defaultValue = "", description = "only those of this client id")
+            @Parameters(
+                            paramLabel = "CLIENT",
+                            arity = "0..1",
+                            defaultValue = "",
+                            description = "only those of this client id")
                     String clientId,
-            @Option(names = "--topic", paramLabel = "TOPIC", defaultValue = "", description = "only those that match this MQTT topic")
+            @Option(
+                            names = "--topic",
+                            paramLabel = "TOPIC",
+                            defaultValue = "",
+                            description = "only those that match this MQTT topic")
                     String topic)
             throws IOException {
         return list(
@@ -131,23 +146,32 @@ final class MqttCommands {
             footer = {"", "Example:", "  tern mqtt retained 'sensors/+/temp'"})
     int retained(
             @Mixin ListOptions options,
-            @Parameters(paramLabel = "FILTER", arity = "0..1", defaultValue = "#", description = "only topics that match this filter")
+            @Parameters(
+                            paramLabel = "FILTER",
+                            arity = "0..1",
+                            defaultValue = "#",
+                            description = "only topics that match this filter")
                     String filter)
             throws IOException {
         boolean isJson = options.common.json();
-        return list(options, (mqtt, page) -> mqtt.retained(filter, isJson ? 4_096 : TABLE_BODY_BYTES_MAX, page), message -> {
-            Map<String, Object> fields = fields(
-                    "topic", message.topic(),
-                    "qos", message.qos(),
-                    "stored", message.stored().toString(),
-                    "bodyBytes", message.bodyBytes());
-            if (isJson) {
-                MessageFormat.putBody(fields, message.body());
-            } else {
-                fields.put("body", MessageFormat.body(message.body(), false).replaceAll("\\s", " "));
-            }
-            return fields;
-        });
+        return list(
+                options,
+                (mqtt, page) -> mqtt.retained(filter, isJson ? 4_096 : TABLE_BODY_BYTES_MAX, page),
+                message -> {
+                    Map<String, Object> fields = fields(
+                            "topic", message.topic(),
+                            "qos", message.qos(),
+                            "stored", message.stored().toString(),
+                            "bodyBytes", message.bodyBytes());
+                    if (isJson) {
+                        MessageFormat.putBody(fields, message.body());
+                    } else {
+                        fields.put(
+                                "body",
+                                MessageFormat.body(message.body(), false).replaceAll("\\s", " "));
+                    }
+                    return fields;
+                });
     }
 
     /** Takes names and values in turn; an absent value becomes an empty string. */
@@ -165,13 +189,15 @@ final class MqttCommands {
             BiFunction<MqttAdmin, Page.Request, Page<T>> pages,
             Function<T, Map<String, Object>> fields)
             throws IOException {
-        long countMax = Ranges.check("--max", options.countMax, 0, Long.MAX_VALUE) == 0 ? Long.MAX_VALUE : options.countMax;
+        long countMax =
+                Ranges.check("--max", options.countMax, 0, Long.MAX_VALUE) == 0 ? Long.MAX_VALUE : options.countMax;
         PrintWriter out = context.console().out();
         return options.server.administer(context, admin -> {
             long count = 0;
             String next = "";
             while (next != null && count < countMax && !out.checkError()) {
-                Page<T> page = pages.apply(admin.mqtt(), new Page.Request(next, (int) Math.min(Page.LIMIT_MAX, countMax - count)));
+                Page<T> page = pages.apply(
+                        admin.mqtt(), new Page.Request(next, (int) Math.min(Page.LIMIT_MAX, countMax - count)));
                 print(page.map(fields).items(), options.common.json(), out);
                 count += page.items().size();
                 next = page.next();

@@ -33,7 +33,7 @@ final class MqttOptions {
     }
 
     int qos() {
-        return qos == null ? 1 : (int) Ranges.check("--qos", qos, 0, 2);
+        return qos == null ? 1 : Ranges.check("--qos", qos, 0, 2);
     }
 
     boolean retains() {

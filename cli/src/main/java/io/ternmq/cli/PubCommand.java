@@ -1,18 +1,18 @@
 package io.ternmq.cli;
 
-import io.ternmq.client.json.JsonText;
-import io.ternmq.protocol.mqtt.TopicName;
-import io.ternmq.cli.mqtt.CliMqttClient;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.admin.MessageKeys;
 import io.ternmq.admin.NameEscaping;
 import io.ternmq.cli.client.CliMessage;
 import io.ternmq.cli.client.QueueAccess;
+import io.ternmq.cli.mqtt.CliMqttClient;
 import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.Ranges;
 import io.ternmq.cli.terminal.UsageException;
+import io.ternmq.client.json.JsonText;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.mqtt.TopicName;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;

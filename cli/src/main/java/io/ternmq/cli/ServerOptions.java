@@ -1,9 +1,5 @@
 package io.ternmq.cli;
 
-import java.security.NoSuchAlgorithmException;
-import javax.net.ssl.SSLContext;
-import java.net.URI;
-import io.ternmq.cli.mqtt.CliMqttClient;
 import io.ternmq.Credentials;
 import io.ternmq.TernMQ;
 import io.ternmq.TernMQBuilder;
@@ -17,6 +13,7 @@ import io.ternmq.cli.client.CredentialsFile;
 import io.ternmq.cli.client.QueueAccess;
 import io.ternmq.cli.client.ServerQueue;
 import io.ternmq.cli.database.DatabaseQueueAccess;
+import io.ternmq.cli.mqtt.CliMqttClient;
 import io.ternmq.cli.rest.RestConnection;
 import io.ternmq.cli.rest.RestQueue;
 import io.ternmq.cli.terminal.ExitStatus;
@@ -27,8 +24,10 @@ import io.ternmq.jdbc.DatabaseTools;
 import io.ternmq.protocol.remoting.HostPort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,6 +36,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -153,10 +153,13 @@ public final class ServerOptions {
     /** Connects to an MQTT port: the given one, the one that a server names, or an HTTP port's WebSocket. */
     CliMqttClient mqtt(CommandContext context, String clientId) {
         requireServerFor("--qos, --retain or --client-id");
-        String target = isHttp() || isMqtt() ? connect() : "mqtt://" + query(context, admin -> admin.mqtt().addresses()).get(0);
+        String target = isHttp() || isMqtt()
+                ? connect()
+                : "mqtt://" + query(context, admin -> admin.mqtt().addresses()).get(0);
         URI address;
         try {
-            address = URI.create(isHttp() ? "ws" + target.substring("http".length()).replaceAll("/+$", "") + "/mqtt" : target);
+            address = URI.create(
+                    isHttp() ? "ws" + target.substring("http".length()).replaceAll("/+$", "") + "/mqtt" : target);
         } catch (IllegalArgumentException invalid) {
             address = URI.create("");
         }

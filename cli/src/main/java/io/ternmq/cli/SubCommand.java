@@ -1,15 +1,12 @@
 package io.ternmq.cli;
 
-import java.util.function.Consumer;
-import java.util.function.Function;
-import io.ternmq.cli.client.OutageReporter;
-import io.ternmq.protocol.mqtt.TopicFilter;
-import io.ternmq.cli.mqtt.CliMqttClient;
 import io.ternmq.Filter;
 import io.ternmq.StartAt;
 import io.ternmq.admin.NameEscaping;
 import io.ternmq.cli.client.CliConsumer;
+import io.ternmq.cli.client.OutageReporter;
 import io.ternmq.cli.client.QueueAccess;
+import io.ternmq.cli.mqtt.CliMqttClient;
 import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.OutputReader;
@@ -17,10 +14,13 @@ import io.ternmq.cli.terminal.Ranges;
 import io.ternmq.cli.terminal.StopSignal;
 import io.ternmq.cli.terminal.UsageException;
 import io.ternmq.cli.text.NearestWord;
+import io.ternmq.protocol.mqtt.TopicFilter;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -68,7 +68,10 @@ final class SubCommand implements Callable<Integer> {
     @Parameters(paramLabel = "TOPIC", description = "topic to consume")
     private String topic = "";
 
-    @Option(names = "--group", paramLabel = "GROUP", description = "consumer group to join; without one, all messages are printed and none is consumed")
+    @Option(
+            names = "--group",
+            paramLabel = "GROUP",
+            description = "consumer group to join; without one, all messages are printed and none is consumed")
     private @Nullable String group;
 
     @Option(names = "--tag", paramLabel = "TAGS", defaultValue = "*", description = "only these tags, such as 'a || b'")
@@ -143,8 +146,8 @@ final class SubCommand implements Callable<Integer> {
 
     private int subscribeWithMqtt() {
         try (var signal = new StopSignal();
-                CliMqttClient client =
-                        mqtt.connect(context, server, TopicFilter.validate(topic), List.of("--group", "--tag", "--from"))) {
+                CliMqttClient client = mqtt.connect(
+                        context, server, TopicFilter.validate(topic), List.of("--group", "--tag", "--from"))) {
             client.subscribe(topic, mqtt.qos(), mqtt.retains());
             int status = consume(
                     timeout -> client.next(timeout, () -> notice("subscribed to '" + topic + "'")),
@@ -184,9 +187,7 @@ final class SubCommand implements Callable<Integer> {
             if (message == null) {
                 break;
             }
-            context.console()
-                    .out()
-                    .println(format.apply(message));
+            context.console().out().println(format.apply(message));
             if (context.console().out().checkError() && !reader.isGone()) {
                 notice("cannot write to standard output");
                 return ExitStatus.FAILED;

@@ -44,7 +44,8 @@ final class TopicTail implements QueueAccess.Member {
     @Override
     public void join() {
         if (startsAtEnd) {
-            access.find(topic).forEach(queue -> offsets.put(queue, access.range(queue).end()));
+            access.find(topic)
+                    .forEach(queue -> offsets.put(queue, access.range(queue).end()));
         }
     }
 
@@ -62,7 +63,8 @@ final class TopicTail implements QueueAccess.Member {
         boolean hasAdvanced = false;
         try {
             for (Partition queue : access.find(topic)) {
-                long offset = offsets.computeIfAbsent(queue, added -> access.range(added).begin());
+                long offset = offsets.computeIfAbsent(
+                        queue, added -> access.range(added).begin());
                 var found = access.read(queue, offset, CliConnection.TOOLS_COUNT_MAX);
                 found.messages().stream().filter(isWanted).forEach(unread::add);
                 offsets.put(queue, found.nextOffset());

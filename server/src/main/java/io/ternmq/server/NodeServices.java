@@ -1,6 +1,5 @@
 package io.ternmq.server;
 
-import io.ternmq.node.admin.local.ShardMqtt;
 import io.ternmq.alert.NodeAlerts;
 import io.ternmq.cluster.config.ShardSpec;
 import io.ternmq.http.HttpBackend;
@@ -14,6 +13,7 @@ import io.ternmq.node.Node;
 import io.ternmq.node.admin.NodeAdmin;
 import io.ternmq.node.admin.local.AdminSettings;
 import io.ternmq.node.admin.local.NodeSettings;
+import io.ternmq.node.admin.local.ShardMqtt;
 import io.ternmq.node.backup.ShardBackups;
 import io.ternmq.node.gateway.TunnelAcceptor;
 import io.ternmq.node.messaging.Messaging;
@@ -41,8 +41,8 @@ final class NodeServices implements AutoCloseable {
         PubSub.register(node);
         TunnelAcceptor.register(node);
         if (config.get(ServerSetting.MQTT_ENABLED)) {
- ShardMqtt.register(node);
- }
+            ShardMqtt.register(node);
+        }
         this.admin = new NodeAdmin(node, adminSettings(config));
         admin.configureBackups(EngineSettings.backups(config));
         NodeAlerts.provide(node);

@@ -188,7 +188,11 @@ public final class CliMqttClient implements AutoCloseable {
     }
 
     private static String reason(int code, MqttBytes.Properties properties) {
-        return String.format(Locale.ROOT, "%s [reason code 0x%02X]", properties.byId().getOrDefault(REASON_STRING, ""), code)
+        return String.format(
+                        Locale.ROOT,
+                        "%s [reason code 0x%02X]",
+                        properties.byId().getOrDefault(REASON_STRING, ""),
+                        code)
                 .strip();
     }
 
@@ -204,7 +208,8 @@ public final class CliMqttClient implements AutoCloseable {
         }
         hasUnconfirmed |= qos == 0;
         MqttBytes user = new MqttBytes();
-        properties.forEach((name, value) -> user.code(MqttBytes.USER_PROPERTY).text(name).text(value));
+        properties.forEach(
+                (name, value) -> user.code(MqttBytes.USER_PROPERTY).text(name).text(value));
         if (!send(packet.sized(user).bytes(body).packet((PUBLISH << 4) | (qos << 1) | (retains ? 1 : 0)))) {
             while (true) {
                 settle(response()); // ends with the reason

@@ -43,7 +43,8 @@ record MqttTransport(InputStream in, Writer out, Closeable closer) {
             plain.connect(new InetSocketAddress(address.getHost(), address.getPort()), (int) timeout.toMillis());
             Socket socket = plain;
             if (tls != null) {
-                var secure = (SSLSocket) tls.getSocketFactory().createSocket(plain, address.getHost(), address.getPort(), true);
+                var secure = (SSLSocket)
+                        tls.getSocketFactory().createSocket(plain, address.getHost(), address.getPort(), true);
                 SSLParameters parameters = secure.getSSLParameters();
                 parameters.setEndpointIdentificationAlgorithm("HTTPS");
                 secure.setSSLParameters(parameters);

@@ -49,8 +49,8 @@ final class EmbeddedServerAdmin extends ForwardingAdmin implements ServerAdmin {
 
     @Override
     public Set<Capability> capabilities() {
-        return EnumSet.complementOf(
-                EnumSet.of(Capability.ALERTS, Capability.DEFINITIONS, Capability.HISTORY, Capability.MQTT, Capability.CLUSTER));
+        return EnumSet.complementOf(EnumSet.of(
+                Capability.ALERTS, Capability.DEFINITIONS, Capability.HISTORY, Capability.MQTT, Capability.CLUSTER));
     }
 
     @Override

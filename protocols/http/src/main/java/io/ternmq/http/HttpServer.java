@@ -1,6 +1,5 @@
 package io.ternmq.http;
 
-import io.ternmq.http.api.MqttResource;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.ternmq.broker.core.CannotListenException;
@@ -22,6 +21,7 @@ import io.ternmq.http.api.KeyValueResource;
 import io.ternmq.http.api.LoginResource;
 import io.ternmq.http.api.MemberResource;
 import io.ternmq.http.api.MessageResource;
+import io.ternmq.http.api.MqttResource;
 import io.ternmq.http.api.PendingMessageResource;
 import io.ternmq.http.api.ScheduleResource;
 import io.ternmq.http.api.SearchResource;
@@ -251,7 +251,7 @@ public final class HttpServer implements AutoCloseable {
         Stream.of(
                         DefinitionResource.operations(),
                         KeyValueResource.operations(),
- MqttResource.operations(),
+                        MqttResource.operations(),
                         AdminCallResource.operations(),
                         UserResource.operations(),
                         ClusterResource.operations(),

@@ -1,8 +1,8 @@
 package io.ternmq.mqtt;
 
-import io.netty.util.concurrent.GenericFutureListener;
-import io.netty.util.concurrent.Future;
 import io.netty.channel.EventLoop;
+import io.netty.util.concurrent.Future;
+import io.netty.util.concurrent.GenericFutureListener;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.MetricsSnapshot;
 import io.ternmq.admin.Page;
@@ -10,7 +10,6 @@ import io.ternmq.broker.request.Callback;
 import io.ternmq.mqtt.connection.MqttConnections;
 import io.ternmq.mqtt.connection.MqttMetrics;
 import io.ternmq.mqtt.session.SessionAdministration;
-import io.ternmq.mqtt.session.SessionCounts;
 import io.ternmq.node.admin.local.ShardMqtt;
 import io.ternmq.protocol.mqtt.TopicFilter;
 import io.ternmq.protocol.mqtt.TopicName;
@@ -89,9 +88,9 @@ final class MqttAdministration implements ShardMqtt.Running {
     @Override
     public void deleteSession(String clientId) {
         boolean unused = this.<Boolean>step((state, result) -> {
- state.deleteSession(clientId, result);
- server.get().sessionDeleted(clientId);
-});
+            state.deleteSession(clientId, result);
+            server.get().sessionDeleted(clientId);
+        });
     }
 
     @Override
@@ -109,7 +108,8 @@ final class MqttAdministration implements ShardMqtt.Running {
     public Page<RetainedMessage> retained(String filter, int bodyBytesMax, Page.Request page) {
         requireValid(bodyBytesMax < 0 ? "body size: " + bodyBytesMax + " (expected: 0 or more)" : null);
         Page<String> topics = retainedTopics(filter, page);
-        return new Page<>(step((state, result) -> state.readRetained(topics.items(), bodyBytesMax, result)), topics.next());
+        return new Page<>(
+                step((state, result) -> state.readRetained(topics.items(), bodyBytesMax, result)), topics.next());
     }
 
     @Override
@@ -141,8 +141,8 @@ final class MqttAdministration implements ShardMqtt.Running {
             result.onRejected(new RejectedException(
                     ErrorCode.BUSY, "the retained messages of a shard are not loaded; try again in a moment"));
         } else {
-            var unused = loop.schedule(
-                    () -> awaitLoaded(state, waitsLeft - 1, result), LOAD_WAIT_MS, TimeUnit.MILLISECONDS);
+            var unused =
+                    loop.schedule(() -> awaitLoaded(state, waitsLeft - 1, result), LOAD_WAIT_MS, TimeUnit.MILLISECONDS);
         }
     }
 
@@ -166,7 +166,9 @@ final class MqttAdministration implements ShardMqtt.Running {
     }
 
     private <T> T step(BiConsumer<SessionAdministration, Callback<T>> step) {
-        return onLoop(STEP_S_MAX, result -> step.accept(new SessionAdministration(server.get().sessions()), result));
+        return onLoop(
+                STEP_S_MAX,
+                result -> step.accept(new SessionAdministration(server.get().sessions()), result));
     }
 
     private <T> T onLoop(long timeoutS, Consumer<Callback<T>> step) {

@@ -1,6 +1,5 @@
 package io.ternmq.mqtt;
 
-import io.ternmq.node.admin.local.ShardMqtt;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
@@ -27,6 +26,7 @@ import io.ternmq.mqtt.session.MqttSessions;
 import io.ternmq.mqtt.tunnel.TunnelChannel;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.Node;
+import io.ternmq.node.admin.local.ShardMqtt;
 import io.ternmq.node.messaging.Messaging;
 import io.ternmq.node.pubsub.PubSub;
 import io.ternmq.node.tunnel.Tunnels;
@@ -99,9 +99,8 @@ public final class MqttServer implements AutoCloseable {
             server.listen();
             server.tunnels.serve(server::openTunnel);
             String host = shard.identity().address().replaceFirst("\\d+$", "");
-            List<String> addresses = server.ports().stream()
-                    .map(port -> host + port)
-                    .toList();
+            List<String> addresses =
+                    server.ports().stream().map(port -> host + port).toList();
             server.administration.set(
                     new MqttAdministration(server.loop, server::connections, () -> server.mqttConnections, addresses));
             return server;

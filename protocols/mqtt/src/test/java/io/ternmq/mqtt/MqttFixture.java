@@ -1,6 +1,5 @@
 package io.ternmq.mqtt;
 
-import io.ternmq.node.admin.local.ShardMqtt;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -19,6 +18,7 @@ import io.ternmq.node.Node;
 import io.ternmq.node.ShardHandle;
 import io.ternmq.node.ShardIdentity;
 import io.ternmq.node.ShardRouter;
+import io.ternmq.node.admin.local.ShardMqtt;
 import io.ternmq.node.messaging.Messaging;
 import io.ternmq.node.pubsub.PubSub;
 import io.ternmq.node.pubsub.TopicRules;

@@ -38,7 +38,11 @@ final class MqttAdministrationTest {
         server = ServerFixture.start(
                 folder,
                 Stream.concat(
-                                Stream.of("server.shards=" + shards, "broker.port=" + port, "http.port=" + (port - 3), "grpc.enabled=false"),
+                                Stream.of(
+                                        "server.shards=" + shards,
+                                        "broker.port=" + port,
+                                        "http.port=" + (port - 3),
+                                        "grpc.enabled=false"),
                                 Stream.of(settings))
                         .toArray(String[]::new));
         api = new HttpApi(port - 3, "");
@@ -69,7 +73,12 @@ final class MqttAdministrationTest {
     private void retain(int count) throws IOException {
         try (var client = client().connected("publisher")) {
             for (int i = 0; i < count; i++) {
-                client.send(0x33, "lamps/" + i + (i % 2 == 0 ? "/even" : "/odd"), 0, 1 + i % 200, ("v" + i).getBytes(UTF_8));
+                client.send(
+                        0x33,
+                        "lamps/" + i + (i % 2 == 0 ? "/even" : "/odd"),
+                        0,
+                        1 + i % 200,
+                        ("v" + i).getBytes(UTF_8));
                 if (i % 200 == 199 || i == count - 1) {
                     for (int acknowledged = 0; acknowledged <= i % 200; acknowledged++) {
                         client.expect(0x40);
@@ -85,7 +94,10 @@ final class MqttAdministrationTest {
             JsonNode page = api.get("mqtt/" + path + "&cursor=" + encode(cursor));
             page.get("items")
                     .forEach(item -> found.add(String.join(
-                            " ", Stream.of(fields).map(field -> item.path(field).asText()).toList())));
+                            " ",
+                            Stream.of(fields)
+                                    .map(field -> item.path(field).asText())
+                                    .toList())));
             cursor = page.path("next").textValue();
         }
         return found;
@@ -113,24 +125,32 @@ final class MqttAdministrationTest {
             online.publish("b/1", "queued".getBytes(UTF_8), false);
             online.subscribed("b/#", 0);
             await().atMost(PATIENCE)
-                    .untilAsserted(() -> assertThat(all("sessions?limit=1", "clientId", "connected", "subscriptions", "queuedMessages"))
-                            .containsExactly(odd + " false 1 0", "away-1 false 4 1", "away-2 false 0 0", "online true 2 0"));
+                    .untilAsserted(() -> assertThat(
+                                    all("sessions?limit=1", "clientId", "connected", "subscriptions", "queuedMessages"))
+                            .containsExactly(
+                                    odd + " false 1 0", "away-1 false 4 1", "away-2 false 0 0", "online true 2 0"));
             assertThat(all("sessions?prefix=away", "clientId")).containsExactly("away-1", "away-2");
-            assertThat(all("sessions?connected", "address")).singleElement().asString().startsWith("127.0.0.1:");
+            assertThat(all("sessions?connected", "address"))
+                    .singleElement()
+                    .asString()
+                    .startsWith("127.0.0.1:");
             assertThat(all("sessions?user=nobody", "clientId")).isEmpty();
             for (int limit : new int[] {1, 2, 3, 50}) {
                 assertThat(all("subscriptions?limit=" + limit, "filter"))
                         .containsExactly("a/+", "$share/workers/a/1", "a/#", "b/1", "c/1", "a/1", "b/#");
                 assertThat(all("subscriptions?topic=a/1&limit=" + limit, "filter"))
                         .containsExactly("a/+", "$share/workers/a/1", "a/#", "a/1");
-                assertThat(all("subscriptions?client=away-1&limit=" + limit, "filter")).hasSize(4);
+                assertThat(all("subscriptions?client=away-1&limit=" + limit, "filter"))
+                        .hasSize(4);
             }
             assertThat(api.text("GET", "/metrics", ""))
                     .containsPattern("ternmq_mqtt_connections\\S* 1")
                     .containsPattern("ternmq_mqtt_sessions\\S* 4")
                     .containsPattern("ternmq_mqtt_subscriptions\\S* 7")
                     .containsPattern("ternmq_mqtt_messages_in_total\\S* 1");
-            assertThat(run("mqtt sessions --offline --max 2")).contains("CLIENT-ID", "away-1").doesNotContain("away-2");
+            assertThat(run("mqtt sessions --offline --max 2"))
+                    .contains("CLIENT-ID", "away-1")
+                    .doesNotContain("away-2");
             assertThat(run("mqtt subscriptions online --json").lines()).hasSize(2);
 
             run("mqtt delete-subscription online b/#");
@@ -142,9 +162,13 @@ final class MqttAdministrationTest {
         }
         api.text("DELETE", "mqtt/sessions?client=" + encode(odd), "");
         api.text("DELETE", "mqtt/subscriptions?client=away-1&filter=a/%23", "");
-        assertThat(api.send("DELETE", "mqtt/sessions?client=online", "").statusCode()).isEqualTo(404);
-        assertThat(api.send("DELETE", "mqtt/subscriptions?client=away-1&filter=x", "").statusCode()).isEqualTo(404);
-        assertThat(api.send("GET", "mqtt/subscriptions?cursor=9:a", "").statusCode()).isEqualTo(400);
+        assertThat(api.send("DELETE", "mqtt/sessions?client=online", "").statusCode())
+                .isEqualTo(404);
+        assertThat(api.send("DELETE", "mqtt/subscriptions?client=away-1&filter=x", "")
+                        .statusCode())
+                .isEqualTo(404);
+        assertThat(api.send("GET", "mqtt/subscriptions?cursor=9:a", "").statusCode())
+                .isEqualTo(400);
         assertThat(api.text("GET", "audit", "")).contains("mqtt session delete", "mqtt subscription delete", "a/#");
 
         start(1);
@@ -157,7 +181,8 @@ final class MqttAdministrationTest {
         try (var device = client();
                 var witness = client().connected("witness").subscribed("wills/#", 0)) {
             // MQTT 5, with a session expiry and a will delay of 2^24 seconds
-            device.send(0x10, "MQTT", 5, 0x04, 0, 0, 5, 0x11, 1, 0, 0, 0, "device", 5, 0x18, 1, 0, 0, 0, "wills/a", "gone");
+            device.send(
+                    0x10, "MQTT", 5, 0x04, 0, 0, 5, 0x11, 1, 0, 0, 0, "device", 5, 0x18, 1, 0, 0, 0, "wills/a", "gone");
             assertThat(device.expect(0x20)[1]).isZero();
             run("mqtt delete-session device");
             assertThat(device.expect(0xE0)[0]).isEqualTo((byte) 0x98);
@@ -174,7 +199,8 @@ final class MqttAdministrationTest {
                 .mapToObj(i -> "lamps/" + 2 * i + "/even v" + 2 * i)
                 .sorted()
                 .toList();
-        assertThat(all("retained?limit=500&filter=lamps/%2B/even", "topic", "body")).isEqualTo(even);
+        assertThat(all("retained?limit=500&filter=lamps/%2B/even", "topic", "body"))
+                .isEqualTo(even);
         assertThat(all("retained?filter=lamps/11/%23&body-max=1", "body", "bodyBytes", "truncated"))
                 .containsExactly("v 3 true");
         assertThat(api.send("GET", "mqtt/retained?filter=a%2B", "").body()).contains("400", "+ alone in a level");

@@ -1,6 +1,5 @@
 package io.ternmq.node.admin;
 
-import io.ternmq.node.admin.local.ShardMqtt;
 import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.AdminCall;
 import io.ternmq.admin.AdminException;
@@ -10,6 +9,7 @@ import io.ternmq.admin.ServerAdmin;
 import io.ternmq.node.Node;
 import io.ternmq.node.ShardHandle;
 import io.ternmq.node.ShardRouter;
+import io.ternmq.node.admin.local.ShardMqtt;
 import io.ternmq.node.admin.merge.AllShards;
 import io.ternmq.node.admin.merge.ShardCalls;
 import java.util.EnumSet;

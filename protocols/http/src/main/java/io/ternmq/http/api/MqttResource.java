@@ -31,8 +31,8 @@ public final class MqttResource {
             Parameter.text("topic", "Only subscriptions that match this MQTT topic name.");
     private static final Parameter<String> FILTER =
             Parameter.text("filter", "An MQTT topic name or filter. In a URL, # is %23 and + is %2B.");
-    private static final Parameter<Integer> BODY_MAX =
-            Parameter.number("body-max", 0, 4 * 1024 * 1024, "Truncates each body to this many bytes; 4096 by default.");
+    private static final Parameter<Integer> BODY_MAX = Parameter.number(
+            "body-max", 0, 4 * 1024 * 1024, "Truncates each body to this many bytes; 4096 by default.");
 
     private MqttResource() {}
 
@@ -67,7 +67,8 @@ public final class MqttResource {
                 Operation.get(SESSIONS, "Lists MQTT sessions by client id." + SHORT_PAGES)
                         .with(PREFIX, USER, CONNECTED, HttpCall.CURSOR, HttpCall.LIMIT)
                         .responds(ResponseSchema.page(MqttAdmin.MqttSessionView.class), MqttResource::sessions),
-                Operation.delete(SESSIONS, "Disconnects a client, and deletes its session with subscriptions and queue.")
+                Operation.delete(
+                                SESSIONS, "Disconnects a client, and deletes its session with subscriptions and queue.")
                         .with(CLIENT.required())
                         .audited()
                         .responds(ResponseSchema.NOTHING, call -> {
@@ -76,7 +77,8 @@ public final class MqttResource {
                         }),
                 Operation.get(SUBSCRIPTIONS, "Lists MQTT subscriptions by client id and filter." + SHORT_PAGES)
                         .with(CLIENT, TOPIC, HttpCall.CURSOR, HttpCall.LIMIT)
-                        .responds(ResponseSchema.page(MqttAdmin.MqttSubscriptionView.class), MqttResource::subscriptions),
+                        .responds(
+                                ResponseSchema.page(MqttAdmin.MqttSubscriptionView.class), MqttResource::subscriptions),
                 Operation.delete(SUBSCRIPTIONS, "Deletes one subscription. The client is not notified.")
                         .with(CLIENT.required(), FILTER.required())
                         .audited()
@@ -118,6 +120,7 @@ public final class MqttResource {
         String filter = call.get(FILTER, "#");
         int bodyBytesMax = call.get(BODY_MAX, BODY_BYTES_DEFAULT);
         Page.Request page = call.page();
-        call.respondPage(admin -> admin.mqtt().retained(filter, bodyBytesMax, page).map(RetainedJson::of));
+        call.respondPage(
+                admin -> admin.mqtt().retained(filter, bodyBytesMax, page).map(RetainedJson::of));
     }
 }

@@ -1,6 +1,5 @@
 package io.ternmq.mqtt.session;
 
-import java.util.function.Predicate;
 import io.ternmq.admin.Page;
 import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.core.RateLimitedLog;
@@ -23,6 +22,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

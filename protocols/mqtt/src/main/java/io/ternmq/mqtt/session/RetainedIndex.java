@@ -1,6 +1,5 @@
 package io.ternmq.mqtt.session;
 
-import java.util.function.Predicate;
 import io.ternmq.admin.Page;
 import io.ternmq.node.pubsub.RetainedRef;
 import io.ternmq.protocol.mqtt.TopicFilter;
@@ -10,6 +9,7 @@ import io.ternmq.shard.memory.MemoryUse;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The location of the retained message of each MQTT topic. Bodies stay on disk. Event loop only. */

@@ -179,7 +179,8 @@ public final class SessionAdministration {
     }
 
     /** Reads the retained messages of the topics, except those that have expired or were deleted. */
-    public void readRetained(List<String> topics, int bodyBytesMax, Callback<List<MqttAdmin.RetainedMessage>> callback) {
+    public void readRetained(
+            List<String> topics, int bodyBytesMax, Callback<List<MqttAdmin.RetainedMessage>> callback) {
         long[] locations = topics.stream()
                 .map(this::live)
                 .filter(Objects::nonNull)
@@ -234,7 +235,8 @@ public final class SessionAdministration {
         }
         pubSub.publisher().removeRetained(shard, batch, callback.after(stored -> {
             List<String> removed = batch.keySet().stream()
-                    .filter(topic -> Objects.equals(batch.get(topic), sessions.retained().get(topic)))
+                    .filter(topic ->
+                            Objects.equals(batch.get(topic), sessions.retained().get(topic)))
                     .toList();
             removed.forEach(topic -> sessions.retain(shard, topic, null));
             deleteNext(left, deleted + removed.size(), callback);

@@ -86,7 +86,9 @@ final class SessionQueue implements Callback<StateStore.QueuePage> {
 
     /** Returns how many messages the client has yet to acknowledge, not counting those that will be dropped. */
     long unacknowledgedCount() {
-        return Math.min(context.limits().messagesMax(), end - inFlightState.low() - inFlightState.done().size());
+        return Math.min(
+                context.limits().messagesMax(),
+                end - inFlightState.low() - inFlightState.done().size());
     }
 
     String topic() {

@@ -65,7 +65,8 @@ final class MqttPubSubTest {
         var output = CompletableFuture.supplyAsync(
                 () -> subscriber.run(words(commandLine + " --wait 100")) == 0 ? subscriber.out() : subscriber.err(),
                 task -> new Thread(task).start());
-        await().atMost(PATIENCE).until(() -> output.isDone() || subscriber.err().matches("(?s).*(subscribed|following).*"));
+        await().atMost(PATIENCE)
+                .until(() -> output.isDone() || subscriber.err().matches("(?s).*(subscribed|following).*"));
         return output;
     }
 
@@ -87,7 +88,18 @@ final class MqttPubSubTest {
     void bothCommandsExchangeMessagesWithMosquitto(String name, int qos, String connect) throws Exception {
         String options = " --qos " + qos + " --connect " + connect;
         run("pub home/" + name + "/lamp --body on --retain --property room=hall" + options);
-        assertThat(mosquitto("mosquitto_sub", "-t", "home/" + name + "/#", "-q", "2", "-C", "1", "-W", "100", "-F", "%t %q %p %P"))
+        assertThat(mosquitto(
+                        "mosquitto_sub",
+                        "-t",
+                        "home/" + name + "/#",
+                        "-q",
+                        "2",
+                        "-C",
+                        "1",
+                        "-W",
+                        "100",
+                        "-F",
+                        "%t %q %p %P"))
                 .isEqualTo("home/" + name + "/lamp " + qos + " on room:hall\n");
 
         var withRetained = subscribe("sub home/" + name + "/+ --retain --json --count 3" + options);
@@ -106,7 +118,8 @@ final class MqttPubSubTest {
     @Test
     void manyMessagesOfQos2ArriveOnceEach() throws Exception {
         var received = subscribe("sub many/# --qos 2 --count 1500 --connect SERVER");
-        assertThat(run("pub many/a --body x --count 1500 --qos 2 --connect SERVER")).contains("sent 1500 messages");
+        assertThat(run("pub many/a --body x --count 1500 --qos 2 --connect SERVER"))
+                .contains("sent 1500 messages");
         assertThat(received.get().lines()).hasSize(1_500);
     }
 
@@ -118,7 +131,8 @@ final class MqttPubSubTest {
         assertThat(List.of(first.get(), second.get())).allMatch(line -> line.endsWith("  hello wrold everyone\n"));
 
         run("--topic A --connect SERVER --qos 2 --retain 1 pub kept");
-        assertThat(run("--topic A --connect SERVER --qos 1 --retain 1 sub --count 1")).isEqualTo("A  kept\n");
+        assertThat(run("--topic A --connect SERVER --qos 1 --retain 1 sub --count 1"))
+                .isEqualTo("A  kept\n");
         assertThat(run("--connect SERVER list A")).contains("hello wrold everyone", "kept");
         assertThat(run("sub A --from earliest --count 2 --connect http://HTTP")).contains("hello", "kept");
         assertThat(tern.run("--connect", server.address(), "version")).isZero();

@@ -1,6 +1,5 @@
 package io.ternmq.node.admin.local;
 
-import io.ternmq.admin.MqttAdmin;
 import io.ternmq.admin.AccountAdmin;
 import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.AdminException;
@@ -16,6 +15,7 @@ import io.ternmq.admin.KeyValueAdmin;
 import io.ternmq.admin.MemberAdmin;
 import io.ternmq.admin.MessageAdmin;
 import io.ternmq.admin.MonitorAdmin;
+import io.ternmq.admin.MqttAdmin;
 import io.ternmq.admin.OffsetAdmin;
 import io.ternmq.admin.SettingAdmin;
 import io.ternmq.admin.TimerAdmin;

@@ -81,9 +81,9 @@ final class ShardMonitor implements MonitorAdmin {
         return List.of(new MetricsSnapshot(
                 shard.identity().brokerName(),
                 process,
-Merges.concat(
-new BrokerSeries(shard.broker()).read(service),
-Merges.concat(shard.service(ShardBackups.class).metrics(), ShardMqtt.metrics(shard))),
+                Merges.concat(
+                        new BrokerSeries(shard.broker()).read(service),
+                        Merges.concat(shard.service(ShardBackups.class).metrics(), ShardMqtt.metrics(shard))),
                 settings.processMetrics().get()));
     }
 

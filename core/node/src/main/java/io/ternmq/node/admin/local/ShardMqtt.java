@@ -31,7 +31,8 @@ public final class ShardMqtt {
 
     static MqttAdmin admin(LocalShard shard) {
         if (!shard.node().provides(ShardMqtt.class) || shard.number() != 0) {
-            throw AdminException.unsupported("MQTT: not served here (expected: the first shard of a server with mqtt.enabled)");
+            throw AdminException.unsupported(
+                    "MQTT: not served here (expected: the first shard of a server with mqtt.enabled)");
         }
         Running server = shard.service(ShardMqtt.class).running;
         if (server == null) {
