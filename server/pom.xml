@@ -84,6 +84,11 @@
       <artifactId>ternmq-registry</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.apache.zookeeper</groupId>
+      <artifactId>zookeeper</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <!-- Needed at run time here: admin calls from clients are checked against the annotations. -->
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>

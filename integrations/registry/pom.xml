@@ -11,7 +11,7 @@
 
   <artifactId>ternmq-registry</artifactId>
   <name>TernMQ registry</name>
-  <description>Registers servers in Consul or etcd, and finds them there.</description>
+  <description>Registers servers in Consul, etcd, ZooKeeper or Nacos, finds them there, and reads their settings.</description>
 
   <properties>
     <!-- These tests start real processes. One that fails runs once more, and is listed under "Flakes" if it passes. -->
@@ -26,6 +26,12 @@
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
+    </dependency>
+    <dependency>
+      <!-- Loaded only where an address names ZooKeeper. -->
+      <groupId>org.apache.zookeeper</groupId>
+      <artifactId>zookeeper</artifactId>
+      <optional>true</optional>
     </dependency>
   </dependencies>
 </project>

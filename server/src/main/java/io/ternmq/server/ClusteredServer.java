@@ -135,6 +135,7 @@ public final class ClusteredServer implements AutoCloseable {
             server.shards.forEach(NodeShard::markStarted);
             server.registryRegistration =
                     registry.map(found -> found.add(server)).orElse(null);
+            server.runtime.services().settings().followRegistry(serverConfig);
             started = true;
             return server;
         } finally {
@@ -233,6 +234,7 @@ public final class ClusteredServer implements AutoCloseable {
         if (isClosed.getAndSet(true)) {
             return;
         }
+        runtime.services().settings().close();
         RegistryRegistration registered = registryRegistration;
         if (registered != null) {
             registered.close();

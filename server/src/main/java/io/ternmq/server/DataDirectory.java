@@ -25,6 +25,11 @@ public final class DataDirectory {
         return dataDir.resolve(FIRST_ADMINISTRATOR);
     }
 
+    /** Returns the file with the last good copy of the settings from a registry. */
+    static Path settingsCopy(Path dataDir) {
+        return dataDir.resolve("last-good-settings.properties");
+    }
+
     /** Returns the file with the key that encrypts user secrets. */
     static Path secretKey(Path dataDir) {
         return dataDir.resolve(SECRET_KEY);

@@ -29,6 +29,7 @@ final class LiveSettings {
     private final boolean hasLog;
     private final List<Consumer<ServerConfig>> listeners = new ArrayList<>();
     private ServerConfig configured;
+    private volatile @Nullable RegistrySettings registry;
     private Map<Setting<?>, String> stored = Map.of();
     private volatile boolean isLoaded;
     private volatile ServerConfig current;
@@ -106,8 +107,29 @@ final class LiveSettings {
         }
     }
 
+    /**
+     * Follows the registry that the settings came from, if any. Call once the server has started.
+     *
+     * @param started the settings as the reader returned them
+     */
+    void followRegistry(ServerConfig started) {
+        RegistrySettings source = started.registry();
+        if (source != null) {
+            registry = source;
+            source.follow(started, this::reconfigure);
+        }
+    }
+
+    /** Stops following the registry. */
+    void close() {
+        RegistrySettings source = registry;
+        if (source != null) {
+            source.close();
+        }
+    }
+
     /** Adopts the live settings of a changed configuration. */
-    synchronized void reconfigure(ServerConfig changed) {
+    private synchronized void reconfigure(ServerConfig changed) {
         configured = configured.withValuesOf(changed, ServerSetting.live());
         update(isLoaded);
     }

@@ -3,18 +3,26 @@ package io.ternmq.server;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** The effective server configuration: explicit values plus defaults. Immutable. */
 public final class ServerConfig {
 
     private final Map<String, Object> valueByKey;
     private final Map<String, RawValue> rawValueByKey;
+    private final @Nullable RegistrySettings registry;
 
     /** A setting's value as the user wrote it, and where it came from. */
     public record RawValue(String text, String source) {}
 
     /** Only {@link SettingsReader} creates instances, which guarantees that each value has its setting's type. */
     ServerConfig(Map<String, Object> valueByKey, Map<String, RawValue> rawValueByKey) {
+        this(valueByKey, rawValueByKey, null);
+    }
+
+    private ServerConfig(
+            Map<String, Object> valueByKey, Map<String, RawValue> rawValueByKey, @Nullable RegistrySettings registry) {
+        this.registry = registry;
         this.valueByKey = Map.copyOf(valueByKey);
         this.rawValueByKey = Map.copyOf(rawValueByKey);
     }
@@ -43,6 +51,17 @@ public final class ServerConfig {
             rawValues.compute(setting.key(), (key, old) -> other.rawValueByKey.get(key));
         }
         return new ServerConfig(values, rawValues);
+    }
+
+    /** Returns a copy that knows the registry that its values came from. Copies of that copy do not. */
+    ServerConfig withRegistry(RegistrySettings source) {
+        return new ServerConfig(valueByKey, rawValueByKey, source);
+    }
+
+    /** Returns the registry that the values came from, or null. */
+    @Nullable
+    RegistrySettings registry() {
+        return registry;
     }
 
     /** Returns whether a source has given the setting a value. */

@@ -414,10 +414,10 @@ public final class ServerSetting {
             "registry.address",
             new Text(
                     text -> text.isEmpty() || ServiceRegistration.isAddress(text),
-                    "consul://HOST:PORT/NAME or etcd://HOST:PORT/NAME, or empty"),
+                    "consul://, etcd://, zookeeper:// or nacos://, then HOST:PORT/NAME, or empty"),
             "",
-            "Registers the server, or each node of a cluster, in Consul or etcd as NAME (default: "
-                    + "ternmq). With several comma-separated HOST:PORT, a reachable one is used.");
+            "Registers the server, or each node of a cluster, as NAME (default: ternmq). With several "
+                    + "comma-separated HOST:PORT, a reachable one is used. Nacos takes ?namespace=ID&group=NAME.");
 
     public static final Setting<Long> REGISTRY_TIME_TO_LIVE = new Setting<>(
             "registry.time-to-live",
@@ -429,7 +429,7 @@ public final class ServerSetting {
             "registry.credentials-file",
             Text.file().orEmpty(),
             "",
-            "File whose only line is a token for Consul, or USER:PASSWORD for etcd.");
+            "File whose only line is a token for Consul, or USER:PASSWORD for the other registries.");
 
     public static final Setting<String> REGISTRY_TLS_AUTHORITIES = new Setting<>(
             "registry.tls-authorities",

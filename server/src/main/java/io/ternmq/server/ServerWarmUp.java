@@ -36,6 +36,7 @@ final class ServerWarmUp {
                 .with(ServerSetting.GRPC_PORT, 0)
                 .with(ServerSetting.HTTP_PORTS, new PortList(List.of(0), true))
                 .with(ServerSetting.MQTT_PORTS, new PortList(List.of(0), true))
+                .with(ServerSetting.REGISTRY_ADDRESS, "")
                 .with(ServerSetting.SEGMENT_SIZE, SEGMENT_BYTES);
         TernServer.start(standalone).close();
         delete(directory);

@@ -44,8 +44,10 @@ public final class ServiceRegistration {
             return Optional.empty();
         }
         try {
-            return Optional.of(new ServiceRegistration(
-                    serverConfig, ServiceAddress.parse(address), RegistryAccess.read(access(serverConfig))));
+            ServiceAddress parsed = ServiceAddress.parse(address);
+            RegistryAccess access = RegistryAccess.read(access(serverConfig));
+            parsed.check(access);
+            return Optional.of(new ServiceRegistration(serverConfig, parsed, access));
         } catch (IllegalArgumentException invalid) {
             throw new SettingException(String.valueOf(invalid.getMessage()));
         }

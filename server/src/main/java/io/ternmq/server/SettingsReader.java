@@ -2,14 +2,17 @@ package io.ternmq.server;
 
 import io.ternmq.cli.text.NearestWord;
 import io.ternmq.cli.text.TextFile;
+import io.ternmq.registry.ServiceAddress;
 import java.io.File;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -19,8 +22,33 @@ public final class SettingsReader {
 
     private static final Pattern URL = Pattern.compile("(?i)(jdbc:|[a-z][a-z0-9+]+://).*", Pattern.DOTALL);
 
+    private static final Pattern REGISTRY_URL = Pattern.compile("(?i)[a-z][a-z+]+://.*", Pattern.DOTALL);
+
     private final Map<String, Object> valueByKey = new HashMap<>();
     private final Map<String, ServerConfig.RawValue> rawValueByKey = new HashMap<>();
+
+    /** The registry's URL; empty if there is none. */
+    private String registry = "";
+    /** The keys that were set after the registry was named, and so override it. */
+    private final Set<String> setLater = new HashSet<>();
+
+    /**
+     * Reads what {@code --config} names: a file, or a key in a registry. The registry is contacted by {@link #settings},
+     * because later sources may give the access to it.
+     *
+     * @throws SettingException as {@link #file} does, or for a second registry
+     */
+    public SettingsReader config(String fileOrUrl) {
+        if (!REGISTRY_URL.matcher(fileOrUrl).matches()) {
+            return file(Path.of(fileOrUrl));
+        }
+        if (!registry.isEmpty()) {
+            throw new SettingException("--config: two registries (expected: at most one, and any number of files)");
+        }
+        registry = fileOrUrl;
+        setLater.clear();
+        return this;
+    }
 
     /**
      * Reads a UTF-8 properties file.
@@ -28,24 +56,37 @@ public final class SettingsReader {
      * @throws SettingException if it cannot be read, or a key or value is invalid
      */
     public SettingsReader file(Path file) {
+        Properties properties;
+        try {
+            properties = properties(TextFile.read(file));
+        } catch (IOException unreadable) {
+            throw new SettingException(
+                    "--config: '" + file + "' (expected: a properties file in UTF-8): " + unreadable.getMessage());
+        }
+        return add(properties, file.toString());
+    }
+
+    private static Properties properties(String text) throws IOException {
         Properties properties = new Properties();
         try {
-            String text = TextFile.read(file);
             if (File.separatorChar == '\\') {
                 rejectSingleBackslash(text);
             }
             properties.load(new StringReader(text));
-        } catch (IOException | IllegalArgumentException unreadable) {
-            throw new SettingException(
-                    "--config: '" + file + "' (expected: a properties file in UTF-8): " + unreadable.getMessage());
+        } catch (IllegalArgumentException malformed) {
+            throw new IOException(malformed.getMessage(), malformed);
         }
+        return properties;
+    }
+
+    private SettingsReader add(Properties properties, String source) {
         for (String key : new TreeSet<>(properties.stringPropertyNames())) {
             String value = properties.getProperty(key, "").trim();
             if (value.length() > 1 && value.startsWith("\"") && value.endsWith("\"")) {
-                throw new SettingException(key + ": a quoted value in " + file
+                throw new SettingException(key + ": a quoted value in " + source
                         + " (expected: no quotes; in a properties file they are part of the value)");
             }
-            text(key, value, file.toString());
+            text(key, value, source);
         }
         return this;
     }
@@ -62,6 +103,32 @@ public final class SettingsReader {
         }
     }
 
+    /** Returns the values read so far, together with those of a registry's text. */
+    private ServerConfig merge(String text, String source) {
+        Properties properties;
+        try {
+            properties = properties(text.startsWith("\uFEFF") ? text.substring(1) : text);
+        } catch (IOException malformed) {
+            throw new SettingException(malformed.getMessage() + " (expected: the text of a properties file)");
+        }
+        for (String key : properties.stringPropertyNames()) {
+            // Not quoted in the error, because such a line may be a part of a password.
+            if (!key.matches("[a-z]+(\\.[a-z.-]{1,60})")
+                    && ServerSetting.find(key).isEmpty()) {
+                throw new SettingException("a line in " + source + " is no setting (expected: KEY=VALUE)");
+            }
+        }
+        if (properties.containsKey(ServerSetting.DATA_DIR.key())) {
+            throw new SettingException(ServerSetting.DATA_DIR.key() + " in " + source
+                    + " (expected: in a file or as --data, because the copy of these settings is kept there)");
+        }
+        ServerConfig stored = new SettingsReader().add(properties, source).settings();
+        List<Setting<?>> effective = ServerSetting.all().stream()
+                .filter(setting -> stored.isSet(setting) && !setLater.contains(setting.key()))
+                .toList();
+        return new ServerConfig(valueByKey, rawValueByKey).withValuesOf(stored, effective);
+    }
+
     /**
      * Sets one value from text, ignoring surrounding whitespace.
      *
@@ -75,7 +142,8 @@ public final class SettingsReader {
         }
         String shown = setting.equals(ServerSetting.STORE_URL) ? withoutCredentials(text.trim()) : text.trim();
         boolean isValid = setting.type().parse(text.trim()).isPresent();
-        valueByKey.put(key, setting.parse(isValid ? text.trim() : shown, source));
+        valueByKey.put(key, setting.parse(isValid ? text.trim() : ServiceAddress.withoutSecrets(shown), source));
+        setLater.add(key);
         rawValueByKey.put(key, new ServerConfig.RawValue(shown, source));
         return this;
     }
@@ -114,8 +182,14 @@ public final class SettingsReader {
         return text(setting.key(), text, source);
     }
 
-    /** Returns the values read so far, with defaults for the rest. */
+    /**
+     * Returns the values read so far, with defaults for the rest. If a registry was named, reads it, and this reader
+     * must not be changed afterwards.
+     *
+     * @throws SettingException if neither the registry's settings nor their last good copy can be used
+     */
     public ServerConfig settings() {
-        return new ServerConfig(valueByKey, rawValueByKey);
+        var local = new ServerConfig(valueByKey, rawValueByKey);
+        return registry.isEmpty() ? local : RegistrySettings.load(registry, local, this::merge);
     }
 }

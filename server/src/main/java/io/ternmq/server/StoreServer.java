@@ -30,8 +30,10 @@ public final class StoreServer implements AutoCloseable {
     private final Engine engine;
     private final DatabaseBackend backend;
     private final HttpServer http;
+    private final LiveSettings live;
 
-    private StoreServer(Engine engine, DatabaseBackend backend, HttpServer http) {
+    private StoreServer(Engine engine, DatabaseBackend backend, HttpServer http, LiveSettings live) {
+        this.live = live;
         this.engine = engine;
         this.backend = backend;
         this.http = http;
@@ -69,7 +71,9 @@ public final class StoreServer implements AutoCloseable {
             ShardServer.readDefinitions(config.get(ServerSetting.DEFINITIONS), owner);
             HttpSettings settings =
                     EngineSettings.http(config, live, tls, 0, engine.clock().millis(), true);
-            return new StoreServer(engine, backend, HttpServer.start(settings, backend.http(), HttpGate.OPEN));
+            HttpServer http = HttpServer.start(settings, backend.http(), HttpGate.OPEN);
+            live.followRegistry(config);
+            return new StoreServer(engine, backend, http, live);
         } catch (RuntimeException failure) {
             if (backend != null) {
                 backend.close();
@@ -80,12 +84,13 @@ public final class StoreServer implements AutoCloseable {
     }
 
     /** Rejects what would otherwise be ignored. The ports of the other protocols are exempt: {@code --port} sets them. */
-    private static void rejectInapplicable(ServerConfig config) {
+    static void rejectInapplicable(ServerConfig config) {
         for (Setting<?> setting : ServerSetting.all()) {
             String text = config.rawValue(setting).text();
             boolean applies = setting.key()
                     .matches(
-                            "(store|data|access|tls|memory|logging)\\b.*|.*\\.(port|name)|server\\.(host|advertise)|http\\.(?!enabled).*");
+                            "(store|data|access|tls|memory|logging)\\b.*|.*\\.(port|name)|server\\.(host|advertise)|http\\.(?!enabled).*"
+                                    + "|registry\\.(credentials|tls).*");
             boolean isOffAnyway = setting.key().matches("(grpc|mqtt)\\.enabled");
             if (!applies
                     && !isOffAnyway
@@ -130,6 +135,7 @@ public final class StoreServer implements AutoCloseable {
     /** Lets requests in progress finish, gives up this server's partitions, and disconnects. */
     @Override
     public void close() {
+        live.close();
         http.drain();
         http.close();
         backend.close();

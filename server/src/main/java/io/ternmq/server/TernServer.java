@@ -110,6 +110,7 @@ public final class TernServer implements AutoCloseable {
         }
         var server = new TernServer(serverConfig, runtime, serving, http, gateways);
         server.registryRegistration = registry.map(found -> found.add(server)).orElse(null);
+        runtime.services().settings().followRegistry(serverConfig);
         return server;
     }
 
@@ -169,6 +170,7 @@ public final class TernServer implements AutoCloseable {
         if (isClosed.getAndSet(true)) {
             return;
         }
+        runtime.services().settings().close();
         RegistryRegistration registered = registryRegistration;
         if (registered != null) {
             registered.close();

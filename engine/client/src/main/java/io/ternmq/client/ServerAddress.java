@@ -23,7 +23,7 @@ public final class ServerAddress {
     private ServerAddress() {}
 
     static Set<String> schemes() {
-        return Set.of(SCHEME, REGISTRY + "consul", REGISTRY + "etcd");
+        return Set.of(SCHEME, REGISTRY + "consul", REGISTRY + "etcd", REGISTRY + "zookeeper", REGISTRY + "nacos");
     }
 
     /** Returns whether the address, including its scheme, names a service registry. */

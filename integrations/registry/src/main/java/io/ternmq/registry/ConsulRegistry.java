@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * A client of Consul's HTTP API. A server is registered with the contacted agent as a service with a TTL check. Consul
@@ -98,21 +99,8 @@ final class ConsulRegistry implements Registry {
 
     @Override
     public List<ServiceInstance> find(Duration waitMax) throws IOException, InterruptedException {
-        String target = "/v1/health/service/" + service + "?passing=true";
-        long known = index;
-        index = 0; // reset in case the request fails: a Consul that has lost its data restarts its index
-        Request request = known == 0
-                ? new Request(GET, target, headers, "")
-                : new Request(
-                        GET,
-                        target + "&index=" + known + "&wait=" + waitMax.toSeconds() + "s",
-                        headers,
-                        "",
-                        waitMax.plus(waitMax.dividedBy(WAIT_SPREAD)).plus(RegistryHttp.TIMEOUT),
-                        Integer.MAX_VALUE);
-        Response response = http.send(request).requireSuccess();
-        long newIndex = response.headers().firstValueAsLong("X-Consul-Index").orElse(0);
-        index = newIndex < known ? 0 : newIndex;
+        Response response = awaitChange("/v1/health/service/" + service + "?passing=true", waitMax)
+                .requireSuccess();
         List<ServiceInstance> found = new ArrayList<>();
         for (Object entry : RegistryJson.list(RegistryJson.read(response.body()))) {
             Map<?, ?> registered = RegistryJson.object(entry, "Service");
@@ -124,6 +112,33 @@ final class ConsulRegistry implements Registry {
                     RegistryJson.texts(RegistryJson.member(registered, "Meta"))));
         }
         return found;
+    }
+
+    @Override
+    public Optional<String> read(Duration waitMax) throws IOException, InterruptedException {
+        Response response = awaitChange("/v1/kv/" + service + "?raw=true", waitMax);
+        return response.status() == NOT_FOUND
+                ? Optional.empty()
+                : Optional.of(response.requireSuccess().body());
+    }
+
+    /** Sends a blocking query. */
+    private Response awaitChange(String target, Duration waitMax) throws IOException, InterruptedException {
+        long known = index;
+        index = 0; // reset in case the request fails: a Consul that has lost its data restarts its index
+        Request request = known == 0
+                ? new Request(GET, target, headers, "")
+                : new Request(
+                        GET,
+                        target + "&index=" + known + "&wait=" + waitMax.toSeconds() + "s",
+                        headers,
+                        "",
+                        waitMax.plus(waitMax.dividedBy(WAIT_SPREAD)).plus(RegistryHttp.TIMEOUT),
+                        Integer.MAX_VALUE);
+        Response response = http.send(request);
+        long newIndex = response.headers().firstValueAsLong("X-Consul-Index").orElse(0);
+        index = newIndex < known ? 0 : newIndex;
+        return response;
     }
 
     private Response send(String method, String target, String body) throws IOException, InterruptedException {

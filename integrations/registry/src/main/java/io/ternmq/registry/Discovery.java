@@ -15,28 +15,24 @@ import org.slf4j.LoggerFactory;
 public final class Discovery implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Discovery.class);
-    /** The TTL matters only for registration. */
-    private static final Duration NO_TTL = Duration.ZERO;
-
-    private static final Duration CHANGE_WAIT = Duration.ofSeconds(30);
-    /** The minimum pause between requests, even if changes are continuous. */
-    private static final long PAUSE_MS = 500;
 
     private static final Comparator<ServiceInstance> LEADERS_FIRST =
             Comparator.comparing(ServiceInstance::isLeader).reversed().thenComparing(ServiceInstance::address);
 
     private final ServiceAddress address;
     private final Registry registry;
-    private final Thread thread = new Thread(this::run, "tern-discovery");
+    private final RegistryWatch watch = new RegistryWatch("tern-discovery", this::poll, this::end);
     private final RegistryOutage registryOutage = new RegistryOutage();
     private volatile CompletableFuture<List<ServiceInstance>> known = new CompletableFuture<>();
-    private boolean started;
 
-    /** Creates the client without contacting the registry. */
+    /**
+     * Creates the client without contacting the registry.
+     *
+     * @throws IllegalArgumentException as {@link ServiceAddress#check} does
+     */
     public Discovery(ServiceAddress address, RegistryAccess access) {
         this.address = address;
-        this.registry = address.kind().open(address, access, NO_TTL);
-        thread.setDaemon(true);
+        this.registry = address.kind().open(address, access, Duration.ZERO);
     }
 
     /**
@@ -44,31 +40,20 @@ public final class Discovery implements AutoCloseable {
      * response, and fails with an {@link IOException} as long as no server has ever been found.
      */
     public CompletableFuture<List<ServiceInstance>> servers() {
-        synchronized (this) {
-            if (!started) {
-                started = true;
-                thread.start();
-            }
-        }
+        watch.start();
         return known;
     }
 
-    private void run() {
-        try {
-            while (true) {
-                poll();
-                // Avoids a busy loop while the registry is down or changes constantly.
-                Thread.sleep(PAUSE_MS);
-            }
-        } catch (InterruptedException closed) {
-            publish(CompletableFuture.failedFuture(new IOException("closed")));
-        }
+    private void end() {
+        publish(CompletableFuture.failedFuture(new IOException("closed")));
+        registry.close();
     }
 
     private void poll() throws InterruptedException {
         try {
-            List<ServiceInstance> found =
-                    registry.find(CHANGE_WAIT).stream().sorted(LEADERS_FIRST).toList();
+            List<ServiceInstance> found = registry.find(RegistryWatch.CHANGE_WAIT).stream()
+                    .sorted(LEADERS_FIRST)
+                    .toList();
             if (registryOutage.ends()) {
                 LOG.info("Registry {} is reachable again", address);
             }
@@ -113,6 +98,6 @@ public final class Discovery implements AutoCloseable {
     /** Stops watching. */
     @Override
     public void close() {
-        thread.interrupt();
+        watch.close();
     }
 }

@@ -12,15 +12,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /**
  * A client of etcd's v3 JSON gateway. A server is a key {@code SERVICE/HOST:PORT} with a lease that must be renewed.
- * Its value is {@code {"Op": 0, "Addr": "HOST:PORT", "Metadata": {…}}}.
+ * Its value is an {@link InstanceJson}.
  */
 final class EtcdRegistry implements Registry {
 
-    private static final String READY = "ready";
     /**
      * The number of lines to read from a watch response. The first line confirms the watch, and the second reports a
      * change.
@@ -28,8 +26,9 @@ final class EtcdRegistry implements Registry {
     private static final int WATCH_LINES = 2;
 
     private final RegistryHttp http;
+    private final String name;
     private final String prefix;
-    private final String credentials;
+    private final RegistryAccess access;
     private final Duration timeToLive;
     private String token = "";
     private String lease = "";
@@ -38,8 +37,9 @@ final class EtcdRegistry implements Registry {
 
     EtcdRegistry(RegistryHttp http, String service, RegistryAccess access, Duration timeToLive) {
         this.http = http;
+        this.name = service;
         this.prefix = service + "/";
-        this.credentials = access.credentials();
+        this.access = access;
         this.timeToLive = timeToLive;
     }
 
@@ -79,24 +79,37 @@ final class EtcdRegistry implements Registry {
 
     @Override
     public List<ServiceInstance> find(Duration waitMax) throws IOException, InterruptedException {
+        return values(all(), waitMax).stream()
+                .flatMap(value -> InstanceJson.read(value).stream())
+                .filter(ServiceInstance::isReady)
+                .toList();
+    }
+
+    @Override
+    public Optional<String> read(Duration waitMax) throws IOException, InterruptedException {
+        return values(Map.of("key", encoded(name)), waitMax).stream().findFirst();
+    }
+
+    /** Returns the values of a key range; after the first call, once they have changed. */
+    private List<String> values(Map<String, Object> range, Duration waitMax) throws IOException, InterruptedException {
         long known = revision;
         revision = 0; // reset in case the request fails: an etcd that has lost its data restarts its revision
         if (known > 0) {
-            awaitChange(known, waitMax);
+            awaitChange(range, known, waitMax);
         }
-        Object response = call("/v3/kv/range", all());
-        List<ServiceInstance> found = new ArrayList<>();
+        Object response = call("/v3/kv/range", range);
+        List<String> found = new ArrayList<>();
         for (Object entry : RegistryJson.list(RegistryJson.member(response, "kvs"))) {
-            read(RegistryJson.text(entry, "value"))
-                    .filter(ServiceInstance::isReady)
-                    .ifPresent(found::add);
+            found.add(
+                    new String(Base64.getDecoder().decode(RegistryJson.text(entry, "value")), StandardCharsets.UTF_8));
         }
         revision = Long.parseLong(RegistryJson.text(RegistryJson.object(response, "header"), "revision"));
         return found;
     }
 
-    private void awaitChange(long known, Duration waitMax) throws IOException, InterruptedException {
-        Map<String, Object> watched = new HashMap<>(all());
+    private void awaitChange(Map<String, Object> range, long known, Duration waitMax)
+            throws IOException, InterruptedException {
+        Map<String, Object> watched = new HashMap<>(range);
         watched.put("start_revision", Long.toString(known + 1));
         try {
             Response unused =
@@ -121,29 +134,7 @@ final class EtcdRegistry implements Registry {
     }
 
     private Map<String, Object> entry(ServiceInstance instance) {
-        Map<String, String> metadata = new TreeMap<>(instance.metadata());
-        metadata.put(READY, Boolean.toString(instance.isReady()));
-        String value =
-                RegistryJson.write(new TreeMap<>(Map.of("Op", 0, "Addr", instance.address(), "Metadata", metadata)));
-        return Map.of("key", encoded(key(instance)), "value", encoded(value), "lease", lease);
-    }
-
-    /** Returns empty for a value that does not describe a server. */
-    private static Optional<ServiceInstance> read(String encodedValue) {
-        try {
-            Object value =
-                    RegistryJson.read(new String(Base64.getDecoder().decode(encodedValue), StandardCharsets.UTF_8));
-            String address = RegistryJson.text(value, "Addr");
-            int colon = address.lastIndexOf(':');
-            Map<String, String> metadata = RegistryJson.texts(RegistryJson.member(value, "Metadata"));
-            return Optional.of(new ServiceInstance(
-                    address.substring(0, colon).replaceAll("[\\[\\]]", ""),
-                    Integer.parseInt(address.substring(colon + 1)),
-                    !"false".equals(metadata.remove(READY)),
-                    metadata));
-        } catch (IOException | IllegalArgumentException | StringIndexOutOfBoundsException malformed) {
-            return Optional.empty();
-        }
+        return Map.of("key", encoded(key(instance)), "value", encoded(InstanceJson.write(instance)), "lease", lease);
     }
 
     private static String encoded(String text) {
@@ -162,7 +153,7 @@ final class EtcdRegistry implements Registry {
      */
     private Response send(String target, String body, Duration timeout, int linesMax)
             throws IOException, InterruptedException {
-        boolean isNewLogin = !credentials.isEmpty() && token.isEmpty();
+        boolean isNewLogin = !access.credentials().isEmpty() && token.isEmpty();
         if (isNewLogin) {
             logIn();
         }
@@ -176,9 +167,7 @@ final class EtcdRegistry implements Registry {
 
     private void logIn() throws IOException, InterruptedException {
         token = "";
-        int colon = credentials.indexOf(':');
-        Map<String, String> login = Map.of(
-                "name", credentials.substring(0, Math.max(0, colon)), "password", credentials.substring(colon + 1));
+        Map<String, String> login = Map.of("name", access.user(), "password", access.password());
         Response response =
                 post("/v3/auth/authenticate", RegistryJson.write(login), RegistryHttp.TIMEOUT, Integer.MAX_VALUE);
         token = RegistryJson.text(RegistryJson.read(response.requireSuccess().body()), "token");

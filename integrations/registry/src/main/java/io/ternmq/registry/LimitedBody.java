@@ -48,12 +48,17 @@ final class LimitedBody implements BodySubscriber<String> {
             }
         }
         if (lines >= linesMax) {
-            whole.complete(bytes.toString(StandardCharsets.UTF_8));
+            whole.complete(text());
             cancel();
         } else if (bytes.size() > BYTES_MAX) {
             whole.completeExceptionally(new IOException("a response of more than " + BYTES_MAX + " bytes"));
             cancel();
         }
+    }
+
+    /** Returns what has arrived so far. Thread-safe. */
+    String text() {
+        return bytes.toString(StandardCharsets.UTF_8);
     }
 
     private void cancel() {
@@ -70,6 +75,6 @@ final class LimitedBody implements BodySubscriber<String> {
 
     @Override
     public void onComplete() {
-        whole.complete(bytes.toString(StandardCharsets.UTF_8));
+        whole.complete(text());
     }
 }

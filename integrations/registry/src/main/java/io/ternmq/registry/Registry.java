@@ -3,9 +3,10 @@ package io.ternmq.registry;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
-/** The operations of a service registry. All methods block. Used by one thread, which may be interrupted. */
-interface Registry {
+/** The operations of a registry on the name in one address. All methods block. Used by one thread, which may be interrupted. */
+interface Registry extends AutoCloseable {
 
     /** Registers a server or replaces its entry. The entry expires after the time to live unless it is renewed. */
     void register(ServiceInstance instance) throws IOException, InterruptedException;
@@ -26,4 +27,13 @@ interface Registry {
      * @param waitMax the maximum wait for a change
      */
     List<ServiceInstance> find(Duration waitMax) throws IOException, InterruptedException;
+
+    /**
+     * Returns the text stored under the name, or empty if there is no such key. Waits like {@link #find}; an instance
+     * is used for only one of the two.
+     */
+    Optional<String> read(Duration waitMax) throws IOException, InterruptedException;
+
+    @Override
+    default void close() {}
 }

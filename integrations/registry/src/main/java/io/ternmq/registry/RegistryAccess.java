@@ -2,7 +2,6 @@ package io.ternmq.registry;
 
 import java.util.List;
 import java.util.Map;
-import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /** The credentials and TLS settings for a registry. Never prints its secret. */
@@ -10,7 +9,7 @@ public final class RegistryAccess {
 
     public static final String PREFIX = "registry.";
 
-    /** The setting that holds a Consul token, or {@code USER:PASSWORD} for etcd. */
+    /** The setting that holds a Consul token, or {@code USER:PASSWORD} for the other registries. */
     public static final String CREDENTIALS = PREFIX + "credentials";
 
     /**
@@ -28,9 +27,9 @@ public final class RegistryAccess {
     private static final List<String> NAMES = List.of(CREDENTIALS, TLS_AUTHORITIES, TLS_CERTIFICATE, TLS_KEY);
 
     private final String credentials;
-    private final @Nullable SSLContext tls;
+    private final @Nullable RegistryTls tls;
 
-    private RegistryAccess(String credentials, @Nullable SSLContext tls) {
+    private RegistryAccess(String credentials, @Nullable RegistryTls tls) {
         this.credentials = credentials;
         this.tls = tls;
     }
@@ -58,8 +57,17 @@ public final class RegistryAccess {
         return credentials;
     }
 
+    /** Returns what precedes the first colon of the credentials. */
+    String user() {
+        return credentials.split(":", 2)[0];
+    }
+
+    String password() {
+        return credentials.substring(credentials.indexOf(':') + 1);
+    }
+
     @Nullable
-    SSLContext tls() {
+    RegistryTls tls() {
         return tls;
     }
 }

@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import javax.net.ssl.SSLContext;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +29,7 @@ final class RegistryHttp {
     static final Duration TIMEOUT = Duration.ofSeconds(8);
 
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+    private static final int CLIENT_ERROR = 400;
     private static final int SERVER_ERROR = 500;
 
     private final List<String> servers;
@@ -55,7 +56,7 @@ final class RegistryHttp {
      * An HTTP request.
      *
      * @param target the path and query
-     * @param body JSON; empty for none
+     * @param body empty for none
      * @param timeout for the whole response
      * @param linesMax stop reading the response after this many lines
      */
@@ -69,11 +70,11 @@ final class RegistryHttp {
 
     RegistryHttp(List<String> servers, RegistryAccess access) {
         this.servers = servers;
-        SSLContext tls = access.tls();
+        RegistryTls tls = access.tls();
         this.scheme = tls == null ? "http://" : "https://";
         HttpClient.Builder builder =
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT_TIMEOUT);
-        this.client = (tls == null ? builder : builder.sslContext(tls)).build();
+        this.client = (tls == null ? builder : builder.sslContext(tls.context())).build();
     }
 
     /** @throws IOException if no server responds */
@@ -107,8 +108,12 @@ final class RegistryHttp {
                                 ? HttpRequest.BodyPublishers.noBody()
                                 : HttpRequest.BodyPublishers.ofString(question.body));
         question.headers.forEach(request::header);
-        CompletableFuture<HttpResponse<String>> answer =
-                client.sendAsync(request.build(), head -> new LimitedBody(question.linesMax));
+        var body = new LimitedBody(question.linesMax);
+        AtomicReference<HttpResponse.ResponseInfo> head = new AtomicReference<>();
+        CompletableFuture<HttpResponse<String>> answer = client.sendAsync(request.build(), received -> {
+            head.set(received);
+            return body;
+        });
         try {
             HttpResponse<String> received = answer.get(question.timeout.toMillis(), TimeUnit.MILLISECONDS);
             return new Response(received.statusCode(), received.headers(), received.body());
@@ -116,6 +121,11 @@ final class RegistryHttp {
             throw new ResponseTimeoutException(
                     server + " did not respond within " + question.timeout.toSeconds() + " s");
         } catch (ExecutionException failed) {
+            // etcd ends its errors with a trailer, on which the JDK's client fails if assertions are enabled.
+            HttpResponse.ResponseInfo received = head.get();
+            if (received != null && received.statusCode() >= CLIENT_ERROR) {
+                return new Response(received.statusCode(), received.headers(), body.text());
+            }
             throw new IOException(reason(server, failed.getCause()), failed);
         } finally {
             answer.cancel(true);

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 public final class RegistryRegistration implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(RegistryRegistration.class);
-    private static final int RENEWALS_PER_TTL = 3;
+    static final int RENEWALS_PER_TTL = 3;
     private static final long POLL_MS = 1_000;
     /** The timeout for deregistration. */
     private static final long DEREGISTER_MS_MAX = 3_000;
@@ -63,6 +63,8 @@ public final class RegistryRegistration implements AutoCloseable {
             deregister();
         } catch (InterruptedException interrupted) {
             LOG.debug("Deregistration from {} was interrupted", address);
+        } finally {
+            registry.close();
         }
     }
 

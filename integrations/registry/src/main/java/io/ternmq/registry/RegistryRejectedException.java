@@ -2,7 +2,7 @@ package io.ternmq.registry;
 
 import java.io.IOException;
 
-/** The registry responded with an error status. */
+/** The registry responded with an error. */
 final class RegistryRejectedException extends IOException {
 
     private static final long serialVersionUID = 1;
@@ -11,6 +11,10 @@ final class RegistryRejectedException extends IOException {
     /** @param body the response body, or its {@code message} member if it is JSON; truncated for display */
     RegistryRejectedException(int status, String body) {
         super(status + " " + shortened(message(body)).strip());
+    }
+
+    RegistryRejectedException(String reason) {
+        super(reason);
     }
 
     private static String message(String body) {

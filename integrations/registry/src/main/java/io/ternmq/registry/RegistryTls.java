@@ -17,6 +17,7 @@ import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.Base64;
 import java.util.Collection;
 import java.util.List;
+import java.util.UUID;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -27,14 +28,23 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
-/** Builds the TLS context for a registry from PEM files. */
-final class RegistryTls {
+/**
+ * The TLS context for a registry, read from PEM files.
+ *
+ * @param trusted null for the JVM's trust store
+ * @param own the client's key and certificate; null for none
+ * @param password random; protects the key in {@code own}
+ */
+record RegistryTls(
+        SSLContext context,
+        @Nullable KeyStore trusted,
+        @Nullable KeyStore own,
+        String password) {
 
     /** Used instead of a file name to select the JVM's trust store. */
     static final String JAVA = "java";
 
     private static final List<String> KEY_KINDS = List.of("EC", "RSA", "Ed25519");
-    private static final char[] NO_PASSWORD = new char[0];
 
     /**
      * Matches a PEM certificate block. A truncated block is matched up to the end of the file, so that it is reported
@@ -42,8 +52,6 @@ final class RegistryTls {
      */
     private static final Pattern CERTIFICATE =
             Pattern.compile("-----BEGIN CERTIFICATE-----.*?(-----END CERTIFICATE-----|\\z)", Pattern.DOTALL);
-
-    private RegistryTls() {}
 
     /**
      * Reads the files.
@@ -54,7 +62,7 @@ final class RegistryTls {
      * @return null for plain text
      * @throws IllegalArgumentException if a file is unusable or its counterpart is missing
      */
-    static @Nullable SSLContext of(String authorities, String certificate, String key) {
+    static @Nullable RegistryTls of(String authorities, String certificate, String key) {
         if (certificate.isEmpty() != key.isEmpty()) {
             throw new IllegalArgumentException(RegistryAccess.TLS_CERTIFICATE + ", " + RegistryAccess.TLS_KEY
                     + ": one of them alone (expected: both or neither)");
@@ -67,35 +75,53 @@ final class RegistryTls {
             return null;
         }
         try {
+            String password = UUID.randomUUID().toString();
+            KeyStore own = certificate.isEmpty() ? null : keyStore(Path.of(certificate), Path.of(key), password);
+            KeyStore trusted = authorities.equals(JAVA) ? null : trustStore(Path.of(authorities));
             SSLContext context = SSLContext.getInstance("TLS");
-            context.init(
-                    certificate.isEmpty() ? null : keyManagers(Path.of(certificate), Path.of(key)),
-                    authorities.equals(JAVA) ? null : trustManagers(Path.of(authorities)),
-                    null);
-            return context;
+            context.init(own == null ? null : keyManagers(own, password), trustManagers(trusted), null);
+            return new RegistryTls(context, trusted, own, password);
         } catch (GeneralSecurityException | IOException e) {
             throw new IllegalArgumentException(
                     RegistryAccess.PREFIX + "tls-*: cannot be used (expected: files in PEM): " + e, e);
         }
     }
 
-    private static TrustManager[] trustManagers(Path authorities) throws GeneralSecurityException, IOException {
+    /** Omits the password. */
+    @Override
+    public String toString() {
+        return "RegistryTls";
+    }
+
+    private static KeyStore trustStore(Path authorities) throws GeneralSecurityException, IOException {
         KeyStore store = emptyStore();
         int count = 0;
         for (Certificate each : certificates(authorities)) {
             store.setCertificateEntry("authority-" + count++, each);
         }
+        return store;
+    }
+
+    private static TrustManager[] trustManagers(@Nullable KeyStore store) throws GeneralSecurityException {
         TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
         factory.init(store);
         return factory.getTrustManagers();
     }
 
-    private static KeyManager[] keyManagers(Path certificate, Path key) throws GeneralSecurityException, IOException {
+    private static KeyStore keyStore(Path certificate, Path key, String password)
+            throws GeneralSecurityException, IOException {
         KeyStore store = emptyStore();
         store.setKeyEntry(
-                "own", privateKey(key), NO_PASSWORD, certificates(certificate).toArray(Certificate[]::new));
+                "own",
+                privateKey(key),
+                password.toCharArray(),
+                certificates(certificate).toArray(Certificate[]::new));
+        return store;
+    }
+
+    private static KeyManager[] keyManagers(KeyStore store, String password) throws GeneralSecurityException {
         KeyManagerFactory factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-        factory.init(store, NO_PASSWORD);
+        factory.init(store, password.toCharArray());
         return factory.getKeyManagers();
     }
 

@@ -1,30 +1,47 @@
 package io.ternmq.registry;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A registry and a service name in it.
+ * A registry and a name in it.
  *
  * @param servers HOST:PORT of each registry server, in failover order
+ * @param service the name of a service, or of a key with settings
+ * @param options Nacos' namespace and group
  */
-public record ServiceAddress(RegistryKind kind, List<String> servers, String service) {
+public record ServiceAddress(RegistryKind kind, List<String> servers, String service, Map<String, String> options) {
 
     public static final String DEFAULT_SERVICE = "ternmq";
+    public static final String DEFAULT_KEY = "ternmq.properties";
 
-    private static final Pattern FORM = Pattern.compile("([a-zA-Z]+)://([^/?#@\\s]+)(?:/([\\w-]{1,127})?)?");
+    static final String NAMESPACE = "namespace";
+    static final String GROUP = "group";
+
+    private static final Pattern FORM =
+            Pattern.compile("([a-zA-Z]+)://([^/?#@\\s]+)(?:/([\\w./-]{0,255}))?(?:\\?(.{1,300}))?");
     private static final Pattern SERVER = Pattern.compile("([\\w.-]+|\\[[0-9a-fA-F:.]+])(?::(\\d{1,5}))?");
+    private static final Pattern OPTION = Pattern.compile("(" + NAMESPACE + "|" + GROUP + ")=([\\w.:-]{1,128})");
+    /** Consul's service names are DNS labels. */
+    private static final String LABEL = "[\\w-]{1,127}";
+
+    private static final String SEGMENT = "[\\w-][\\w.-]*";
+    private static final String PATH = SEGMENT + "(/" + SEGMENT + ")*";
     private static final int PORT_MAX = 65_535;
     private static final int SERVERS_MAX = 16;
 
     public ServiceAddress {
         servers = List.copyOf(servers);
+        options = Collections.unmodifiableMap(new TreeMap<>(options));
     }
 
     public static Set<String> schemes() {
@@ -32,11 +49,21 @@ public record ServiceAddress(RegistryKind kind, List<String> servers, String ser
     }
 
     /**
-     * Parses {@code consul://HOST:PORT[,HOST:PORT…][/SERVICE]}. Ports are optional.
+     * Parses {@code consul://HOST:PORT[,HOST:PORT…][/SERVICE]}. Ports are optional. In ZooKeeper the service may be a
+     * path, and Nacos takes {@code ?namespace=ID&group=NAME}.
      *
      * @throws IllegalArgumentException if the text is malformed
      */
     public static ServiceAddress parse(String text) {
+        return parse(text, false);
+    }
+
+    /** Like {@link #parse}, but the name is that of a key, which may be a path except in Nacos. */
+    public static ServiceAddress parseKey(String text) {
+        return parse(text, true);
+    }
+
+    private static ServiceAddress parse(String text, boolean isKey) {
         Matcher form = FORM.matcher(text);
         if (!form.matches()) {
             throw malformed(text);
@@ -55,22 +82,60 @@ public record ServiceAddress(RegistryKind kind, List<String> servers, String ser
             }
             servers.add(server.group(1) + ":" + port);
         }
-        return new ServiceAddress(kind, servers, form.group(3) == null ? DEFAULT_SERVICE : form.group(3));
+        String name = form.group(3);
+        if (name == null || name.isEmpty()) {
+            name = isKey ? DEFAULT_KEY : DEFAULT_SERVICE;
+        }
+        String valid = switch (kind) {
+            case CONSUL, ETCD -> isKey ? PATH : LABEL;
+            case ZOOKEEPER -> PATH;
+            case NACOS -> SEGMENT;
+        };
+        if (!name.matches(valid)) {
+            throw malformed(text);
+        }
+        Map<String, String> options = new TreeMap<>();
+        for (String part : form.group(4) == null ? new String[0] : form.group(4).split("&", -1)) {
+            Matcher option = OPTION.matcher(part);
+            if (kind != RegistryKind.NACOS
+                    || !option.matches()
+                    || options.put(option.group(1), option.group(2)) != null) {
+                throw malformed(text);
+            }
+        }
+        return new ServiceAddress(kind, servers, name, options);
     }
 
     private static IllegalArgumentException malformed(String text) {
-        return new IllegalArgumentException("'" + text + "' (expected: " + expectation() + ")");
+        return new IllegalArgumentException("'" + withoutSecrets(text) + "' (expected: " + expectation() + ")");
+    }
+
+    /** Hides the user and unknown parameters of a URL, where a password or token may have been put by mistake. */
+    public static String withoutSecrets(String url) {
+        return url.replaceFirst("(?s)://.*@", "://...@")
+                .replaceFirst("(?s)([?&](?!" + NAMESPACE + "=|" + GROUP + "=)\\w+=).*", "$1...");
     }
 
     /** Returns a short description of the address format. */
     public static String expectation() {
         return Stream.of(RegistryKind.values())
-                .map(kind -> kind.scheme() + "://HOST:" + kind.port())
-                .collect(Collectors.joining(" or "));
+                        .map(kind -> kind.scheme() + "://HOST:" + kind.port() + "/NAME")
+                        .collect(Collectors.joining(" or "))
+                + "?namespace=ID&group=NAME";
+    }
+
+    /**
+     * Checks, without connecting, that the registry can be used with this access.
+     *
+     * @throws IllegalArgumentException if the credentials have the wrong form, or ZooKeeper's client is missing
+     */
+    public void check(RegistryAccess access) {
+        kind.check(access);
     }
 
     @Override
     public String toString() {
-        return kind.scheme() + "://" + String.join(",", servers) + "/" + service;
+        String query = options.entrySet().stream().map(Object::toString).collect(Collectors.joining("&"));
+        return kind.scheme() + "://" + String.join(",", servers) + "/" + service + (query.isEmpty() ? "" : "?" + query);
     }
 }

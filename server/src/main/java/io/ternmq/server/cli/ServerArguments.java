@@ -4,7 +4,6 @@ import io.ternmq.cli.terminal.UsageException;
 import io.ternmq.server.ServerConfig;
 import io.ternmq.server.SettingException;
 import io.ternmq.server.SettingsReader;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -50,7 +49,7 @@ record ServerArguments(boolean help, boolean json, ServerConfig settings) {
             ServerFlag known = ServerFlag.find(flag);
             String value = equals < 0 ? next(rest, flag) : argument.substring(equals + 1);
             switch (known) {
-                case CONFIG -> files.file(Path.of(value));
+                case CONFIG -> files.config(value);
                 case SET -> {
                     sets.add(() -> set(files, value));
                     named.add(value.split("=", 2)[0].trim());
@@ -63,7 +62,7 @@ record ServerArguments(boolean help, boolean json, ServerConfig settings) {
         }
         sets.forEach(Runnable::run);
         flags.forEach(Runnable::run);
-        return new ServerArguments(help, json, files.settings());
+        return new ServerArguments(help, json, (help ? new SettingsReader() : files).settings());
     }
 
     private static String next(Iterator<String> rest, String flag) {

@@ -16,7 +16,7 @@ enum ServerFlag {
     CLUSTER("--cluster", "A,B,C", "bootstrap a cluster with these nodes (HOST:PORT), including this one"),
     JOIN("--join", "A", "join the cluster that node A (HOST:PORT) belongs to"),
     STORE("--store", "JDBC_URL", "serve the queue in this database: console and REST, no RocketMQ or MQTT"),
-    CONFIG("--config", "FILE", "properties file with settings"),
+    CONFIG("--config", "FILE", "properties file with settings, or a key in a registry: consul://HOST/KEY"),
     SET("--set", "KEY=VALUE", "one setting; may be repeated");
 
     private static final int HTTP_DISTANCE = 3;

@@ -17,14 +17,26 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.ZooDefs.Perms;
+import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.client.FourLetterWordMain;
+import org.apache.zookeeper.data.ACL;
+import org.apache.zookeeper.data.Id;
+import org.apache.zookeeper.server.ZooKeeperServerMain;
+import org.jspecify.annotations.Nullable;
 
-/** A real registry in a process of its own. Left out where its program is not on the PATH; {@code .ci/run} installs it. */
-final class RegistryProcess implements AutoCloseable {
+/**
+ * A real registry in a process of its own. ZooKeeper comes from the class path. Consul and etcd are skipped if they are
+ * not on the PATH; {@code .ci/run} installs them.
+ */
+final class RegistryProcess implements RegistryFixture {
 
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
@@ -32,89 +44,113 @@ final class RegistryProcess implements AutoCloseable {
     private static final String ROOT = "{\"name\": \"root\", \"password\": \"secret\"}";
 
     private final Kind kind;
-    private final List<String> options;
+    private final String program;
+    private final List<String> options = new ArrayList<>();
     private final Path folder;
-    private final int port;
-    private final int otherPort;
+    private final @Nullable PemFiles pem;
+    private final int port = freePort();
+    private final int otherPort = freePort();
+    private final int tlsPort = freePort();
     private final HttpClient http = HttpClient.newHttpClient();
     private Process process;
     private int starts;
+    private String credentials = "";
 
-    enum Kind {
-        CONSUL("/v1/status/leader"),
-        ETCD("/health");
-
-        private final String health;
-
-        Kind(String health) {
-            this.health = health;
-        }
-
-        String program() {
-            return name().toLowerCase(Locale.ROOT);
-        }
-
-        private List<String> command(String program, Path data, int port, int otherPort) throws IOException {
-            String own = "http://127.0.0.1:" + port;
-            String peer = "http://127.0.0.1:" + otherPort;
-            return switch (this) {
-                case CONSUL ->
-                    List.of(
-                            program,
-                            "agent",
-                            "-dev",
-                            "-bind=127.0.0.1",
-                            "-http-port=" + port,
-                            "-server-port=" + otherPort,
-                            "-serf-lan-port=" + freePort(),
-                            "-serf-wan-port=-1",
-                            "-dns-port=-1",
-                            "-grpc-port=-1",
-                            "-hcl=disable_update_check = true, acl { enabled = true, default_policy = \"allow\","
-                                    + " tokens { master = \"" + TOKEN + "\" } }");
-                case ETCD ->
-                    List.of(
-                            program,
-                            "--data-dir=" + data,
-                            "--unsafe-no-fsync",
-                            "--listen-client-urls=" + own,
-                            "--advertise-client-urls=" + own,
-                            "--listen-peer-urls=" + peer,
-                            "--initial-advertise-peer-urls=" + peer,
-                            "--initial-cluster=default=" + peer);
-            };
-        }
-    }
-
-    private RegistryProcess(Kind kind, Path folder, List<String> options) throws IOException {
+    /** @param pem Consul also requires this certificate of its clients, and ZooKeeper accepts it */
+    RegistryProcess(Kind kind, Path folder, @Nullable PemFiles pem) throws IOException {
         this.kind = kind;
-        this.options = options;
+        this.program = kind.name().toLowerCase(Locale.ROOT);
         this.folder = folder;
-        this.port = freePort();
-        this.otherPort = freePort();
+        this.pem = pem;
     }
 
-    static RegistryProcess start(Kind kind, Path folder) throws IOException {
-        return start(kind, folder, List.of());
+    private List<String> consul() throws IOException {
+        List<String> command = new ArrayList<>(List.of(
+                onPath(),
+                "agent",
+                "-dev",
+                "-bind=127.0.0.1",
+                "-http-port=" + port,
+                "-server-port=" + otherPort,
+                "-serf-lan-port=" + freePort(),
+                "-serf-wan-port=-1",
+                "-dns-port=-1",
+                "-grpc-port=-1",
+                "-hcl=disable_update_check = true, acl { enabled = true, default_policy = \"allow\","
+                        + " tokens { master = \"" + TOKEN + "\" } }"));
+        if (pem != null) {
+            command.add("-https-port=" + tlsPort);
+            command.add("-hcl=ca_file = \"%s\", cert_file = \"%s\", key_file = \"%s\", verify_incoming_https = true"
+                    .formatted(pem.certificate(), pem.certificate(), pem.key()));
+        }
+        return command;
     }
 
-    private static RegistryProcess start(Kind kind, Path folder, List<String> options) throws IOException {
-        var registry = new RegistryProcess(kind, folder, options);
-        registry.startEmpty();
-        return registry;
+    private List<String> etcd(Path data) {
+        String own = "http://127.0.0.1:" + port;
+        String peer = "http://127.0.0.1:" + otherPort;
+        List<String> command = new ArrayList<>(List.of(
+                onPath(),
+                "--data-dir=" + data,
+                "--unsafe-no-fsync",
+                "--listen-client-urls=" + own + (pem == null ? "" : ",https://127.0.0.1:" + tlsPort),
+                "--advertise-client-urls=" + own,
+                "--listen-peer-urls=" + peer,
+                "--initial-advertise-peer-urls=" + peer,
+                "--initial-cluster=default=" + peer));
+        if (pem != null) {
+            command.addAll(List.of("--cert-file=" + pem.certificate(), "--key-file=" + pem.key()));
+        }
+        command.addAll(options);
+        return command;
     }
 
-    /** A Consul that answers at another port as well, encrypted, and only to who has the certificate. */
-    static RegistryProcess startConsul(Path folder, int tlsPort, PemFiles pem) throws IOException {
-        String files = "ca_file = \"%s\", cert_file = \"%s\", key_file = \"%s\", verify_incoming_https = true"
-                .formatted(pem.certificate(), pem.certificate(), pem.key());
-        return start(Kind.CONSUL, folder, List.of("-https-port=" + tlsPort, "-hcl=" + files));
+    private List<String> zooKeeper(Path data) throws IOException {
+        List<String> config = new ArrayList<>(List.of(
+                "dataDir=" + data,
+                "clientPort=" + port,
+                "clientPortAddress=127.0.0.1",
+                "admin.enableServer=false",
+                "forceSync=no",
+                "preAllocSize=64"));
+        if (pem != null) {
+            Path both = Files.writeString(
+                    folder.resolve("zookeeper.pem"), Files.readString(pem.key()) + Files.readString(pem.certificate()));
+            config.addAll(List.of(
+                    "secureClientPort=" + tlsPort,
+                    "secureClientPortAddress=127.0.0.1",
+                    "serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory",
+                    "ssl.clientAuth=want",
+                    "ssl.keyStore.location=" + both,
+                    "ssl.trustStore.location=" + pem.certificate()));
+        }
+        return List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx128m",
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-cp",
+                System.getProperty("java.class.path"),
+                ZooKeeperServerMain.class.getName(),
+                Files.write(folder.resolve("zoo.cfg"), config).toString());
+    }
+
+    private String onPath() {
+        Optional<Path> found = Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
+                .map(path -> Path.of(path, program))
+                .filter(Files::isExecutable)
+                .findFirst();
+        assumeTrue(found.isPresent(), program + " is not on the PATH: it was not tested with");
+        return found.orElseThrow().toString();
     }
 
     /** An etcd whose tokens are JWTs, which any change of users invalidates. */
     static RegistryProcess startEtcdWithJwt(Path folder) throws IOException {
         Path key = Files.writeString(folder.resolve("jwt.key"), "the key that signs tokens");
-        return start(Kind.ETCD, folder, List.of("--auth-token=jwt,sign-method=HS256,ttl=1h,priv-key=" + key));
+        var etcd = new RegistryProcess(Kind.ETCD, folder, null);
+        etcd.options.add("--auth-token=jwt,sign-method=HS256,ttl=1h,priv-key=" + key);
+        etcd.startEmpty();
+        return etcd;
     }
 
     /** Adds a user to an etcd that was {@link #secure secured}. */
@@ -124,9 +160,7 @@ final class RegistryProcess implements AutoCloseable {
 
     /** Looks for a key in an etcd that was {@link #secure secured}. */
     boolean hasKey(String key) throws IOException, InterruptedException {
-        String request =
-                "{\"key\": \"" + Base64.getEncoder().encodeToString(key.getBytes(StandardCharsets.UTF_8)) + "\"}";
-        return send("POST", "/v3/kv/range", request, "Authorization", rootToken())
+        return send("POST", "/v3/kv/range", "{\"key\": \"" + base64(key) + "\"}", "Authorization", rootToken())
                 .contains("kvs");
     }
 
@@ -140,41 +174,76 @@ final class RegistryProcess implements AutoCloseable {
         }
     }
 
-    /** Starts it, at its address, with no data. */
-    void startEmpty() throws IOException {
-        Optional<Path> program = Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
-                .map(path -> Path.of(path, kind.program()))
-                .filter(Files::isExecutable)
-                .findFirst();
-        assumeTrue(program.isPresent(), kind.program() + " is not on the PATH: it was not tested with");
-        String name = kind.program() + starts++;
-        List<String> command =
-                new ArrayList<>(kind.command(program.orElseThrow().toString(), folder.resolve(name), port, otherPort));
-        command.addAll(options);
-        process = new ProcessBuilder(command)
+    private static String base64(String text) {
+        return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    @Override
+    public void startEmpty() throws IOException {
+        Path data = folder.resolve(program + starts++);
+        process = new ProcessBuilder(kind == Kind.CONSUL ? consul() : kind == Kind.ETCD ? etcd(data) : zooKeeper(data))
                 .redirectErrorStream(true)
-                .redirectOutput(folder.resolve(name + ".log").toFile())
+                .redirectOutput(new File(data + ".log"))
                 .start();
-        await().atMost(PATIENCE)
-                .ignoreExceptions()
-                .untilAsserted(() -> assertThat(get(kind.health)).contains(kind == Kind.ETCD ? "true" : ":"));
+        await().atMost(PATIENCE).ignoreExceptions().until(() -> switch (kind) {
+            case CONSUL -> get("/v1/status/leader").contains(":");
+            case ETCD -> get("/health").contains("true");
+            default ->
+                FourLetterWordMain.send4LetterWord("127.0.0.1", port, "srvr").contains("Mode:");
+        });
     }
 
-    /** As {@code registry.address} wants it. */
-    String address() {
-        return kind.program() + "://127.0.0.1:" + port + "/shop";
+    @Override
+    public String address(String name) {
+        String parent = kind == Kind.ZOOKEEPER && name.equals("shop") ? "services/" : "";
+        return program + "://127.0.0.1:" + (pem == null ? port : tlsPort) + "/" + parent + name;
     }
 
-    /** Has everybody log in. @return what {@code registry.credentials} wants */
-    String secure() throws IOException, InterruptedException {
-        if (kind == Kind.CONSUL) { // knows a wrong token at any time
-            return TOKEN;
+    /** Consul rejects a wrong token at any time, and in ZooKeeper the creator of a node protects it. */
+    @Override
+    public void secure() throws IOException, InterruptedException {
+        if (kind == Kind.ETCD) {
+            send("POST", "/v3/auth/user/add", ROOT);
+            send("POST", "/v3/auth/role/add", ROOT);
+            send("POST", "/v3/auth/user/grant", "{\"user\": \"root\", \"role\": \"root\"}");
+            send("POST", "/v3/auth/enable", "{}");
         }
-        send("POST", "/v3/auth/user/add", ROOT);
-        send("POST", "/v3/auth/role/add", ROOT);
-        send("POST", "/v3/auth/user/grant", "{\"user\": \"root\", \"role\": \"root\"}");
-        send("POST", "/v3/auth/enable", "{}");
-        return "root:secret";
+        credentials = kind == Kind.CONSUL ? TOKEN : "root:secret";
+    }
+
+    @Override
+    public String credentials() {
+        return credentials;
+    }
+
+    /** Needs a registry that was {@link #secure secured}. */
+    @Override
+    public void put(String key, String text) throws Exception {
+        switch (kind) {
+            case CONSUL -> send("PUT", "/v1/kv/" + key, text);
+            case ETCD ->
+                send(
+                        "POST",
+                        "/v3/kv/put",
+                        "{\"key\": \"" + base64(key) + "\", \"value\": \"" + base64(text) + "\"}",
+                        "Authorization",
+                        rootToken());
+            default -> putInZooKeeper("/" + key, text.getBytes(StandardCharsets.UTF_8));
+        }
+    }
+
+    private void putInZooKeeper(String path, byte[] data) throws Exception {
+        var client = new ZooKeeper("127.0.0.1:" + port, 30_000, event -> {});
+        try {
+            client.addAuthInfo("digest", credentials.getBytes(StandardCharsets.UTF_8));
+            if (client.exists(path, false) == null) {
+                client.create(path, data, Arrays.asList(new ACL(Perms.ALL, new Id("auth", ""))), CreateMode.PERSISTENT);
+            } else {
+                client.setData(path, data, -1);
+            }
+        } finally {
+            client.close();
+        }
     }
 
     private String get(String target) throws IOException, InterruptedException {
@@ -193,14 +262,10 @@ final class RegistryProcess implements AutoCloseable {
         return answer.body();
     }
 
-    void kill() {
-        process.destroyForcibly().onExit().join();
-    }
-
     @Override
-    public void close() {
+    public void kill() {
         if (process != null) {
-            kill();
+            process.destroyForcibly().onExit().join();
         }
     }
 }

@@ -4,34 +4,53 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.ternmq.Health;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ternmq.Message;
 import io.ternmq.TernMQ;
-import io.ternmq.TernMQBuilder;
-import io.ternmq.UnavailableException;
+import io.ternmq.registry.Discovery;
 import io.ternmq.registry.RegistryAccess;
 import io.ternmq.registry.RegistryRegistration;
 import io.ternmq.registry.ServiceAddress;
 import io.ternmq.registry.ServiceInstance;
+import io.ternmq.server.ServerConfig;
 import io.ternmq.server.ServerFixture;
+import io.ternmq.server.SettingsReader;
+import io.ternmq.server.TernServer;
+import io.ternmq.server.registry.RegistryFixture.Kind;
 import io.ternmq.tls.PemFiles;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.slf4j.LoggerFactory;
 
-/** Servers and clients that find each other in a real registry. */
+/**
+ * Servers and clients that find each other in each registry, and servers that read their settings there. The rows of a
+ * test run side by side, because they mostly wait.
+ */
 class RegistryTest {
 
     private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIME_TO_LIVE = Duration.ofSeconds(15);
 
     @TempDir
     private Path folder;
@@ -39,10 +58,13 @@ class RegistryTest {
     /** One life of a client, with the registry gone in between, and all servers replaced. */
     @ParameterizedTest
     @EnumSource
-    void aRunningClientFollowsItsServersWhateverHappensToTheRegistry(RegistryProcess.Kind kind) throws Exception {
+    @Execution(ExecutionMode.CONCURRENT)
+    void aRunningClientFollowsItsServersWhateverHappensToTheRegistry(Kind kind) throws Exception {
         List<String> received = new CopyOnWriteArrayList<>();
-        try (RegistryProcess registry = RegistryProcess.start(kind, folder);
-                TernMQ mq = TernMQ.open("tern+" + registry.address())) {
+        try (RegistryFixture registry = kind.start(folder, null);
+                TernMQ mq = TernMQ.at("tern+" + registry.address("shop"))
+                        .set("registry.credentials", registry.credentials())
+                        .open()) {
             mq.consumer("billing")
                     .on("orders", order -> received.add(order.text()))
                     .start();
@@ -64,37 +86,163 @@ class RegistryTest {
 
     @ParameterizedTest
     @EnumSource
-    void whoHasTheCredentialsIsAnsweredAndOthersAreTold(RegistryProcess.Kind kind) throws Exception {
-        try (RegistryProcess registry = RegistryProcess.start(kind, folder)) {
-            String credentials = registry.secure();
-            Path file = Files.writeString(folder.resolve("credentials"), credentials + "\n");
-            String address = "tern+" + registry.address();
-            try (ServerFixture server = server(registry, "data", "registry.credentials-file=" + file);
-                    TernMQ mq = TernMQ.at(address)
-                            .set("registry.credentials", credentials)
-                            .open();
-                    TernMQ stranger = TernMQ.at(address)
-                            .set("registry.credentials", "root:wrong")
-                            .open()) {
-                await().atMost(PATIENCE)
-                        .ignoreExceptions()
-                        .untilAsserted(() -> assertThat(mq.admin().health()).isEqualTo(Health.UP));
-                assertThat(server.server().isReady()).isTrue();
-                assertThatThrownBy(() -> stranger.admin().topics())
-                        .isInstanceOf(UnavailableException.class)
-                        .hasMessageContaining(registry.address())
-                        .hasMessageContaining(
-                                kind == RegistryProcess.Kind.CONSUL ? "ACL not found" : "authentication failed");
+    @Execution(ExecutionMode.CONCURRENT)
+    void readyServersAreFoundOverTlsWithCredentialsAndByNobodyElse(Kind kind) throws Exception {
+        PemFiles pem = PemFiles.make(folder, "registry", System.currentTimeMillis());
+        PemFiles other = PemFiles.make(folder, "other", System.currentTimeMillis());
+        Path both = Files.writeString(
+                folder.resolve("both.pem"),
+                "\uFEFF" + Files.readString(pem.certificate()) + Files.readString(pem.key()));
+        try (RegistryFixture registry = kind.start(folder, pem)) {
+            registry.secure();
+            ServiceAddress address = ServiceAddress.parse(registry.address("shop"));
+            Map<String, String> settings = Map.of(
+                    "registry.credentials", registry.credentials(),
+                    "registry.tls-authorities", pem.certificate().toString(),
+                    "registry.tls-certificate", both.toString(),
+                    "registry.tls-key", both.toString());
+            RegistryAccess access = RegistryAccess.read(settings);
+            // In ZooKeeper a certificate is an identity of its own, which may use what it has created.
+            Map<String, String> own = new HashMap<>(settings);
+            Map<String, String> foreign = new HashMap<>(settings);
+            if (kind == Kind.ZOOKEEPER) {
+                own.remove("registry.credentials");
+                foreign.keySet().removeAll(List.of("registry.tls-certificate", "registry.tls-key"));
             }
+            AtomicBoolean isReady = new AtomicBoolean(true);
+            RegistryRegistration follower = RegistryRegistration.start(
+                    address, access, TIME_TO_LIVE, () -> new ServiceInstance("10.0.0.1", 1, true, Map.of()));
+            RegistryRegistration leader = RegistryRegistration.start(
+                    address,
+                    access,
+                    TIME_TO_LIVE,
+                    () -> new ServiceInstance("10.0.0.2", 2, isReady.get(), Map.of("role", "leader")));
+            try (follower;
+                    leader;
+                    var discovery = new Discovery(address, RegistryAccess.read(own));
+                    var stranger = new Discovery(address, with(foreign, "registry.credentials", "nacos:wrong"));
+                    var distrustful = new Discovery(
+                            address,
+                            with(
+                                    settings,
+                                    "registry.tls-authorities",
+                                    other.certificate().toString()))) {
+                CompletableFuture<?> distrusted = distrustful.servers();
+                awaitPorts(discovery, 2, 1);
+                assertThatThrownBy(stranger.servers()::join)
+                        .hasMessageContaining(address.toString())
+                        .hasMessageFindingMatch("ACL not found|authentication failed|NoAuth|login failed")
+                        .hasMessageNotContaining("wrong");
+                isReady.set(false);
+                awaitPorts(discovery, 1);
+                isReady.set(true);
+                awaitPorts(discovery, 2, 1);
+                follower.close();
+                awaitPorts(discovery, 2);
+                assertThatThrownBy(distrusted::join).hasMessageFindingMatch("PKIX|TLS handshake");
+            }
+        }
+    }
+
+    private static RegistryAccess with(Map<String, String> settings, String name, String value) {
+        Map<String, String> changed = new HashMap<>(settings);
+        changed.put(name, value);
+        return RegistryAccess.read(changed);
+    }
+
+    private static void awaitPorts(Discovery discovery, Integer... ports) {
+        await().atMost(PATIENCE)
+                .ignoreExceptions()
+                .untilAsserted(() -> assertThat(discovery.servers().get())
+                        .extracting(ServiceInstance::port)
+                        .containsExactly(ports));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @Execution(ExecutionMode.CONCURRENT)
+    void aServerFollowsItsSettingsAndStartsWithTheLastGoodOnesWhileTheRegistryIsDown(Kind kind) throws Exception {
+        var log = new ListAppender<ILoggingEvent>();
+        log.list = new CopyOnWriteArrayList<>();
+        var logger = (Logger) LoggerFactory.getLogger("io.ternmq");
+        log.start();
+        logger.addAppender(log);
+        try (RegistryFixture registry = kind.start(folder, null)) {
+            registry.secure();
+            String address = registry.address("shop.properties");
+            assertThatThrownBy(() -> settings(registry)).hasMessageContainingAll(address, "no such key");
+
+            registry.put("shop.properties", "# 设置\nbroker.name=first\nlog.retention-time=1d\nconnection.count-max=7");
+            await().atMost(PATIENCE).ignoreExceptions().until(() -> settings(registry) != null);
+            try (TernServer server = TernServer.start(settings(registry))) {
+                assertThat(setting(server, "log.retention-time")).isEqualTo("1d " + address);
+                assertThat(setting(server, "connection.count-max")).isEqualTo("99 --set");
+
+                registry.put("shop.properties", "broker.name=second\nlog.retention-time=2d");
+                await().atMost(PATIENCE).until(() -> setting(server, "log.retention-time"), ("2d " + address)::equals);
+                assertThat(setting(server, "broker.name")).startsWith("first");
+
+                registry.put("shop.properties", "log.retention-time=3d\nstore.url=postgresql://db?password=hunter2");
+                await().atMost(PATIENCE)
+                        .untilAsserted(() -> assertThat(log.list)
+                                .anyMatch(line -> line.getFormattedMessage()
+                                        .matches("Rejected.*" + Pattern.quote(address) + ".*store.url.*")));
+                assertThat(setting(server, "log.retention-time")).startsWith("2d");
+            }
+            registry.kill();
+            try (TernServer server = TernServer.start(settings(registry))) {
+                assertThat(setting(server, "broker.name")).isEqualTo("second " + address + " (last good copy)");
+                assertThat(setting(server, "log.retention-time")).startsWith("2d");
+            }
+            assertThat(log.list)
+                    .extracting(ILoggingEvent::getFormattedMessage)
+                    .anyMatch(line -> line.contains(address) && line.endsWith("at the next start: [broker.name]"))
+                    .noneMatch(line -> line.contains("hunter2") || line.contains(registry.credentials()));
+        } finally {
+            logger.detachAppender(log);
+        }
+    }
+
+    private ServerConfig settings(RegistryFixture registry) throws IOException {
+        var reader = new SettingsReader()
+                .text("log.retention-time", "9d", "an earlier file")
+                .config(registry.address("shop.properties"));
+        Map.of(
+                        "data.dir", folder.resolve("data").toString(),
+                        "registry.credentials-file", credentialsFile(registry).toString(),
+                        "nameserver.port", "0",
+                        "broker.port", "0",
+                        "http.port", "0",
+                        "grpc.enabled", "false",
+                        "mqtt.enabled", "false",
+                        "connection.count-max", "99")
+                .forEach((key, value) -> reader.text(key, value, "--set"));
+        return reader.settings();
+    }
+
+    /** Returns the value and its source. */
+    private static String setting(TernServer server, String key) throws IOException {
+        URI uri = URI.create("http://127.0.0.1:" + server.httpPorts().get(0) + "/api/v1/settings");
+        try (InputStream in = uri.toURL().openStream()) {
+            return new ObjectMapper()
+                    .readTree(in)
+                    .get("items")
+                    .valueStream()
+                    .filter(setting -> setting.get("key").asText().equals(key))
+                    .map(setting -> setting.get("value").asText() + " "
+                            + setting.get("source").asText())
+                    .findFirst()
+                    .orElseThrow();
         }
     }
 
     @Test
     void logsInAgainWhenAChangeOfUsersInvalidatesEtcdsJwt() throws Exception {
         try (RegistryProcess etcd = RegistryProcess.startEtcdWithJwt(folder)) {
-            Map<String, String> access = Map.of("registry.credentials", etcd.secure());
+            etcd.secure();
+            Map<String, String> access = Map.of("registry.credentials", etcd.credentials());
             AtomicInteger port = new AtomicInteger(1);
-            ServiceAddress address = ServiceAddress.parse(etcd.address());
+            ServiceAddress address = ServiceAddress.parse(etcd.address("shop"));
             RegistryRegistration registryRegistration = RegistryRegistration.start(
                     address,
                     RegistryAccess.read(access),
@@ -111,45 +259,18 @@ class RegistryTest {
         }
     }
 
-    @Test
-    void serversAndClientsShowTheirCertificateWhereTheRegistryWantsOne() throws Exception {
-        PemFiles pem = PemFiles.make(folder, "registry", System.currentTimeMillis());
-        int port = RegistryProcess.freePort();
-        String address = "consul://127.0.0.1:" + port + "/shop";
-        String combined = "\uFEFF" + Files.readString(pem.certificate()) + Files.readString(pem.key());
-        Path both = Files.writeString(folder.resolve("both.pem"), combined);
-        Map<String, String> files = Map.of(
-                "registry.tls-authorities", pem.certificate().toString(),
-                "registry.tls-certificate", both.toString(),
-                "registry.tls-key", both.toString());
-        TernMQBuilder builder = TernMQ.at("tern+" + address);
-        files.forEach(builder::set);
-        String[] settings = Stream.concat(
-                        Stream.of("registry.address=" + address),
-                        files.entrySet().stream().map(file -> file.getKey() + "=" + file.getValue()))
-                .toArray(String[]::new);
-        try (RegistryProcess registry = RegistryProcess.startConsul(folder, port, pem);
-                ServerFixture server = ServerFixture.start(folder.resolve("data"), settings);
-                TernMQ mq = builder.open();
-                TernMQ stranger = TernMQ.at("tern+" + address)
-                        .set("registry.tls-authorities", pem.certificate().toString())
-                        .open()) {
-            await().atMost(PATIENCE)
-                    .ignoreExceptions()
-                    .untilAsserted(() -> assertThat(mq.admin().health()).isEqualTo(Health.UP));
-            assertThat(server.server().isReady()).isTrue();
-            assertThat(registry.address()).as("the port without encryption").isNotEqualTo(address);
-            assertThatThrownBy(() -> stranger.admin().topics())
-                    .isInstanceOf(UnavailableException.class)
-                    .hasMessageContaining(address);
-        }
+    private Path credentialsFile(RegistryFixture registry) throws IOException {
+        return Files.writeString(folder.resolve("credentials"), registry.credentials() + "\n");
     }
 
-    private ServerFixture server(RegistryProcess registry, String name, String... settings) {
+    private ServerFixture server(RegistryFixture registry, String name) throws IOException {
         return ServerFixture.start(
                 folder.resolve(name),
-                Stream.concat(Stream.of("registry.address=" + registry.address()), Stream.of(settings))
-                        .toArray(String[]::new));
+                "registry.address=" + registry.address("shop"),
+                "registry.credentials-file=" + credentialsFile(registry),
+                "grpc.enabled=false",
+                "mqtt.enabled=false",
+                "http.enabled=false");
     }
 
     private static void sendUntilReceived(TernMQ mq, String text, List<String> received) {

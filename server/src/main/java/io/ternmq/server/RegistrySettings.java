@@ -1,0 +1,163 @@
+package io.ternmq.server;
+
+import io.ternmq.cli.text.OwnerOnlyFile;
+import io.ternmq.cli.text.TextFile;
+import io.ternmq.registry.RegistryAccess;
+import io.ternmq.registry.RegistryKey;
+import io.ternmq.registry.ServiceAddress;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Settings that are stored in a registry, as the text of a properties file. The last text that a running server
+ * accepted is kept in the data directory, for a start while the registry has no usable one. Thread-safe.
+ */
+final class RegistrySettings {
+    private static final Logger LOG = LoggerFactory.getLogger(RegistrySettings.class);
+
+    private static final int CHARS_MAX = 256 * 1024;
+
+    private final ServiceAddress address;
+    private final RegistryAccess access;
+    private final Path copy;
+    /** Returns the settings of all sources, given the registry's text and its name as a source. */
+    private final BiFunction<String, String, ServerConfig> merge;
+
+    private String accepted = "";
+    private @Nullable RegistryKey key;
+
+    private RegistrySettings(String url, ServerConfig local, BiFunction<String, String, ServerConfig> merge) {
+        try {
+            this.address = ServiceAddress.parseKey(url);
+            this.access = RegistryAccess.read(ServiceRegistration.access(local));
+            address.check(access);
+        } catch (IllegalArgumentException invalid) {
+            throw new SettingException("--config: " + invalid.getMessage());
+        }
+        this.copy = DataDirectory.settingsCopy(Path.of(local.get(ServerSetting.DATA_DIR)));
+        this.merge = merge;
+    }
+
+    /**
+     * Reads the settings from the registry, or else from the last good copy. Writes nothing.
+     *
+     * @param local the settings of the other sources, which give the data directory and the access to the registry
+     * @throws SettingException if neither is usable
+     */
+    static ServerConfig load(String url, ServerConfig local, BiFunction<String, String, ServerConfig> merge) {
+        var settings = new RegistrySettings(url, local, merge);
+        return settings.load().withRegistry(settings);
+    }
+
+    private synchronized ServerConfig load() {
+        try {
+            return accept(RegistryKey.read(address, access), address.toString());
+        } catch (IOException | SettingException unusable) {
+            ServerConfig config = accept(readCopy(unusable), address + " (last good copy)");
+            LOG.warn(
+                    "The settings at {} cannot be used, starting with the last good copy in {}: {}",
+                    address,
+                    copy,
+                    unusable.getMessage());
+            return config;
+        }
+    }
+
+    private String readCopy(Exception cause) {
+        String problem;
+        try {
+            String text = TextFile.read(copy);
+            if (text.startsWith(header())) {
+                return text.substring(header().length());
+            }
+            problem = "it is of another address";
+        } catch (IOException unreadable) {
+            problem = String.valueOf(unreadable.getMessage());
+        }
+        throw new SettingException("--config: " + address + " cannot be used: " + cause.getMessage()
+                + "; nor can the last good copy, " + copy + ": " + problem);
+    }
+
+    private String header() {
+        return "# The last good copy of " + address + "\n";
+    }
+
+    /** @throws SettingException if a server could not start with this text, which is then rejected as a whole */
+    private ServerConfig accept(String text, String source) {
+        if (text.length() > CHARS_MAX) {
+            throw new SettingException(text.length() + " characters (expected: at most " + CHARS_MAX + ")");
+        }
+        ServerConfig config = merge.apply(text, source);
+        var unusedPlan = ShardServer.Plan.of(0, config);
+        var unusedRegistration = ServiceRegistration.of(config);
+        if (!config.get(ServerSetting.STORE_URL).isEmpty()) {
+            StoreServer.rejectInapplicable(config);
+        }
+        accepted = text;
+        return config;
+    }
+
+    /**
+     * Saves the copy, and follows changes until {@link #close}. Call once the server has started, which proves the text
+     * good and means that the data directory is this server's.
+     *
+     * @param listener receives the settings of all sources after each accepted change
+     */
+    synchronized void follow(ServerConfig started, Consumer<ServerConfig> listener) {
+        save();
+        key = RegistryKey.follow(address, access, text -> onChange(text, started, listener));
+    }
+
+    private synchronized void onChange(String text, ServerConfig started, Consumer<ServerConfig> listener) {
+        if (key == null) {
+            return;
+        }
+        boolean isNew = !text.equals(accepted);
+        ServerConfig changed;
+        try {
+            changed = accept(text, address.toString());
+        } catch (SettingException invalid) {
+            LOG.error("Rejected the change of the settings at {} as a whole: {}", address, invalid.getMessage());
+            return;
+        }
+        if (isNew) {
+            save();
+        }
+        listener.accept(changed);
+        List<String> pending = ServerSetting.all().stream()
+                .filter(setting -> !ServerSetting.live().contains(setting))
+                .filter(setting -> !changed.get(setting).equals(started.get(setting)))
+                .<String>map(Setting::key)
+                .toList();
+        if (!pending.isEmpty()) {
+            LOG.warn("These settings at {} have changed, and take effect at the next start: {}", address, pending);
+        }
+    }
+
+    /** The file is for its owner only, because {@code store.url} may hold a password. */
+    private void save() {
+        Path next = copy.resolveSibling(copy.getFileName() + ".new");
+        try {
+            Files.deleteIfExists(next);
+            OwnerOnlyFile.create(next, header() + accepted);
+            Files.move(next, copy, StandardCopyOption.ATOMIC_MOVE);
+        } catch (IOException e) {
+            LOG.warn("Cannot save the last good copy of the settings in {}: {}", copy, e.toString());
+        }
+    }
+
+    synchronized void close() {
+        if (key != null) {
+            key.close();
+            key = null;
+        }
+    }
+}
