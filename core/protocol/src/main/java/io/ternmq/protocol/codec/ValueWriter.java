@@ -1,4 +1,7 @@
 package io.ternmq.protocol.codec;
+import java.util.List;
+import java.util.ArrayList;
+import java.nio.ByteBuffer;
 
 import io.ternmq.protocol.message.HostAddress;
 import java.lang.reflect.Array;
@@ -19,12 +22,29 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes one value in the format of {@link RecordCodec}. */
 final class ValueWriter {
+    private static final int LARGE_BYTES = 16 * 1024;
+
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
     private final Map<String, Integer> names = new HashMap<>();
+    private final List<Large> large = new ArrayList<>();
     private int length;
 
+    /** An array that belongs at this index of the buffer, and is copied only once, into the result. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Large(int index, byte[] content) {}
+
     byte[] toBytes() {
-        return Arrays.copyOf(buffer.byteArray(), length);
+        int total = length;
+        for (Large part : large) {
+            total = Math.addExact(total, part.content.length);
+        }
+        ByteBuffer result = ByteBuffer.allocate(total);
+        int from = 0;
+        for (Large part : large) {
+            result.put(buffer.byteArray(), from, part.index - from).put(part.content);
+            from = part.index;
+        }
+        return result.put(buffer.byteArray(), from, length - from).array();
     }
 
     void write(@Nullable Object original, int depth) {
@@ -119,8 +139,12 @@ final class ValueWriter {
 
     private void bytes(byte[] content) {
         number(content.length);
-        buffer.putBytes(length, content);
-        length += content.length;
+        if (content.length >= LARGE_BYTES) {
+            large.add(new Large(length, content));
+        } else {
+            buffer.putBytes(length, content);
+            length += content.length;
+        }
     }
 
     private void number(long value) {
