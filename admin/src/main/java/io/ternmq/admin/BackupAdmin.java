@@ -108,11 +108,18 @@ public interface BackupAdmin {
     /**
      * A shard's log, as it was pinned.
      *
+     * @param dataFormat the highest format of a data directory that the server may have written
      * @param timeMs the shard's time at that moment
      * @param keyFingerprint identifies the key that encrypts secrets; empty if there are none
      */
     record PinnedLog(
-            long pin, long logId, long timeMs, List<Extent> segments, List<Base> bases, String keyFingerprint) {}
+            long pin,
+            int dataFormat,
+            long logId,
+            long timeMs,
+            List<Extent> segments,
+            List<Base> bases,
+            String keyFingerprint) {}
 
     /** A range of log positions. */
     record Extent(long begin, long end) {}

@@ -11,7 +11,6 @@ import io.ternmq.mqtt.MqttSettings;
 import io.ternmq.mqtt.connection.MqttConnectionLimits;
 import io.ternmq.mqtt.session.SessionLimits;
 import io.ternmq.node.backup.BackupSettings;
-import io.ternmq.node.backup.Restore;
 import io.ternmq.node.pubsub.TopicRules;
 import io.ternmq.remoting.RemotingSettings;
 import io.ternmq.remoting.connection.RemotingLimits;
@@ -22,7 +21,6 @@ import io.ternmq.shard.transaction.TransactionSettings;
 import io.ternmq.tls.ServerTls;
 import io.ternmq.tls.TlsFiles;
 import io.ternmq.web.SecretKeyFile;
-import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -78,12 +76,6 @@ final class EngineSettings {
         } catch (IllegalArgumentException invalid) {
             throw new SettingException(String.valueOf(invalid.getMessage()));
         }
-    }
-
-    /** Checks the backup settings and that no restore is unfinished, before anything is opened. */
-    static void checkBackups(ServerConfig serverConfig) throws IOException {
-        BackupSettings unused = backups(serverConfig);
-        Restore.requireComplete(Path.of(serverConfig.get(ServerSetting.DATA_DIR)));
     }
 
     /** @return a new budget; the shards of a node must share one */

@@ -65,7 +65,7 @@ public final class TernServer implements AutoCloseable {
     /** Starts a server with the given clocks. */
     static TernServer start(ServerConfig serverConfig, EpochClock clock, NanoClock elapsed) throws IOException {
         DataFormat.check(Path.of(serverConfig.get(ServerSetting.DATA_DIR)));
-        EngineSettings.checkBackups(serverConfig);
+        var unusedBackups = EngineSettings.backups(serverConfig); // checked before anything is opened
         List<ShardServer.Plan> plans = new ArrayList<>();
         for (ServerConfig shardConfig : SettingsByShard.standalone(serverConfig)) {
             plans.add(ShardServer.Plan.of(plans.size(), shardConfig));

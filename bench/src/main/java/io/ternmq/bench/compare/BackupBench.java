@@ -8,14 +8,16 @@ import java.io.PrintStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
  * Fills TernMQ's log, and compares the sends of 64 threads during {@code tern backup} with those before and after it.
- * The command runs on the same machine and writes to the same disk. A second backup shows how much is copied again.
+ * The backup goes to the same disk. A second one shows how much is copied again.
  * <pre>
  *   --tern DIR   --work DIR   --gb 10   --rate 64MiB   --size 100 bytes a message   --seconds 12 without a backup
+ *   --by server, or command: tern backup DEST, which then competes for this machine's cores
  * </pre>
  */
 public final class BackupBench {
@@ -36,6 +38,7 @@ public final class BackupBench {
     private final String rate;
     private final String bodyBytes;
     private final long phaseMs;
+    private final String writer;
 
     /** The server's counters at one time. */
     private record Sample(long nanos, double sent, double logBytes) {
@@ -54,6 +57,10 @@ public final class BackupBench {
         rate = options.text("rate", "64MiB");
         bodyBytes = options.text("size", "100");
         phaseMs = options.secondsAsMs("seconds", 12);
+        writer = options.text("by", "server");
+        if (!List.of("server", "command").contains(writer)) {
+            throw new IllegalArgumentException("--by: " + writer + " (expected: server or command)");
+        }
         options.rejectUnknown();
     }
 
@@ -62,7 +69,7 @@ public final class BackupBench {
     public int run() throws IOException, InterruptedException {
         Children.endWithThisProcess();
         Directories.recreate(destination);
-        try (Server server = ternMq.start(Flush.ASYNC)) {
+        try (Server server = ternMq.start(Flush.ASYNC, "backup.destination=" + destination, "backup.rate=" + rate)) {
             try (Tool.Running fill = load("--mode batch-async --batch 32 --inflight 256 --size 4000")) {
                 fill();
             }
@@ -76,12 +83,12 @@ public final class BackupBench {
                 begin = sample();
                 TimeUnit.MILLISECONDS.sleep(phaseMs);
                 started = sample();
-                first = backUp(rate);
+                first = writer.equals("server") ? backUp() : backUp(destination.toString(), "--rate", rate);
                 ended = sample();
                 TimeUnit.MILLISECONDS.sleep(phaseMs);
                 end = sample();
             }
-            JsonLine second = backUp("0");
+            JsonLine second = backUp(destination.toString(), "--rate", "0");
             double newBytes = sample().logBytes - started.logBytes;
             double copiedBytes = second.number("copiedBytes").orElseThrow();
             double without = (started.sendsPerSecondSince(begin) + end.sendsPerSecondSince(ended)) / 2;
@@ -89,6 +96,7 @@ public final class BackupBench {
             boolean isMet = cost <= COST_MAX && copiedBytes <= newBytes + EXTRA_BYTES_MAX;
             out.println(new JsonLine()
                     .put("tool", "backup")
+                    .put("by", writer)
                     .put("first_gb", first.number("copiedBytes").orElseThrow() / BYTES_PER_GB)
                     .put("first_s", (double) (ended.nanos - started.nanos) / 1e9)
                     .put("sends_before", started.sendsPerSecondSince(begin))
@@ -137,10 +145,11 @@ public final class BackupBench {
         }
     }
 
-    private JsonLine backUp(String bytesPerSecond) throws IOException, InterruptedException {
+    private JsonLine backUp(String... arguments) throws IOException, InterruptedException {
         String tern = ternMq.distributionDirectory().resolve("bin/tern").toString();
-        Process command = new ProcessBuilder(
-                        tern, "backup", destination.toString(), "--rate", bytesPerSecond, "--timeout", "30", "--json")
+        List<String> words = new ArrayList<>(List.of(tern, "backup", "--timeout", "30", "--json"));
+        words.addAll(List.of(arguments));
+        Process command = new ProcessBuilder(words)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         String result = new String(command.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

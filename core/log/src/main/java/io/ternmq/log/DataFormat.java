@@ -12,6 +12,9 @@ import java.nio.file.Path;
 public final class DataFormat {
     public static final String FILE = "format";
 
+    /** The file that exists while a restore writes the directory. */
+    public static final String RESTORING = "restore.incomplete";
+
     /** The highest format that this version opens. A directory without the file has format 1. */
     public static final int CURRENT = 1;
 
@@ -22,9 +25,13 @@ public final class DataFormat {
     /**
      * Checks that this version can open the directory, which need not exist. Writes nothing.
      *
-     * @throws LogOpenException if the format is newer or unreadable
+     * @throws LogOpenException if the format is newer or unreadable, or a restore has not finished
      */
     public static void check(Path directory) throws IOException {
+        if (Files.exists(directory.resolve(RESTORING))) {
+            throw new LogOpenException(directory + ": its restore has not finished (expected: 'tern restore' run to its"
+                    + " end; repeat the command)");
+        }
         Path file = directory.resolve(FILE);
         if (!Files.isRegularFile(file)) {
             return;

@@ -9,7 +9,6 @@ import io.ternmq.log.LogOpenException;
 import io.ternmq.log.storage.DirectoryLockedException;
 import io.ternmq.log.storage.DiskDirectory;
 import io.ternmq.log.storage.LogDirectory;
-import io.ternmq.node.backup.Restore;
 import io.ternmq.protocol.BufferAccess;
 import io.ternmq.runtime.CallbackThread;
 import io.ternmq.runtime.EngineMQ;
@@ -130,9 +129,6 @@ public final class EmbeddedProvider implements EngineProvider {
     }
 
     private static LogDirectory directory(Address address, EmbeddedSettings settings) throws IOException {
-        if (address.scheme().equals(FILE)) {
-            Restore.requireComplete(FileAddress.directory(address));
-        }
         if (address.scheme().equals(MEMORY)) {
             return MemoryDirectory.of(settings.memoryBytes() + INDEX_BYTES);
         }

@@ -6,6 +6,7 @@ import io.ternmq.admin.BackupAdmin.Extent;
 import io.ternmq.admin.BackupAdmin.PinnedLog;
 import io.ternmq.broker.account.SecretKeys;
 import io.ternmq.broker.admin.ShardAccess;
+import io.ternmq.log.DataFormat;
 import io.ternmq.log.LogPin;
 import io.ternmq.node.LocalShard;
 import io.ternmq.shard.Shard;
@@ -78,6 +79,7 @@ final class LogPins implements AutoCloseable {
     private PinnedLog describe(long id, LogPin log, long timeMs) {
         return new PinnedLog(
                 id,
+                DataFormat.CURRENT,
                 log.logId(),
                 timeMs,
                 log.extents().stream()

@@ -3,6 +3,7 @@ package io.ternmq.node.backup;
 import io.ternmq.admin.BackupAdmin.BackupSummary;
 import io.ternmq.broker.account.SecretKeys;
 import io.ternmq.log.CommitLog;
+import io.ternmq.log.DataFormat;
 import io.ternmq.log.LogAssembler;
 import io.ternmq.log.LogFailedException;
 import io.ternmq.log.LogSettings;
@@ -44,7 +45,7 @@ public final class Restore {
     /** Stands for no time: the whole backup is restored. */
     public static final long EVERYTHING = Long.MAX_VALUE;
 
-    static final String MARKER = "restore.incomplete";
+    static final String MARKER = DataFormat.RESTORING;
 
     private static final String SHARD = "shard-0";
     private static final String SHARDS = "shards";
@@ -105,14 +106,6 @@ public final class Restore {
         throw new IOException("time: " + Instant.ofEpochMilli(untilMs) + " (expected: " + expected + ")");
     }
 
-    /** @throws IOException if a restore into the data directory has not finished */
-    public static void requireComplete(Path data) throws IOException {
-        if (Files.exists(data.resolve(MARKER))) {
-            throw new IOException(data + ": its restore has not finished (expected: 'tern restore' run to its end;"
-                    + " repeat the command)");
-        }
-    }
-
     public BackupSummary backup() {
         return manifest.summary(store);
     }
@@ -135,9 +128,8 @@ public final class Restore {
         LogDirectory root = DiskDirectory.open(data);
         try (Closeable lock = root.lock(MARKER)) {
             if (isRepeat) {
-                for (String name : List.of(SHARD, SHARDS, KEY)) {
-                    deleteTree(data.resolve(name));
-                }
+                deleteTree(data.resolve(SHARD));
+                deleteTree(data.resolve(SHARDS));
             }
             return write(root, options);
         }

@@ -6,6 +6,7 @@ import io.ternmq.admin.BackupAdmin.Base;
 import io.ternmq.admin.BackupAdmin.Entries;
 import io.ternmq.admin.BackupAdmin.Extent;
 import io.ternmq.admin.BackupAdmin.PinnedLog;
+import io.ternmq.log.DataFormat;
 import io.ternmq.node.backup.BackupManifest.ShardImage;
 import io.ternmq.node.backup.BackupManifest.StoredBase;
 import io.ternmq.node.backup.BackupManifest.Tail;
@@ -116,6 +117,10 @@ final class ShardBackup {
     }
 
     private ShardImage copy(PinnedLog log, Listener listener) throws IOException {
+        if (log.dataFormat() > DataFormat.CURRENT) {
+            throw new IOException("the server's data has format " + log.dataFormat() + " (expected: at most "
+                    + DataFormat.CURRENT + "; use a tern as new as the server)");
+        }
         keyFingerprint = log.keyFingerprint();
         long start = log.segments().isEmpty() ? 0 : log.segments().get(0).begin();
         ShardImage before = previous == null ? null : previous.shards().get(number);

@@ -12,12 +12,14 @@ import io.ternmq.log.LogPin;
 import io.ternmq.node.LocalShard;
 import io.ternmq.protocol.codec.RecordCodec;
 import io.ternmq.shard.catalog.SettingKey;
+import io.ternmq.shard.command.RejectedException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.NoSuchFileException;
 import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +36,9 @@ public final class ShardBackups implements BackupAdmin, AutoCloseable {
     /** When the server last wrote to its own destination. A backup to another one does not postpone the schedule. */
     private static final SettingKey LAST_OWN = new SettingKey(SettingKey.BACKUP, "last-own");
 
+    /** A destination that does not respond must not occupy every admin thread. */
+    private static final int LISTINGS_MAX = 2;
+
     private static final long CHECK_MS_MAX = TimeUnit.SECONDS.toMillis(30);
     private static final long RETRY_MS_MAX = TimeUnit.MINUTES.toMillis(5);
     private static final long STOP_MS_MAX = 2_000;
@@ -44,6 +49,7 @@ public final class ShardBackups implements BackupAdmin, AutoCloseable {
     private final BackupSettings settings;
     private final Supplier<ServerAdmin> owner;
     private final LogPins pins;
+    private final Semaphore listings = new Semaphore(LISTINGS_MAX);
 
     private @Nullable Run run;
     private volatile BackupProgress progress = new BackupProgress(1, 1, 0, 0);
@@ -113,6 +119,9 @@ public final class ShardBackups implements BackupAdmin, AutoCloseable {
     @Override
     public List<BackupSummary> list() {
         requireMetadataShard();
+        if (!listings.tryAcquire()) {
+            throw RejectedException.busy();
+        }
         try {
             return settings.destination().isEmpty()
                     ? List.of()
@@ -126,6 +135,8 @@ public final class ShardBackups implements BackupAdmin, AutoCloseable {
         } catch (IOException e) {
             throw new AdminException(
                     AdminException.Kind.UNAVAILABLE, "backup-failed", "backup.destination: " + e.getMessage());
+        } finally {
+            listings.release();
         }
     }
 
@@ -165,14 +176,16 @@ public final class ShardBackups implements BackupAdmin, AutoCloseable {
                     backup.copiedBytes(),
                     backup.bytes());
             problem = result.warning() == null ? null : "backup " + backup.id() + " exists, but " + result.warning();
-            pauseMs = 0;
+            // Also if the log cannot record it: quick repeats would push out the older backups.
+            pauseMs = backup.time().toEpochMilli()
+                    + settings.intervalMs()
+                    - shard.broker().timeMs();
             put(LAST_OWN, Long.toString(backup.time().toEpochMilli()));
         } catch (InterruptedIOException stopped) {
             problem = "it was stopped";
             pauseMs = settings.intervalMs();
         } catch (IOException | RuntimeException e) {
             problem = e.getMessage() == null ? e.toString() : e.getMessage();
-            pauseMs = Math.min(settings.intervalMs(), RETRY_MS_MAX);
         } finally {
             end(problem, pauseMs);
         }

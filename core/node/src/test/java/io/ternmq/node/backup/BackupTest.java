@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.ternmq.admin.BackupAdmin.BackupSummary;
 import io.ternmq.admin.Page;
+import io.ternmq.log.DataFormat;
 import io.ternmq.log.LogPin;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.DiskDirectory;
@@ -331,10 +332,10 @@ class BackupTest {
 
         assertThatThrownBy(() -> Restore.of(store, null, Restore.EVERYTHING).into(data, dying))
                 .hasMessage("killed");
-        assertThatThrownBy(() -> Restore.requireComplete(data)).hasMessageContaining("has not finished");
+        assertThatThrownBy(() -> DataFormat.check(data)).hasMessageContaining("has not finished");
         Restore.of(store, null, Restore.EVERYTHING).into(data, options());
 
-        Restore.requireComplete(data);
+        DataFormat.check(data);
         assertThatThrownBy(() -> Restore.of(store, null, Restore.EVERYTHING).into(data, options()))
                 .hasMessageContaining("never overwrites");
         assertThat(open("new", KEEP_ALL).keys()).isEqualTo(node.keys());

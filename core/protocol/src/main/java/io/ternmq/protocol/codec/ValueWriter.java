@@ -1,17 +1,17 @@
 package io.ternmq.protocol.codec;
-import java.util.List;
-import java.util.ArrayList;
-import java.nio.ByteBuffer;
 
 import io.ternmq.protocol.message.HostAddress;
 import java.lang.reflect.Array;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;

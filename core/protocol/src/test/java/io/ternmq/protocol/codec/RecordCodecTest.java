@@ -84,6 +84,15 @@ class RecordCodecTest {
     }
 
     @Test
+    void largeValuesKeepTheirPlaceAmongSmallOnes() {
+        List<String> texts =
+                List.of("a".repeat(20_000), "b", "c".repeat(16_384), "d".repeat(70_000), "e".repeat(16_383));
+
+        assertThat(RecordCodec.decode(RecordCodec.encode(texts), String[].class))
+                .containsExactlyElementsOf(texts);
+    }
+
+    @Test
     void decodesWhatItEncoded() {
         var random = new Random(SEED);
         for (int i = 0; i < 200; i++) {

@@ -10,7 +10,7 @@ import { table } from '../parts/table.js';
 
 export const Backups = defineComponent(() => {
   const status = useLoaded(() => 0, (signal) => get('backups/status', {}, signal), { every: 1000 });
-  const list = useLoaded(() => status.data?.last?.id || '', (signal) => get('backups', {}, signal));
+  const list = useLoaded(() => status.data && (status.data.last?.id || '-'), (signal) => (status.data ? get('backups', {}, signal) : null));
   const reload = () => status.reload({ isQuiet: true });
 
   return () => {
@@ -49,7 +49,7 @@ function start(destination, done) {
   ask({
     title: t('Back up now'),
     text: t('The server writes a backup to {destination}, and then deletes those beyond the number to keep.', { destination }),
-    action: t('Back up now'),
+    action: t('Back up'),
     async submit() {
       await post('backups');
       done();

@@ -229,6 +229,7 @@ export default {
   'Clients': '客户端',
   'Backups': '备份',
   'Backup': '备份',
+  'Back up': '开始备份',
   'Back up now': '立即备份',
   'Last backup': '最近一次备份',
   'Problem': '问题',

@@ -310,6 +310,23 @@ class ConsoleTest {
     }
 
     @Test
+    void aBackupIsStartedAndListed(@TempDir Path other) throws IOException {
+        // The other setups have no backups, or take no settings here.
+        Console.Setup setup = setup() == Console.Setup.CLUSTER ? setup() : Console.Setup.SERVER;
+        try (Console open =
+                Console.start(setup, other.resolve("data"), "backup.destination=" + other.resolve("kept"))) {
+            page.go(open.page("backups"));
+            page.sees("The server has written no backup");
+            page.click("Back up now");
+            page.sees("The server writes a backup to");
+            page.click("Back up");
+            page.seesNoMore("The server has written no backup");
+            page.sees("Restores until");
+            page.leave();
+        }
+    }
+
+    @Test
     void theFirstUserClosesTheServerAndSignsIn(@TempDir Path other) throws IOException {
         try (Console open = Console.start(setup(), other)) {
             page.go(open.page("users"));

@@ -27,6 +27,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -49,7 +50,12 @@ class BackupDrillTest {
         Path backups = directory.resolve("backups");
         Instant until;
         try (var cluster = new DocumentedCluster(directory.resolve("old"), SHARDS)) {
-            cluster.follow(START);
+            for (String command : DocumentedCluster.documented(START).subList(0, 3)) {
+                cluster.start(command + " --set backup.destination=" + backups);
+            }
+            for (int node = 1; node <= 3; node++) {
+                cluster.node(node).awaitReady();
+            }
             cluster.send(1);
             try (TernMQ mq = connect(cluster)) {
                 mq.admin().putTopic("payments", 2);
@@ -59,15 +65,14 @@ class BackupDrillTest {
                         .toList();
                 try {
                     awaitMoreMessages();
-                    cluster.succeed("tern backup " + backups + " --timeout 30 --connect " + address(2));
-                    cluster.transferTo(3);
+                    backUpThroughLeaderChanges(cluster, backups);
                     awaitMoreMessages();
                     Instant enough = Instant.now();
                     patiently().until(() -> Instant.now().isAfter(enough.plusSeconds(1)));
 
                     until = Instant.now().minusSeconds(1).truncatedTo(ChronoUnit.MILLIS);
                     cluster.succeed("tern topic delete payments --timeout 30 --connect " + address(1));
-                    cluster.succeed("tern backup " + backups + " --json --timeout 30 --connect " + address(1));
+                    cluster.succeed("tern backup --json --timeout 30 --connect " + address(1));
                     JsonObject second = JsonObject.read(cluster.output());
                     assertThat(second.number("copiedBytes", -1)).isBetween(1L, second.number("bytes", -1) - 1);
                 } finally {
@@ -98,6 +103,29 @@ class BackupDrillTest {
         }
     }
 
+    /** The command writes this backup, slowly enough for the first shard's leader to change while it is read. */
+    private static void backUpThroughLeaderChanges(DocumentedCluster cluster, Path backups) {
+        for (int i = 0; i < 3; i++) {
+            patiently()
+                    .until(() -> cluster.request(
+                                            1,
+                                            "POST",
+                                            "/api/v1/topics/orders/messages?broker=broker-a",
+                                            "x".repeat(1 << 20))
+                                    .statusCode()
+                            == 201);
+        }
+        var tern = new ServerCommands("tern://" + cluster.nodes());
+        var backup = CompletableFuture.runAsync(
+                () -> tern.succeed("backup " + backups + " --rate 1MiB"), work -> new Thread(work).start());
+        patiently()
+                .until(() -> backup.isDone()
+                        || Stream.of(backups.toFile().list()).anyMatch(name -> name.startsWith("shard1-")));
+        cluster.transferTo(3);
+        cluster.transferTo(2);
+        backup.join();
+    }
+
     private static TernMQ connect(DocumentedCluster cluster) {
         return TernMQ.at("tern://" + cluster.nodes()).open();
     }
@@ -118,7 +146,7 @@ class BackupDrillTest {
 
     private void awaitMoreMessages() {
         int before = acknowledged.size();
-        patiently().until(() -> acknowledged.size() > before + 200);
+        patiently().until(() -> acknowledged.size() > before + 60);
     }
 
     private List<String> sent(Predicate<Instant[]> when) {
