@@ -24,7 +24,7 @@ import java.util.regex.Pattern;
  * heap.
  * <pre>
  *   --tern DIR   --work DIR   --mosquitto mosquitto   --flush sync   --parts throughput,fan-out,connections,state
- *   --seconds 3 each   --warmup 4   --runs 3   --subscribers 10000   --connections 50000
+ *   --seconds 3 each   --warmup 8   --runs 3   --subscribers 10000   --connections 50000
  *   --retained 1000000   --sessions 200000
  * </pre>
  */
@@ -33,6 +33,7 @@ public final class MqttBench {
     private static final int FAN_OUT_ROUNDS = 15;
     private static final int RESERVED_FILE_COUNT = 1_000;
     private static final Map<String, String> SMALL_HEAP = Map.of("TERN_HEAP", "256m");
+    private static final String MANY_CONNECTIONS = "connection.count-max=100000";
     private static final Pattern HEAP_TOTAL = Pattern.compile("Total +\\d+ +(\\d+)");
 
     private final PrintStream out;
@@ -57,7 +58,7 @@ public final class MqttBench {
         this.flush = Flush.valueOf(options.text("flush", "sync").toUpperCase(Locale.ROOT));
         this.parts = List.of(
                 options.text("parts", "throughput,fan-out,connections,state").split(",", -1));
-        this.warmUpMs = options.secondsAsMs("warmup", 4);
+        this.warmUpMs = options.secondsAsMs("warmup", 8);
         this.measuredMs = options.secondsAsMs("seconds", 3);
         this.runs = options.count("runs", 3);
         this.subscriberCount = options.count("subscribers", 10_000);
@@ -84,11 +85,11 @@ public final class MqttBench {
     private void compare() throws IOException, InterruptedException {
         Map<String, Double> theirs;
         try (Server server = startMosquitto()) {
-            theirs = measure("Mosquitto", server);
+            theirs = measure("Mosquitto", server, Math.min(warmUpMs, 500));
         }
-        try (Server server = new TernMq(tern, work).start(flush)) {
+        try (Server server = new TernMq(tern, work).start(flush, MANY_CONNECTIONS)) {
             awaitPort();
-            measure("TernMQ", server)
+            measure("TernMQ", server, warmUpMs)
                     .forEach((workload, ours) -> print(new JsonLine()
                             .put("tool", "mqtt")
                             .put("workload", workload)
@@ -99,14 +100,14 @@ public final class MqttBench {
     }
 
     /** Returns the median of each workload. */
-    private Map<String, Double> measure(String name, Server server) throws IOException {
+    private Map<String, Double> measure(String name, Server server, long jitMs) throws IOException {
         MqttLoad load = new MqttLoad(PORT, server.processes());
         Map<String, Double> medians = new LinkedHashMap<>();
         for (int[] shape : parts.contains("throughput") ? new int[][] {{0, 1}, {1, 1}, {1, 10}} : new int[0][]) {
             String workload = "qos" + shape[0] + "_" + shape[1] + "_publishers_msg_s";
             double[] rates = new double[runs];
             for (int run = 0; run < runs; run++) {
-                JsonLine line = load.throughput(shape[0], shape[1], run == 0 ? warmUpMs : 0, measuredMs);
+                JsonLine line = load.throughput(shape[0], shape[1], run == 0 ? jitMs : 0, measuredMs);
                 print(line.put("workload", workload).put("server", name));
                 rates[run] = line.number("msg_s").orElseThrow();
             }
@@ -128,7 +129,7 @@ public final class MqttBench {
         if (count < connectionCount) {
             out.println("ulimit -n is " + filesMax + ": measuring " + count + " connections, not " + connectionCount);
         }
-        try (Server server = new TernMq(tern, work, SMALL_HEAP).start(flush)) {
+        try (Server server = new TernMq(tern, work, SMALL_HEAP).start(flush, MANY_CONNECTIONS)) {
             awaitPort();
             double idleMib = heap(server).number("live_heap_mib").orElseThrow();
             JsonLine line = new MqttLoad(PORT, server.processes()).connections(count, () -> heap(server));

@@ -3,6 +3,7 @@ package io.ternmq.mqtt;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ternmq.admin.MqttAdmin;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.CreationRules;
 import io.ternmq.broker.member.Membership;
@@ -61,6 +62,9 @@ final class MqttFixture implements AutoCloseable {
             .withSpace(new LogSettings.RetentionPolicy(Long.MAX_VALUE, 4 * MIB), 0)
             .withCheckpoint(new LogSettings.CheckpointInterval(MIB, Long.MAX_VALUE));
 
+    /** Limits with which offline sessions and retained messages leave the heap at once. */
+    static final SessionLimits ON_DISK = new SessionLimits(7 * 86_400L, 100_000, 10_000, 1_000, 10_000, MIB, 0);
+
     final TurnedClock clock = new TurnedClock(START_MS);
     private final Path folder;
     private final MqttConnectionLimits connections;
@@ -71,6 +75,7 @@ final class MqttFixture implements AutoCloseable {
     private Shard shard;
     private volatile Broker broker;
     private @Nullable LocalShard asPeer;
+    private @Nullable LocalShard led;
     private final List<Node> nodes = new CopyOnWriteArrayList<>();
     private @Nullable MqttServer server;
 
@@ -151,6 +156,7 @@ final class MqttFixture implements AutoCloseable {
         List<ShardHandle> handles = new ArrayList<>(List.of(ShardHandle.unreplicated(0, "broker-a")));
         copies.forEach(copy -> handles.add(copy.newHandle()));
         Node node = node(handles);
+        led = lead(node, 0);
         return MqttServer.start(
                 new MqttSettings(
                         "127.0.0.1",
@@ -160,7 +166,7 @@ final class MqttFixture implements AutoCloseable {
                         connections,
                         limits,
                         topics),
-                lead(node, 0),
+                led,
                 new Messaging(node));
     }
 
@@ -189,6 +195,10 @@ final class MqttFixture implements AutoCloseable {
 
     void startServing() {
         server = serve(0);
+    }
+
+    MqttAdmin admin() {
+        return ShardMqtt.admin(Objects.requireNonNull(led));
     }
 
     int port() {
@@ -311,6 +321,15 @@ final class MqttFixture implements AutoCloseable {
         limits = newLimits;
         topics = newTopics;
         restart();
+    }
+
+    /** Waits until no row of MQTT's state has the prefix. */
+    void awaitNoRows(String prefix) {
+        await().atMost(PATIENCE)
+                .pollInterval(Duration.ofMillis(10))
+                .until(() -> broker.catalog().settings().keySet().stream()
+                        .noneMatch(key -> key.namespace().equals(SettingKey.MQTT)
+                                && key.key().startsWith(prefix)));
     }
 
     synchronized void restart() {

@@ -7,11 +7,13 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 
 /** Sends MQTT 5 packets one by one, in an order and at moments that a finished client leaves to nobody. */
 final class PacketClient implements AutoCloseable {
     static final int CONNACK = 2;
     static final int PUBLISH = 3;
+    static final int PUBACK = 4;
     static final int PUBREC = 5;
     static final int PUBREL = 6;
     static final int PUBCOMP = 7;
@@ -24,6 +26,7 @@ final class PacketClient implements AutoCloseable {
     private final Socket socket;
     private final DataOutputStream out;
     private final DataInputStream in;
+    private byte[] last = {};
 
     /**
      * A packet that came.
@@ -103,12 +106,23 @@ final class PacketClient implements AutoCloseable {
         int type = header >> 4;
         byte[] content = new byte[in.readUnsignedByte()];
         in.readFully(content);
+        last = content;
         ByteBuffer fields = ByteBuffer.wrap(content);
         if (type == PUBLISH) {
             fields.position(Short.BYTES + fields.getShort(0));
         }
         boolean hasPacketId = type != CONNACK && type != PINGRESP;
         return new Packet(type, hasPacketId ? fields.getShort() : 0, type == PUBLISH && (header & DUP) != 0);
+    }
+
+    String lastPacket() {
+        return new String(last, StandardCharsets.ISO_8859_1);
+    }
+
+    /** Returns the payload of the last packet, a PUBLISH with a packet id and without properties. */
+    String lastPayload() {
+        int start = 2 * Short.BYTES + ByteBuffer.wrap(last).getShort() + 1;
+        return new String(last, start, last.length - start, StandardCharsets.UTF_8);
     }
 
     /** Reads a CONNACK and returns its reason code. */

@@ -25,7 +25,7 @@ public final class UniqueKeys {
     private long nextMonthMs;
     private short counter;
 
-    UniqueKeys() {}
+    public UniqueKeys() {}
 
     /** Returns a fresh prefix from which {@link #of} derives the keys of one request. Thread-safe. */
     public static String newPrefix(long nowMs) {
@@ -38,7 +38,7 @@ public final class UniqueKeys {
         return prefix + HEX.toHexDigits((short) i);
     }
 
-    String next(long nowMs) {
+    public String next(long nowMs) {
         if (nowMs < monthMs || nowMs >= nextMonthMs) {
             ZonedDateTime month = Instant.ofEpochMilli(nowMs)
                     .atZone(ZoneId.systemDefault())

@@ -100,6 +100,16 @@ public final class AtomicBatch {
                 decision -> decision.state().settings().decideDelete(key).ifPresent(decision::append));
     }
 
+    void removeIfEqual(String name, String expected) {
+        SettingKey key = StateStore.key(name);
+        change(RECORD_BYTES + name.length(), decision -> {
+            Settings settings = decision.state().settings();
+            if (expected.equals(settings.get(key))) {
+                settings.decideDelete(key).ifPresent(decision::append);
+            }
+        });
+    }
+
     /** Removes the rows with the numbers 0, 1, 2 and so on, up to the first that does not exist. */
     public void removeWhilePresent(IntFunction<String> names) {
         change(RECORD_BYTES, decision -> {
@@ -126,9 +136,11 @@ public final class AtomicBatch {
     /**
      * Appends an entry to a queue. Once the batch is stored, the returned supplier gives the entry's offset, or a
      * negative value if the queue did not exist.
+     *
+     * @param keyHashes by which {@link LocalReads#positions} finds the entry
      */
-    public LongSupplier enqueue(String queue, byte[] entry) {
-        return append(queue, entry, Map.of())::queueOffset;
+    public LongSupplier enqueue(String queue, byte[] entry, long... keyHashes) {
+        return append(queue, entry, Map.of(), keyHashes)::queueOffset;
     }
 
     void createTopic(TopicConfig config) {
@@ -216,7 +228,7 @@ public final class AtomicBatch {
     }
 
     /** Appends a message to the first queue of an internal topic, unless the topic has been deleted. */
-    EncodedMessage append(String topic, byte[] body, Map<String, String> properties) {
+    EncodedMessage append(String topic, byte[] body, Map<String, String> properties, long... keyHashes) {
         if (encoder == null) {
             encoder = new MessageRecordEncoder();
         }
@@ -228,9 +240,9 @@ public final class AtomicBatch {
                 .properties(MessageProperties.format(properties));
         UnsafeBuffer record = new UnsafeBuffer(new byte[encoder.encodedLength(fields)]);
         int length = encoder.encode(fields, record, 0);
-        EncodedMessage message = new EncodedMessage(record, 0, length, 0);
+        EncodedMessage message = new EncodedMessage(record, 0, length, 0, keyHashes);
         hasMessages = true;
-        change(CommandLimits.messageBytes(length, 1), decision -> {
+        change(CommandLimits.messageBytes(length, keyHashes.length + 1), decision -> {
             Topic known = decision.state().topics().get(topic);
             if (known != null) {
                 decision.append(message, known.queueNo(0));

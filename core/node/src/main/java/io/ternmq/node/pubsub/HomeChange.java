@@ -34,6 +34,12 @@ sealed interface HomeChange {
     record RemoveRetained(Map<String, RetainedRef> expected) implements HomeChange {}
 
     /**
+     * Removes the rows of retained messages and tombstones that the metadata shard's pages now reflect, unless they have
+     * changed. Also sets {@link RetainedRef#PAGED_ROW}.
+     */
+    record ForgetRetained(Map<String, RetainedRef> expected) implements HomeChange {}
+
+    /**
      * The result of a change.
      *
      * @param isFenced true if the shard refused the change and stored nothing; the link to the shard must then be

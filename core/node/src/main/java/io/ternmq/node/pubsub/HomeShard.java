@@ -41,13 +41,7 @@ final class HomeShard {
 
     private static final String EPOCH = "epoch";
     private static final long NO_SEQUENCE = -1;
-    private static final TopicConfig RETAINED = new TopicConfig(
-            MqttRecords.RETAINED_TOPIC,
-            1,
-            1,
-            Permission.READ | Permission.WRITE,
-            false,
-            Map.of(CleanupPolicy.ATTRIBUTE, CleanupPolicy.COMPACTION.name()));
+    private static final TopicConfig RETAINED = compacted(MqttRecords.RETAINED_TOPIC);
 
     private final LocalShard shard;
     private final Catalog catalog;
@@ -59,6 +53,16 @@ final class HomeShard {
         this.shard = shard;
         this.catalog = shard.broker().catalog();
         this.producing = new ProduceService(shard.broker(), shard.identity().produceOptions());
+    }
+
+    static TopicConfig compacted(String name) {
+        return new TopicConfig(
+                name,
+                1,
+                1,
+                Permission.READ | Permission.WRITE,
+                false,
+                Map.of(CleanupPolicy.ATTRIBUTE, CleanupPolicy.COMPACTION.name()));
     }
 
     /**
@@ -151,9 +155,21 @@ final class HomeShard {
         if (change instanceof HomeChange.RemoveReceipts receipts) {
             receipts.keys().forEach(batch::remove);
         } else if (change instanceof HomeChange.RemoveRetained retained) {
-            retained.expected()
-                    .forEach(
-                            (name, ref) -> batch.ifValue(RetainedRef.PREFIX + name, ref.text()::equals, removal(name)));
+            AtomicBatch plain = newBatch();
+            AtomicBatch paged = newBatch();
+            retained.expected().forEach((name, ref) -> {
+                String row = RetainedRef.PREFIX + name;
+                plain.ifValue(row, ref.text()::equals, removal(name));
+                AtomicBatch removal = newBatch();
+                EncodedMessage unused = appendTombstone(name, removal);
+                removal.put(row, ref.tombstone().text());
+                paged.ifValue(row, value -> value == null || value.equals(ref.text()), removal);
+            });
+            batch.ifValue(RetainedRef.PAGED_ROW, Objects::isNull, plain);
+            batch.ifValue(RetainedRef.PAGED_ROW, Objects::nonNull, paged);
+        } else if (change instanceof HomeChange.ForgetRetained forgotten) {
+            batch.put(RetainedRef.PAGED_ROW, "1");
+            forgotten.expected().forEach((name, ref) -> batch.removeIfEqual(RetainedRef.PREFIX + name, ref.text()));
         }
         StoreAtomicBatch.submit(
                 shard,
@@ -187,7 +203,18 @@ final class HomeShard {
         Publication publication = append.publication();
         String name = publication.name();
         if (publication.payload().length == 0) {
-            batch.ifValue(RetainedRef.PREFIX + name, Objects::nonNull, removal(name));
+            AtomicBatch plain = newBatch();
+            plain.ifValue(RetainedRef.PREFIX + name, Objects::nonNull, removal(name));
+            batch.ifValue(RetainedRef.PAGED_ROW, Objects::isNull, plain);
+            AtomicBatch paged = newBatch();
+            EncodedMessage tombstone = appendTombstone(name, paged);
+            paged.putComputed(RetainedRef.PREFIX + name, RETAINED.name(), topic -> {
+                RetainedRef ref =
+                        new RetainedRef(MessageLocation.of(shard.number(), tombstone.position()), 0).tombstone();
+                appended.retained = ref;
+                return ref.text();
+            });
+            batch.ifValue(RetainedRef.PAGED_ROW, Objects::nonNull, paged);
             return;
         }
         Map<String, String> properties = new LinkedHashMap<>(publication.properties());
@@ -210,10 +237,14 @@ final class HomeShard {
      */
     private AtomicBatch removal(String name) {
         AtomicBatch removal = newBatch();
-        EncodedMessage unused =
-                removal.append(RETAINED.name(), new byte[0], Map.of(PropertyNames.KEYS, compactionKey(name)));
+        EncodedMessage unused = appendTombstone(name, removal);
         removal.remove(RetainedRef.PREFIX + name);
         return removal;
+    }
+
+    private static EncodedMessage appendTombstone(String name, AtomicBatch batch) {
+        batch.createTopic(RETAINED);
+        return batch.append(RETAINED.name(), new byte[0], Map.of(PropertyNames.KEYS, compactionKey(name)));
     }
 
     private static String compactionKey(String name) {

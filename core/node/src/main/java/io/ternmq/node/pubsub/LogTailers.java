@@ -3,6 +3,7 @@ package io.ternmq.node.pubsub;
 import io.ternmq.broker.receive.Offsets;
 import io.ternmq.broker.request.Callback;
 import io.ternmq.protocol.mqtt.TopicFilter;
+import io.ternmq.protocol.mqtt.TopicName;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.memory.MemoryUse;
@@ -10,12 +11,14 @@ import io.ternmq.shard.record.CommittedOffset;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.agrona.collections.IntArrayList;
 
@@ -30,6 +33,9 @@ public final class LogTailers<M extends TailedMessage> {
     public static final String GROUP = "TERN_MQTT";
 
     private static final int OFFSETS_PER_BATCH = 2_048;
+
+    /** A first level that has no topic, so that a filter with it selects only the common topics. */
+    private static final String NO_TOPIC = "$";
 
     private final PubSubContext context;
     private final StateStore store;
@@ -46,6 +52,13 @@ public final class LogTailers<M extends TailedMessage> {
     private final QueueSet dirtyQueues = new QueueSet();
 
     private final List<PeerShardTailer<M>> peerShards;
+    /** The ids of the applications' topics whose creation has been handled. */
+    private final Map<String, Integer> announced = new HashMap<>();
+
+    /** The first levels that are tailed for parked sessions, until the next start. */
+    private final Set<String> kept = new HashSet<>();
+
+    private Predicate<String> isAwaited = topic -> false;
     private boolean isStoring;
 
     /** Where reading begins in a queue. */
@@ -81,6 +94,7 @@ public final class LogTailers<M extends TailedMessage> {
                 .toList();
         this.groupStarts = groupStarts;
         context.catalog().addTopicListener(topic -> context.client().replies().run(() -> onTopicChanged(topic)));
+        context.catalog().topics().forEach(this::announce);
     }
 
     /**
@@ -125,11 +139,12 @@ public final class LogTailers<M extends TailedMessage> {
     public void addFilter(TopicFilter filter, boolean isPersistent) {
         boolean isCovered = (isPersistent ? persistentFilters : filters).includesAll();
         List<Topic> topics = isCovered ? List.of() : topics(filter);
+        topics.forEach(this::announce);
         topics.forEach(topic ->
                 tail(topic, Start.BEGIN)); // First catch up on a just-created topic for the existing subscribers.
         List<Topic> newlyPersistent = isPersistent
                 ? topics.stream()
-                        .filter(topic -> !persistentFilters.include(topic.name()))
+                        .filter(topic -> !persistentFilters.hasFilterOn(topic.name()))
                         .toList()
                 : List.of();
         filters.add(filter);
@@ -150,6 +165,48 @@ public final class LogTailers<M extends TailedMessage> {
         peerShards.forEach(PeerShardTailer::resume);
     }
 
+    /**
+     * Keeps tailing the existing topics of a parked session's filter, at a cost that does not grow with the number of
+     * filters. For topics that are created later, see {@link #awaitTopics}.
+     *
+     * @param isRestored whether to resume at the stored offsets
+     */
+    public void keepFilter(TopicFilter filter, boolean isRestored) {
+        String topic = filter.brokerTopic();
+        String level = topic == null
+                ? TopicFilter.MULTI_LEVEL
+                : context.catalog().topic(topic) == null
+                        ? NO_TOPIC
+                        : filter.levels().get(0);
+        if (kept.add(level)) {
+            if (isRestored) {
+                restoreFilter(TopicFilter.of(level));
+            } else {
+                addFilter(TopicFilter.of(level), true);
+            }
+        }
+    }
+
+    /** @param test selects the new topics that parked sessions may have subscribed to; called on any thread */
+    public void awaitTopics(Predicate<String> test) {
+        isAwaited = test;
+        filters.alsoInPeerShards(test);
+    }
+
+    /** Begins to tail a topic if it is new and awaited. */
+    private void announce(Topic topic) {
+        int id = TopicDirectory.id(topic);
+        if (MqttRecords.isForApplications(topic.name())
+                && !Objects.equals(announced.put(topic.name(), id), id)
+                && isAwaited.test(topic.name())) {
+            TopicFilter filter = TopicFilter.of(TopicName.of(topic.name(), null));
+            if (kept.add(filter.toString())) {
+                filters.add(filter);
+                persistentFilters.add(filter);
+            }
+        }
+    }
+
     public void removeFilter(TopicFilter filter, boolean isPersistent) {
         filters.remove(filter);
         if (isPersistent) {
@@ -158,7 +215,7 @@ public final class LogTailers<M extends TailedMessage> {
         if (!filters.includesAll()) {
             String only = filter.brokerTopic();
             List<String> candidates = only == null || filters.isEmpty() ? List.copyOf(tailed.keySet()) : List.of(only);
-            candidates.stream().filter(topic -> !filters.include(topic)).forEach(this::stopTailing);
+            candidates.stream().filter(topic -> !filters.hasFilterOn(topic)).forEach(this::stopTailing);
         }
     }
 
@@ -247,7 +304,7 @@ public final class LogTailers<M extends TailedMessage> {
 
     private void onAdvanced(int queueNo) {
         String topic = reads.topicName(queueNo);
-        if (topic != null && persistentFilters.include(topic)) {
+        if (topic != null && persistentFilters.hasFilterOn(topic)) {
             dirtyQueues.add(queueNo);
         }
     }
@@ -274,8 +331,10 @@ public final class LogTailers<M extends TailedMessage> {
     private void onTopicChanged(String name) {
         Topic topic = context.catalog().topic(name);
         if (topic == null) {
+            announced.remove(name);
             stopTailing(name);
         } else {
+            announce(topic);
             tail(topic, Start.BEGIN);
         }
     }
@@ -285,7 +344,7 @@ public final class LogTailers<M extends TailedMessage> {
         if (known != null && !known.isSameAs(topic)) {
             stopTailing(topic.name());
         }
-        if (!filters.include(topic.name())) {
+        if (!filters.hasFilterOn(topic.name())) {
             return;
         }
         TailedTopic found = tailed.computeIfAbsent(topic.name(), name -> new TailedTopic(topic));

@@ -1,6 +1,7 @@
 package io.ternmq.node.pubsub;
 
 import io.ternmq.broker.send.ProduceRequest;
+import io.ternmq.broker.send.UniqueKeys;
 import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.PropertyNames;
@@ -8,6 +9,7 @@ import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.AppendRule;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -19,6 +21,8 @@ record PublicationRequest(Catalog catalog, Publication publication, AppendRule a
      * if every device has its own topic.
      */
     static final int QUEUES_OF_NEW_TOPIC = 4;
+
+    private static final ThreadLocal<UniqueKeys> UNIQUE_KEYS = ThreadLocal.withInitial(UniqueKeys::new);
 
     @Override
     public String topic() {
@@ -55,9 +59,15 @@ record PublicationRequest(Catalog catalog, Publication publication, AppendRule a
             properties = new LinkedHashMap<>(properties);
             properties.put(PropertyNames.KEYS, publication.name());
         }
+        // Without a key, the send would parse and format the properties a second time.
+        byte[] own = MessageProperties.format(properties);
+        byte[] key = MessageProperties.format(
+                Map.of(PropertyNames.UNIQUE_KEY, UNIQUE_KEYS.get().next(publication.bornMs())));
+        byte[] all = Arrays.copyOf(own, own.length + key.length);
+        System.arraycopy(key, 0, all, own.length, key.length);
         message.bornTimestamp(publication.bornMs())
                 .body(new UnsafeBuffer(publication.payload()), 0, publication.payload().length)
-                .properties(MessageProperties.format(properties));
+                .properties(all);
     }
 
     @Override

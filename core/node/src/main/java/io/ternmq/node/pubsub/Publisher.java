@@ -40,7 +40,7 @@ public final class Publisher {
      * @param shard the shard that holds the publication and its receipt
      * @param isDuplicate whether the publication was already stored by a previous attempt, so that this attempt
      *     changed nothing
-     * @param retained its retained copy, if it has one
+     * @param retained its retained copy or tombstone, if it has one
      */
     public record Published(
             int shard, boolean isDuplicate, @Nullable RetainedRef retained) {}
@@ -59,6 +59,11 @@ public final class Publisher {
     /** Returns whether the listener has the rows of all shards. */
     public boolean isLoaded() {
         return links.stream().allMatch(HomeLink::isLoaded);
+    }
+
+    /** Returns whether the listener has the current rows of this shard. */
+    public boolean isLoaded(int shard) {
+        return shard == 0 || link(shard).isLoaded();
     }
 
     /** Returns whether rows are being loaded. Neither this nor {@link #isLoaded} holds while a shard is unavailable. */
@@ -164,6 +169,11 @@ public final class Publisher {
      */
     public void removeRetained(int shard, Map<String, RetainedRef> expected, Callback<Boolean> callback) {
         write(shard, new HomeChange.RemoveRetained(expected), callback);
+    }
+
+    /** Removes the rows that pages have replaced, unless they have changed, and marks the shard as paged. */
+    public void forgetRetained(int shard, Map<String, RetainedRef> expected, Callback<Boolean> callback) {
+        write(shard, new HomeChange.ForgetRetained(expected), callback);
     }
 
     private void write(int shard, HomeChange change, Callback<Boolean> callback) {

@@ -14,12 +14,29 @@ public record RetainedRef(long location, int topicId) {
     /** The topic id of data stored by a version without topic ids. */
     public static final int LEGACY_ID = -2;
 
+    /** The topic id of a tombstone. */
+    private static final int DELETED_ID = -3;
+
+    /**
+     * The key of the row that marks a shard whose references may have moved to the metadata shard's pages. Such a shard
+     * replaces a removed retained message's row with a tombstone, which hides the entry in the pages until that is removed.
+     */
+    public static final String PAGED_ROW = "retained-paged";
+
     public static RetainedRef parse(int shard, String text) {
         int blank = text.indexOf(' ');
         long position = Long.parseLong(blank < 0 ? text : text.substring(0, blank));
         return new RetainedRef(
                 MessageLocation.of(shard, position),
                 blank < 0 ? LEGACY_ID : Integer.parseInt(text.substring(blank + 1)));
+    }
+
+    public RetainedRef tombstone() {
+        return new RetainedRef(location, DELETED_ID);
+    }
+
+    public boolean isTombstone() {
+        return topicId == DELETED_ID;
     }
 
     public int shard() {

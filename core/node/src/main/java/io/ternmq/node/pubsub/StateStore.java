@@ -22,6 +22,7 @@ public final class StateStore {
     private static final int READ_BYTES_MAX = 64 * 1024;
 
     private final PubSubContext context;
+    private final LocalReads reads;
 
     /**
      * A part of a queue.
@@ -34,6 +35,7 @@ public final class StateStore {
 
     StateStore(PubSubContext context) {
         this.context = context;
+        this.reads = new LocalReads(context);
     }
 
     static SettingKey key(String name) {
@@ -68,6 +70,15 @@ public final class StateStore {
         rows(context.catalog(), prefix).forEach((key, value) -> row.accept(key.substring(prefix.length()), value));
     }
 
+    public LocalReads reads() {
+        return reads;
+    }
+
+    /** Opens a map whose entries are on disk. Call once for each name. */
+    public PagedMap openMap(String name) {
+        return new PagedMap(this, name, context::nowMs);
+    }
+
     public AtomicBatch newBatch() {
         return new AtomicBatch(context.address());
     }
@@ -75,6 +86,11 @@ public final class StateStore {
     /** Stores the batch. An empty one succeeds immediately. */
     public void store(AtomicBatch batch, Callback<AtomicBatch> callback) {
         StoreAtomicBatch.submit(context.shard(), context.client(), batch, callback);
+    }
+
+    /** Returns the offset of the queue's first entry that retention has not deleted. */
+    public long beginOffset(String queue) {
+        return context.consuming().offsets().range(context.client(), queue, 0).begin();
     }
 
     /** Returns the offset that the queue's next entry will get. */

@@ -8,8 +8,10 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Counts filters per broker topic. Modified on the MQTT event loop and readable from any thread. */
 final class SubscriptionCounts implements TopicSelection {
@@ -23,6 +25,8 @@ final class SubscriptionCounts implements TopicSelection {
     private final AtomicInteger all = new AtomicInteger();
 
     private final AtomicLong version = new AtomicLong();
+
+    private volatile @Nullable Predicate<String> inPeerShards;
 
     /** Every filter includes these. */
     private final Set<String> commonTopics;
@@ -51,8 +55,19 @@ final class SubscriptionCounts implements TopicSelection {
         version.incrementAndGet();
     }
 
+    /** Makes the selection for other shards larger. That is harmless, because they are read from a position. */
+    void alsoInPeerShards(Predicate<String> test) {
+        inPeerShards = test;
+        version.incrementAndGet();
+    }
+
     @Override
     public boolean include(String topic) {
+        Predicate<String> also = inPeerShards;
+        return hasFilterOn(topic) || (also != null && MqttRecords.isForApplications(topic) && also.test(topic));
+    }
+
+    boolean hasFilterOn(String topic) {
         return commonTopics.contains(topic)
                 ? !isEmpty()
                 : MqttRecords.isForApplications(topic) && (all.get() > 0 || topics.containsKey(topic));
@@ -74,7 +89,7 @@ final class SubscriptionCounts implements TopicSelection {
 
     @Override
     public Set<String> names() {
-        return all.get() > 0 || topics.size() > NAMES_MAX
+        return all.get() > 0 || inPeerShards != null || topics.size() > NAMES_MAX
                 ? Set.of()
                 : Stream.concat(topics.keySet().stream(), commonTopics.stream())
                         .collect(Collectors.toUnmodifiableSet());

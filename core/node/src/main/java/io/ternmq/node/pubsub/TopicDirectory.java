@@ -44,6 +44,11 @@ public final class TopicDirectory {
         return topic == null ? 0 : topic.queueCount();
     }
 
+    /** Returns whether a topic of this name was deleted recently, even if it exists again. */
+    public boolean wasDeleted(String name) {
+        return catalog.topic(name) == null || catalog.deletedTopics().positionOf(name) >= 0;
+    }
+
     public boolean hasGroup(String name) {
         return catalog.group(name) != null;
     }

@@ -1,6 +1,5 @@
 package io.ternmq.node.pubsub;
 
-import io.ternmq.broker.core.RateLimitedLog;
 import io.ternmq.node.pubsub.TopicRules.MappingRule;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.mqtt.TopicFilter;
@@ -40,7 +39,7 @@ public final class TopicMapping {
     private final Catalog catalog;
     private final TopicRules config;
     private final boolean createsTopics;
-    private final RateLimitedLog warnings;
+    private volatile boolean hasWarned;
 
     /** All rules that were ever configured, with the time until which they applied. */
     private final Map<MappingRule, Long> endsMs = new LinkedHashMap<>();
@@ -52,7 +51,7 @@ public final class TopicMapping {
         this.catalog = context.catalog();
         this.config = config;
         this.createsTopics = context.shard().identity().creation().topics();
-        this.warnings = new RateLimitedLog(LOG, context::nowMs);
+
         String stored = Objects.requireNonNullElse(store.get(ROW), "");
         stored.lines().forEach(line -> {
             int blank = line.indexOf(' ');
@@ -116,10 +115,14 @@ public final class TopicMapping {
         if (!createsTopics || applicationTopics.size() < config.topicsMax() || needsOwnTopic.test(own.topic())) {
             return own;
         }
-        warnings.warn(
-                "topics",
-                "New MQTT first levels such as '" + own.topic() + "' share the topic " + Names.DEVICES_TOPIC
-                        + ": mqtt.topics-max is " + config.topicsMax());
+        if (!hasWarned) {
+            hasWarned = true;
+            LOG.warn(
+                    "New MQTT first levels such as '{}' share the topic {}: mqtt.topics-max is {}",
+                    own.topic(),
+                    Names.DEVICES_TOPIC,
+                    config.topicsMax());
+        }
         return inCommon(Names.DEVICES_TOPIC, name);
     }
 

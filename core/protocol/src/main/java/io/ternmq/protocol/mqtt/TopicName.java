@@ -72,6 +72,9 @@ public record TopicName(String topic, @Nullable String tag) {
         if (level.isEmpty()) {
             return EMPTY;
         }
+        if (isPlain(level)) {
+            return level;
+        }
         StringBuilder name = new StringBuilder(level.length());
         byte[] bytes = level.getBytes(StandardCharsets.UTF_8);
         for (int i = 0; i < bytes.length; i++) {
@@ -137,5 +140,14 @@ public record TopicName(String topic, @Nullable String tag) {
 
     private static boolean isPlain(char c) {
         return c != '%' && NameEscaping.isStorable(c);
+    }
+
+    private static boolean isPlain(String level) {
+        for (int i = 0; i < level.length(); i++) {
+            if (!isPlain(level.charAt(i))) {
+                return false;
+            }
+        }
+        return true;
     }
 }

@@ -281,7 +281,7 @@ final class MqttConnection implements SessionConnection {
 
     @Override
     public boolean isReady() {
-        return isAccepted && writer.isReady();
+        return isAccepted && !isEnded && writer.isReady();
     }
 
     @Override
@@ -346,7 +346,7 @@ final class MqttConnection implements SessionConnection {
             reject(ReasonCode.PACKET_TOO_LARGE, tooLarge(packet.length));
         } else {
             write(packet);
-            writer.flush();
+            writer.flushSoon();
         }
     }
 
@@ -357,7 +357,11 @@ final class MqttConnection implements SessionConnection {
 
     @Override
     public void flush() {
-        writer.flush();
+        if (reader.isReading()) {
+            writer.flushSoon();
+        } else {
+            writer.flush();
+        }
     }
 
     void writabilityChanged() {
@@ -447,7 +451,10 @@ final class MqttConnection implements SessionConnection {
     public void end(CloseReason cause) {
         switch (cause) {
             case TAKEN_OVER -> end(ReasonCode.SESSION_TAKEN_OVER, "");
-            case TOO_SLOW -> end(ReasonCode.QUOTA_EXCEEDED, "too many messages are queued for this client");
+            case TOO_SLOW ->
+                end(
+                        ReasonCode.QUOTA_EXCEEDED,
+                        "too many messages are queued for this client (see mqtt.session-messages-max)");
             case DELETED -> end(ReasonCode.ADMINISTRATIVE_ACTION, "an administrator has deleted the session");
         }
     }
@@ -533,6 +540,7 @@ final class MqttConnection implements SessionConnection {
     void close() {
         if (channel.eventLoop().inEventLoop()) {
             isEnded = true;
+            writer.flush();
             channel.close();
             closed();
         } else {

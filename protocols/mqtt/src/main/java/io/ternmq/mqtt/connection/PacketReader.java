@@ -96,6 +96,11 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
         client.writabilityChanged();
     }
 
+    /** Returns whether packets are being handled now. */
+    boolean isReading() {
+        return isReading;
+    }
+
     boolean isInputClosed() {
         return isInputClosed;
     }

@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 final class PacketWriter {
     private static final int CHUNK_BYTES_MAX = 64 * 1024;
     private static final WriteBufferWaterMark TIGHT = new WriteBufferWaterMark(512, 1_024);
+    private static final int GATHERED_BYTES_MIN = 128;
+    private static final int GATHERED_BYTES_MAX = 16 * 1024;
     private static final int CONTROL_PACKET_BYTES = 64;
 
     /**
@@ -42,6 +44,12 @@ final class PacketWriter {
     private List<byte[]> deferred = List.of();
 
     private long deferredBytes;
+
+    /** Small packets that are not passed to the channel yet, which costs more per buffer than per byte. */
+    private @Nullable ByteBuf gathered;
+
+    private boolean needsFlush;
+    private boolean isFlushScheduled;
     private @Nullable ApplicationMessage partial;
     private int partialOffset;
     private long partialSinceMs;
@@ -72,9 +80,9 @@ final class PacketWriter {
         adaptWindow();
         byte[] payload = message.payload();
         int firstBytes = Math.min(payload.length, chunkBytes());
-        ByteBuf out = channel.alloc().ioBuffer(packet.packetBytes() - payload.length + firstBytes);
+        ByteBuf out = room(packet.packetBytes() - payload.length + firstBytes);
         packet.writeHeader(out);
-        channel.write(out.writeBytes(payload, 0, firstBytes), channel.voidPromise());
+        written(out.writeBytes(payload, 0, firstBytes));
         if (firstBytes < payload.length) {
             cache.pin(message);
             partial = message;
@@ -86,9 +94,9 @@ final class PacketWriter {
 
     /** Writes a small PUBLISH that is not from the log. Requires {@link #isReady}. */
     void publish(PublishEncoder packet, byte[] payload) {
-        ByteBuf out = channel.alloc().ioBuffer(packet.packetBytes());
+        ByteBuf out = room(packet.packetBytes());
         packet.writeHeader(out);
-        channel.write(out.writeBytes(payload), channel.voidPromise());
+        written(out.writeBytes(payload));
     }
 
     void write(byte[] packet) {
@@ -107,7 +115,35 @@ final class PacketWriter {
     }
 
     private void send(byte[] packet) {
-        channel.write(channel.alloc().ioBuffer(packet.length).writeBytes(packet), channel.voidPromise());
+        written(room(packet.length).writeBytes(packet));
+    }
+
+    /** Returns a buffer with that many free bytes. The buffers of one flush double in size, so little is wasted. */
+    private ByteBuf room(int bytes) {
+        ByteBuf out = gathered;
+        if (out == null || out.writableBytes() < bytes) {
+            int usualBytes =
+                    out == null ? 0 : Math.max(GATHERED_BYTES_MIN, Math.min(GATHERED_BYTES_MAX, 2 * out.capacity()));
+            passOn();
+            out = channel.alloc().ioBuffer(Math.max(bytes, usualBytes));
+            gathered = out;
+        }
+        needsFlush = true;
+        return out;
+    }
+
+    private void written(ByteBuf out) {
+        if (isTight || isClosed || out.readableBytes() >= GATHERED_BYTES_MAX) {
+            passOn();
+        }
+    }
+
+    private void passOn() {
+        ByteBuf out = gathered;
+        if (out != null) {
+            gathered = null;
+            channel.write(out, channel.voidPromise());
+        }
     }
 
     /** Continues writing a large payload while the channel is writable. */
@@ -115,9 +151,9 @@ final class PacketWriter {
         for (ApplicationMessage message = partial; message != null && channel.isWritable(); message = partial) {
             adaptWindow();
             int length = Math.min(chunkBytes(), message.payload().length - partialOffset);
-            ByteBuf chunk = channel.alloc().ioBuffer(length).writeBytes(message.payload(), partialOffset, length);
+            ByteBuf chunk = room(length).writeBytes(message.payload(), partialOffset, length);
             partialOffset += length;
-            channel.write(chunk, channel.voidPromise());
+            written(chunk);
             if (partialOffset == message.payload().length) {
                 List<byte[]> packets = deferred;
                 endPartial();
@@ -130,8 +166,25 @@ final class PacketWriter {
     }
 
     void flush() {
-        channel.flush();
+        if (needsFlush) {
+            needsFlush = false;
+            passOn();
+            channel.flush();
+        }
         charge();
+    }
+
+    /** Flushes after the event loop's current task, so that all responses of that task take one system call. */
+    void flushSoon() {
+        if (!needsFlush) {
+            charge();
+        } else if (!isFlushScheduled) {
+            isFlushScheduled = true;
+            channel.eventLoop().execute(() -> {
+                isFlushScheduled = false;
+                flush();
+            });
+        }
     }
 
     /**
@@ -150,6 +203,7 @@ final class PacketWriter {
 
     void close() {
         isClosed = true;
+        passOn();
         endPartial();
         charge();
     }

@@ -89,6 +89,11 @@ public final class ApplicationMessage implements TailedMessage {
         return retained;
     }
 
+    /** Returns the publisher's client id; empty for other protocols. */
+    public String publisher() {
+        return publisher == null ? "" : publisher;
+    }
+
     /** Returns whether the given client published this message. */
     public boolean isPublishedBy(String clientId) {
         return clientId.equals(publisher);

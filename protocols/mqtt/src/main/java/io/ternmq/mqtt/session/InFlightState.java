@@ -111,6 +111,19 @@ record InFlightState(long low, long sentTo, SortedSet<Long> done, SortedSet<Long
         return new InFlightState(low, offset, done, received);
     }
 
+    /** Returns a copy for a queue that begins with the first unacknowledged message. */
+    InFlightState fromZero() {
+        return new InFlightState(0, sentTo - low, shifted(done), shifted(received));
+    }
+
+    private SortedSet<Long> shifted(SortedSet<Long> offsets) {
+        SortedSet<Long> shifted = NONE;
+        for (long offset : offsets) {
+            shifted = with(shifted, offset - low);
+        }
+        return shifted;
+    }
+
     /** Advances to the offset, discarding everything before it. */
     InFlightState skipTo(long offset) {
         if (offset <= low) {

@@ -27,6 +27,7 @@ public final class MqttSession {
     private long expiryS;
     private long expiresMs;
     private int pendingConnects;
+    private int pendingRequests;
 
     /**
      * Creates the session.
@@ -92,6 +93,24 @@ public final class MqttSession {
         pendingConnects--;
     }
 
+    /** Prevents the session from being parked while something is being stored for it. */
+    void beginRequest() {
+        pendingRequests++;
+    }
+
+    void endRequest() {
+        pendingRequests--;
+    }
+
+    /** Returns whether the client is offline, nothing is being stored for it, and no QoS 2 message awaits its PUBREL. */
+    boolean isIdle() {
+        return outbox == null
+                && pendingConnects == 0
+                && pendingRequests == 0
+                && received.isEmpty()
+                && (pendingPublishes == null || pendingPublishes.isEmpty());
+    }
+
     void connected(SessionConnection sessionConnection, long newExpiryS, int inFlightMax) {
         closeOutbox();
         Outbox opened = new Outbox(context, sessionConnection, inFlightMax, queue);
@@ -104,8 +123,15 @@ public final class MqttSession {
     }
 
     void disconnected(long nowMs) {
-        expiresMs = nowMs + SECOND_MS * expiryS;
+        expireAt(nowMs + SECOND_MS * expiryS);
         closeOutbox();
+    }
+
+    void expireAt(long newExpiresMs) {
+        expiresMs = newExpiresMs;
+        if (queue != null) {
+            queue.expireAt(newExpiresMs);
+        }
     }
 
     private void closeOutbox() {

@@ -9,6 +9,7 @@ import io.ternmq.protocol.mqtt.TopicFilter;
 import io.ternmq.protocol.mqtt.TopicName;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -20,6 +21,7 @@ import org.slf4j.LoggerFactory;
  *   session/CLIENT        expiry, owner, queue topic and subscriptions
  *   more/N/CLIENT         its subscriptions beyond the first 1,000, in parts of 100
  *   flight/CLIENT         the client's progress in its queue
+ *   expires/CLIENT        when an offline session ends, in epoch milliseconds
  *   legacy-topic-id       the highest topic id at the upgrade from a version without ids, see {@link TopicIds}
  * </pre>
  */
@@ -28,6 +30,7 @@ final class MqttSessionStore {
 
     static final String SESSION = "session/";
     static final String FLIGHT = "flight/";
+    private static final String EXPIRES = "expires/";
     private static final String MORE = "more/";
 
     /** The subscriptions in a session's own row, which is the most that earlier versions allowed. */
@@ -165,8 +168,19 @@ final class MqttSessionStore {
         }
     }
 
-    void putFlight(AtomicBatch atomicBatch, String clientId, InFlightState inFlightState) {
+    void putFlight(AtomicBatch atomicBatch, String clientId, InFlightState inFlightState, long expiresMs) {
         atomicBatch.put(FLIGHT + clientId, inFlightState.text());
+        if (inFlightState.sentTo() == InFlightState.ANY) {
+            atomicBatch.remove(EXPIRES + clientId);
+        } else {
+            atomicBatch.put(EXPIRES + clientId, Long.toString(expiresMs));
+        }
+    }
+
+    /** Returns when the session ends. If its client was connected at the last stop, its interval begins now. */
+    long expiresMs(String clientId, Row row, InFlightState inFlightState, long nowMs) {
+        String stored = inFlightState.sentTo() == InFlightState.ANY ? null : state.get(EXPIRES + clientId);
+        return stored == null ? nowMs + TimeUnit.SECONDS.toMillis(row.expiryS) : Long.parseLong(stored);
     }
 
     @Nullable
@@ -177,6 +191,7 @@ final class MqttSessionStore {
     void removeSession(AtomicBatch atomicBatch, String clientId, String queue) {
         atomicBatch.remove(SESSION + clientId);
         atomicBatch.remove(FLIGHT + clientId);
+        atomicBatch.remove(EXPIRES + clientId);
         removeParts(atomicBatch, clientId, 0);
         atomicBatch.deleteQueue(queue);
     }

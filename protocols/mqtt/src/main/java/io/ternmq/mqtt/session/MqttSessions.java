@@ -1,6 +1,5 @@
 package io.ternmq.mqtt.session;
 
-import io.ternmq.admin.Page;
 import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.core.RateLimitedLog;
 import io.ternmq.broker.request.Callback;
@@ -19,10 +18,10 @@ import io.ternmq.shard.memory.Charge;
 import io.ternmq.shard.memory.MemoryAccount;
 import io.ternmq.shard.memory.MemoryUse;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,11 +61,14 @@ public final class MqttSessions {
     private final LogTailers<ApplicationMessage> tailers;
     private final RetainedMessages retained;
     private final Receipts receipts;
+    private final ParkedSessions parked;
+    private final SessionParking parking;
     private final Charge persistentCharge;
     private final Charge trackedByPersistent;
     private final Charge trackedByOthers;
     private int persistentCount;
     private long expiredCount;
+
     private long lastQueue;
 
     /** Recovers the persistent sessions and retained messages from the log. */
@@ -95,8 +97,11 @@ public final class MqttSessions {
         this.trackedByOthers = account.newCharge(MemoryUse.SUBSCRIPTIONS);
         this.tailers = pubSub.tail(
                 (record, location) -> ApplicationMessage.at(record, location, pubSub.mapping()),
-                new SubscriptionRouter(context, subscriptions));
+                new SubscriptionRouter(context, subscriptions, this::parked));
+        this.parked = new ParkedSessions(context, tailers);
+        this.parking = new SessionParking(context, this, parked);
         pubSub.state().forEach(MqttSessionStore.SESSION, this::restore);
+        parked.restore(sessions::containsKey);
         List<String> receiptKeys = new ArrayList<>();
         pubSub.state().forEach(Receipts.PREFIX, (key, value) -> receiptKeys.add(Receipts.PREFIX + key));
         receipts.load(0, receiptKeys, sessions.values());
@@ -109,23 +114,42 @@ public final class MqttSessions {
     private void restore(String clientId, String text) {
         MqttSessionStore.Row row = MqttSessionStore.parse(text + rows.moreSubscriptions(clientId));
         String flight = rows.flight(clientId);
-        long end = pubSub.state().endOffset(row.queue());
-        MqttSession mqttSession = registerPersistent(
+        InFlightState progress = flight == null ? InFlightState.initial() : InFlightState.parse(flight);
+        MqttSession unused = register(
                 clientId,
-                row.user(),
-                row.expiryS(),
-                row.queue(),
-                flight == null ? InFlightState.initial() : InFlightState.parse(flight),
-                end);
+                row,
+                progress,
+                pubSub.state().endOffset(row.queue()),
+                rows.expiresMs(clientId, row, progress, pubSub.nowMs()),
+                true);
+    }
+
+    /**
+     * Puts a stored offline session on the heap.
+     *
+     * @param isRestored true at the start, when tailing resumes at the stored offsets
+     */
+    MqttSession register(
+            String clientId,
+            MqttSessionStore.Row row,
+            InFlightState progress,
+            long end,
+            long expiresMs,
+            boolean isRestored) {
+        MqttSession mqttSession = registerPersistent(clientId, row.user(), row.expiryS(), row.queue(), progress, end);
         for (MqttSessionStore.Options options : row.subscriptions()) {
             Subscriber subscriber = new Subscriber(mqttSession, options);
             mqttSession.subscribers().put(options.filter(), subscriber);
             subscriptions.add(subscriber);
-            if (!subscriber.isShared()) {
+            if (!subscriber.isShared() && isRestored) {
                 tailers.restoreFilter(subscriber.filter());
+            } else if (!subscriber.isShared()) {
+                tailers.addFilter(subscriber.filter(), true);
             }
         }
-        mqttSession.disconnected(pubSub.nowMs());
+        mqttSession.expireAt(expiresMs);
+        parking.addOffline(mqttSession);
+        return mqttSession;
     }
 
     private MqttSession registerPersistent(
@@ -178,13 +202,30 @@ public final class MqttSessions {
      * client id whose session belongs to another user.
      */
     public void connect(ConnectRequest connectRequest, Callback<ConnectResult> callback) {
+        parking.unpark(
+                connectRequest.clientId(),
+                stored -> {
+                    boolean isOwn = isOwner(connectRequest.user(), stored.row().user());
+                    if (!isOwn && !pubSub.access().isDeleted(stored.row().user())) {
+                        throw notOwner(connectRequest);
+                    }
+                    return isOwn && !connectRequest.isCleanStart();
+                },
+                callback.after(unparked -> connectResident(connectRequest, callback)));
+    }
+
+    private static RejectedException notOwner(ConnectRequest connectRequest) {
+        return new RejectedException(
+                ErrorCode.NOT_PERMITTED,
+                "client id: '" + connectRequest.clientId()
+                        + "' (expected: one whose session does not belong to another user)");
+    }
+
+    private void connectResident(ConnectRequest connectRequest, Callback<ConnectResult> callback) {
         MqttSession existing = sessions.get(connectRequest.clientId());
-        boolean isOwn = existing == null || isOwner(connectRequest.user(), existing);
+        boolean isOwn = existing == null || isOwner(connectRequest.user(), existing.owner());
         if (existing != null && !isOwn && !pubSub.access().isDeleted(existing.owner())) {
-            callback.onRejected(new RejectedException(
-                    ErrorCode.NOT_PERMITTED,
-                    "client id: '" + connectRequest.clientId()
-                            + "' (expected: one whose session does not belong to another user)"));
+            callback.onRejected(notOwner(connectRequest));
             return;
         }
         boolean resumes = existing != null && isOwn && existing.isPersistent() && !connectRequest.isCleanStart();
@@ -277,8 +318,8 @@ public final class MqttSessions {
      * Returns whether the user may take over the session. Ownership is not enforced if the session has no owner or the
      * user is not logged in.
      */
-    private static boolean isOwner(Principal user, MqttSession mqttSession) {
-        return mqttSession.owner().isEmpty() || user.identity().isEmpty() || user.hasIdentity(mqttSession.owner());
+    private static boolean isOwner(Principal user, String owner) {
+        return owner.isEmpty() || user.identity().isEmpty() || user.hasIdentity(owner);
     }
 
     private void attach(
@@ -292,6 +333,7 @@ public final class MqttSessions {
             return;
         }
         SessionConnection previous = mqttSession.connection();
+        parking.removeOffline(mqttSession.clientId());
         mqttSession.connected(connectRequest.peer(), expiryS, connectRequest.inFlightMax());
         if (previous != null) {
             previous.end(
@@ -318,7 +360,7 @@ public final class MqttSessions {
 
     /** Reserves memory for a new persistent session. Returns null on success, or else the rejection. */
     private @Nullable RejectedException reserve(Charge reserved, long bytes) {
-        if (persistentCount >= limits.sessionsMax()) {
+        if (persistentCount + parked.count() >= limits.sessionsMax()) {
             return context.limitReached("persistent sessions", limits.sessionsMax(), "mqtt.sessions-max");
         }
         return reserved.tryAdd(bytes) ? null : RejectedException.overBudget(context.account(), MemoryUse.METADATA);
@@ -328,16 +370,24 @@ public final class MqttSessions {
      * Returns a queue name that has never been used, so that late writes for an earlier session of the same client
      * have no effect.
      */
-    private String newQueue() {
+    String newQueue() {
         lastQueue = Math.max(lastQueue + 1, pubSub.nowMs() * HEX);
         return QUEUE_PREFIX + Long.toString(lastQueue, Character.MAX_RADIX);
     }
 
     private void remove(MqttSession mqttSession, AtomicBatch atomicBatch) {
-        mqttSession.subscribers().values().forEach(this::unregister);
         SessionQueue sessionQueue = mqttSession.queue();
         if (sessionQueue != null) {
             rows.removeSession(atomicBatch, mqttSession.clientId(), sessionQueue.topic());
+        }
+        evict(mqttSession);
+    }
+
+    /** Takes a session off the heap, without changing what is stored. */
+    void evict(MqttSession mqttSession) {
+        mqttSession.subscribers().values().forEach(this::unregister);
+        if (mqttSession.isPersistent()) {
+            parking.removeOffline(mqttSession.clientId());
             persistentCount--;
             persistentCharge.add(-heapBytes(mqttSession.clientId()));
         }
@@ -386,6 +436,9 @@ public final class MqttSessions {
             }
             if (mqttSession.isExpired(pubSub.nowMs())) {
                 endNow(mqttSession);
+            } else if (sessionQueue != null) {
+                parking.addOffline(mqttSession);
+                pubSub.later(0, parking::work);
             }
         }
     }
@@ -398,19 +451,6 @@ public final class MqttSessions {
             putRow(mqttSession, atomicBatch);
             store(atomicBatch, new LoggingCallback<>("the session expiry interval"));
         }
-    }
-
-    @Nullable
-    MqttSession find(String clientId) {
-        return sessions.get(clientId);
-    }
-
-    /** Returns the next wanted sessions in the order of their client ids. The page may be short without being the last. */
-    Page<MqttSession> page(String prefix, Predicate<MqttSession> isWanted, Page.Request page) {
-        List<MqttSession> wanted = sessions.values().stream()
-                .filter(each -> each.clientId().startsWith(prefix) && isWanted.test(each))
-                .toList();
-        return Page.byName(wanted, MqttSession::clientId, page);
     }
 
     /** Closes the session's connection and ends the session. Completes once that is stored. */
@@ -456,7 +496,9 @@ public final class MqttSessions {
         int endedCount = 0;
         for (MqttSession mqttSession : List.copyOf(sessions.values())) {
             SessionQueue sessionQueue = mqttSession.queue();
-            if (mqttSession.isExpired(nowMs) && endedCount++ < ENDED_PER_SWEEP_MAX) {
+            if (mqttSession.isExpired(nowMs)
+                    && !parked.isBusy(mqttSession.clientId())
+                    && endedCount++ < ENDED_PER_SWEEP_MAX) {
                 expiredCount++;
                 endNow(mqttSession);
             } else if (sessionQueue != null) {
@@ -470,6 +512,7 @@ public final class MqttSessions {
         trackedByOthers.resize(otherBytes);
         tailers.checkpoint();
         retained.sweep();
+        parking.sweep();
         context.cache().clear();
     }
 
@@ -497,6 +540,29 @@ public final class MqttSessions {
         return subscriptions;
     }
 
+    SessionParking parking() {
+        return parking;
+    }
+
+    RetainedMessages retainedMessages() {
+        return retained;
+    }
+
+    /** Returns a live view of the sessions on the heap, which must not be modified. */
+    Collection<MqttSession> residents() {
+        return sessions.values();
+    }
+
+    ParkedSessions parked() {
+        return parked;
+    }
+
+    /** Returns the client's session if it is on the heap. */
+    @Nullable
+    MqttSession resident(String clientId) {
+        return sessions.get(clientId);
+    }
+
     RetainedIndex retained() {
         return retained.index();
     }
@@ -509,10 +575,11 @@ public final class MqttSessions {
     /** Reserves capacity for the topic's retained message. Returns null on success, or else the rejection. */
     @Nullable
     RejectedException reserveRetained(String topic, Charge reserved) {
-        if (retained.index().has(topic)) {
+        RetainedRef row = retained.index().row(topic);
+        if (row != null && !row.isTombstone()) {
             return null;
         }
-        if (retained.index().count() >= limits.retainedMax()) {
+        if (retained.index().count() >= limits.retainedMax() && retained.index().get(topic) == null) {
             return context.limitReached("retained messages", limits.retainedMax(), "mqtt.retained-max");
         }
         return reserved.tryAdd(RetainedIndex.heapBytes(topic) + MqttSessionStore.heapBytesMax(topic))
@@ -523,14 +590,14 @@ public final class MqttSessions {
     public SessionCounts counts() {
         return new SessionCounts(
                 count(),
-                expiredCount,
-                subscriptions.count(),
+                expiredCount + parked.expiredCount(),
+                subscriptions.count() + parked.subscriptionCount(),
                 subscriptions.sharedCount(),
                 retained().count());
     }
 
     /** Returns the number of sessions, connected or offline. */
     public int count() {
-        return sessions.size();
+        return (int) (sessions.size() + parked.count());
     }
 }

@@ -9,6 +9,7 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -18,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * permissions. An outbox lives as long as its connection. Event loop only.
  */
 final class Outbox implements ApplicationMessageCache.Loader {
-    /** Maximum in-memory messages queued per client. */
-    static final int WAITING_MAX = 100_000;
+    /** The in-memory messages that a client may queue, unless {@link SessionLimits#messagesMax} is higher. */
+    private static final int WAITING_MAX = 100_000;
 
     private static final int PACKET_ID_MAX = 65_535;
     private static final int LOAD_BATCH_SIZE = 32;
@@ -35,13 +36,14 @@ final class Outbox implements ApplicationMessageCache.Loader {
     private final SessionConnection sessionConnection;
     private final int inFlightMax;
     private final @Nullable SessionQueue sessionQueue;
-    private Deque<MqttDelivery> waiting = new ArrayDeque<>();
-    private Map<Integer, Sent> sent = new LinkedHashMap<>();
+    private Deque<MqttDelivery> waiting = new ArrayDeque<>(1);
+    private Map<Integer, Sent> sent = new LinkedHashMap<>(2);
     private int largestCount;
     private long deliveryBytes;
     private long chargedBytes;
     private int nextPacketId = SessionQueue.PACKET_IDS + 1;
     private boolean isLoading;
+    private boolean isSearchPaused;
     private boolean isPumping;
     private boolean needsPump;
     private boolean isClosed;
@@ -103,7 +105,9 @@ final class Outbox implements ApplicationMessageCache.Loader {
 
     /** Queues an in-memory message. Returns false if the queue is full. */
     boolean add(MqttDelivery mqttDelivery, long nowMs) {
-        if (waiting.size() >= WAITING_MAX) {
+        long countMax = Math.max(WAITING_MAX, context.limits().messagesMax());
+        if (waiting.size() >= countMax) {
+            context.reportDropped(sessionConnection.id(), countMax);
             return false;
         }
         mqttDelivery.sinceMs(nowMs);
@@ -147,31 +151,44 @@ final class Outbox implements ApplicationMessageCache.Loader {
 
     /**
      * If the head of the queue is a placeholder for retained messages, turns the next batch of those messages into
-     * deliveries.
+     * deliveries. Returns whether it was one.
      */
-    private void expandRetained() {
+    private boolean expandRetained() {
         MqttDelivery first = waiting.peek();
         RetainedMatches matches = first == null ? null : first.matches();
         if (first == null || matches == null) {
-            return;
+            return false;
         }
-        MqttDelivery[] portion = matches.poll(LOAD_BATCH_SIZE);
+        List<MqttDelivery> portion = matches.poll(LOAD_BATCH_SIZE);
         long nowMs = context.pubSub().nowMs();
         first.sinceMs(nowMs); // A subscriber that makes progress does not count as lagging.
         if (matches.isEmpty()) {
             deliveryBytes -= waiting.remove().heapBytes();
         }
-        for (int i = portion.length - 1; i >= 0; i--) {
-            portion[i].sinceMs(nowMs);
-            waiting.addFirst(portion[i]);
-            deliveryBytes += portion[i].heapBytes();
+        for (int i = portion.size() - 1; i >= 0; i--) {
+            portion.get(i).sinceMs(nowMs);
+            waiting.addFirst(portion.get(i));
+            deliveryBytes += portion.get(i).heapBytes();
         }
         largestCount = Math.max(largestCount, waiting.size());
+        if (portion.isEmpty() && !matches.isEmpty()) { // A long search lets other clients have their turn.
+            isSearchPaused = true;
+            context.pubSub().later(0, () -> {
+                isSearchPaused = false;
+                pump();
+            });
+        }
+        return true;
     }
 
     /** Sends the next in-memory message. Returns whether there may be more. */
     private boolean sendWaiting() {
-        expandRetained();
+        if (isSearchPaused) {
+            return false;
+        }
+        if (expandRetained()) {
+            return true;
+        }
         MqttDelivery next = waiting.peek();
         ApplicationMessage message = next == null || (next.qos() > 0 && !hasWindow()) ? null : find(next);
         if (next == null || message == null) {
@@ -194,7 +211,7 @@ final class Outbox implements ApplicationMessageCache.Loader {
         if (next == null || !(hasWindow() || queue.isReceived(next.offset()))) { // A PUBREL needs no window.
             return false;
         }
-        int packetId = SessionQueue.packetId(next.offset());
+        int packetId = queue.packetId(next.offset());
         if (queue.isReceived(next.offset())) {
             boolean unused = queue.dequeue(next);
             awaitAcknowledgement(next, packetId, true);
@@ -347,7 +364,7 @@ final class Outbox implements ApplicationMessageCache.Loader {
      * client would treat it as new.
      */
     void receiptStored(long offset) {
-        int packetId = SessionQueue.packetId(offset);
+        int packetId = Objects.requireNonNull(sessionQueue).packetId(offset);
         if (sent.containsKey(packetId)) {
             sessionConnection.release(packetId);
             sessionConnection.flush();
@@ -387,8 +404,8 @@ final class Outbox implements ApplicationMessageCache.Loader {
 
     private void shrink() {
         if (largestCount > RETAINED_CAPACITY && waiting.isEmpty() && sent.isEmpty()) {
-            waiting = new ArrayDeque<>();
-            sent = new LinkedHashMap<>();
+            waiting = new ArrayDeque<>(1);
+            sent = new LinkedHashMap<>(2);
             largestCount = 0;
         }
     }

@@ -52,4 +52,8 @@ final class PendingPublishes {
             all.forEach(outcome);
         }
     }
+
+    boolean isEmpty() {
+        return waiting.isEmpty();
+    }
 }

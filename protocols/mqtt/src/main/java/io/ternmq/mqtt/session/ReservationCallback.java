@@ -8,25 +8,29 @@ import io.ternmq.shard.memory.Charge;
  * Releases a memory reservation when its request completes. The reservation accounts for the request's new data until
  * the shard has stored that data and charged it.
  *
- * @param charge the reservation
+ * @param release ends the reservation
  * @param callback receives the outcome
  */
-record ReservationCallback<T>(Charge charge, Callback<T> callback) implements Callback<T> {
+record ReservationCallback<T>(Runnable release, Callback<T> callback) implements Callback<T> {
+    ReservationCallback(Charge reserved, Callback<T> callback) {
+        this(() -> reserved.resize(0), callback);
+    }
+
     @Override
     public void onSuccess(T result) {
-        charge.resize(0);
+        release.run();
         callback.onSuccess(result);
     }
 
     @Override
     public void onRejected(RejectedException rejection) {
-        charge.resize(0);
+        release.run();
         callback.onRejected(rejection);
     }
 
     @Override
     public void onUnknown(String detail) {
-        charge.resize(0);
+        release.run();
         callback.onUnknown(detail);
     }
 }

@@ -1,91 +1,188 @@
 package io.ternmq.mqtt.session;
 
-import io.ternmq.admin.Page;
+import io.ternmq.broker.core.RateLimitedLog;
+import io.ternmq.node.pubsub.PagedMap;
 import io.ternmq.node.pubsub.RetainedRef;
-import io.ternmq.protocol.mqtt.TopicFilter;
+import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.memory.Charge;
 import io.ternmq.shard.memory.MemoryAccount;
 import io.ternmq.shard.memory.MemoryUse;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The location of the retained message of each MQTT topic. Bodies stay on disk. Event loop only. */
+/**
+ * The location of the retained message of each MQTT topic, sorted by name. Recent changes are on the heap, as they are
+ * rows of their shards, and override the rest, which is in pages. Bodies stay on disk. Event loop only.
+ */
 final class RetainedIndex {
-    private static final int ENTRY_BYTES = 100;
+    private static final int ENTRY_BYTES = 140;
 
-    private final Map<String, RetainedRef> entries = new HashMap<>();
+    /** What the shard charges for an entry's row, apart from its name. */
+    private static final int ROW_BYTES = 400;
+
+    private static final int SLICE_COUNT_MAX = 256;
+
+    private final NavigableMap<String, Recent> recent = new TreeMap<>();
+    private final PagedMap pages;
     private final Charge charge;
+    private final RateLimitedLog warnings;
 
-    RetainedIndex(MemoryAccount memory) {
+    /** The number of retained messages minus that of the entries in the pages. */
+    private long countDifference;
+
+    /** For each shard, the location of the first and of the latest change since the start. */
+    private final Map<Integer, Long> firstLocations = new HashMap<>();
+
+    private final Map<Integer, Long> latestLocations = new HashMap<>();
+
+    /**
+     * A row.
+     *
+     * @param ref may be a tombstone
+     * @param isPaged whether the pages have an entry with its name
+     */
+    private record Recent(RetainedRef ref, boolean isPaged) {
+        int countDifference() {
+            return (ref.isTombstone() ? 0 : 1) - (isPaged ? 1 : 0);
+        }
+    }
+
+    RetainedIndex(PagedMap pages, MemoryAccount memory, RateLimitedLog warnings) {
+        this.pages = pages;
         this.charge = memory.newCharge(MemoryUse.METADATA);
+        this.warnings = warnings;
     }
 
     static long heapBytes(String topic) {
         return ENTRY_BYTES + (long) Character.BYTES * topic.length();
     }
 
-    /** Sets the topic's entry. Returns the previous entry, or null if there was none. */
+    /** Returns the heap that the recent entries and their rows take. */
+    long residentBytes() {
+        return 2 * charge.bytes() + (long) (ROW_BYTES - ENTRY_BYTES) * recent.size();
+    }
+
+    long count() {
+        return pages.count() + countDifference;
+    }
+
+    /** Returns the rows from the given name on, in order. The index must not change while they are consumed. */
+    Stream<Map.Entry<String, RetainedRef>> rowsFrom(String topic) {
+        return Stream.iterate(recent.ceilingEntry(topic), Objects::nonNull, entry -> recent.higherEntry(entry.getKey()))
+                .map(entry -> Map.entry(entry.getKey(), entry.getValue().ref));
+    }
+
+    /** Returns the topic's row, which may be a tombstone, or null. */
     @Nullable
-    RetainedRef put(String topic, RetainedRef entry) {
-        RetainedRef previous = entries.put(topic, entry);
-        if (previous == null) {
-            charge.add(heapBytes(topic));
+    RetainedRef row(String topic) {
+        Recent row = recent.get(topic);
+        return row == null ? null : row.ref;
+    }
+
+    /** Sets the topic's row, or removes it, after which the pages decide again. */
+    void putRow(String topic, @Nullable RetainedRef ref) {
+        Recent previous = recent.get(topic);
+        set(topic, ref == null ? null : new Recent(ref, previous == null ? paged(topic) != null : previous.isPaged));
+    }
+
+    /** Called when an entry was written to the pages or removed from them. */
+    void onPaged(String topic, boolean isPaged) {
+        Recent row = recent.get(topic);
+        if (row != null) {
+            set(topic, new Recent(row.ref, isPaged));
         }
-        return previous;
     }
 
-    /** Returns the removed entry, or null. */
-    @Nullable
-    RetainedRef remove(String topic) {
-        RetainedRef previous = entries.remove(topic);
-        if (previous != null) {
-            charge.add(-heapBytes(topic));
-        }
-        return previous;
+    private void set(String topic, @Nullable Recent row) {
+        Recent previous = row == null ? recent.remove(topic) : recent.put(topic, row);
+        countDifference +=
+                (row == null ? 0 : row.countDifference()) - (previous == null ? 0 : previous.countDifference());
+        charge.add(heapBytes(topic) * ((row == null ? 0 : 1) - (previous == null ? 0 : 1)));
     }
 
-    void removeShard(int shard) {
-        entries.entrySet().stream()
-                .filter(entry -> entry.getValue().shard() == shard)
-                .map(Map.Entry::getKey)
-                .toList()
-                .forEach(this::remove);
-    }
-
-    boolean has(String topic) {
-        return entries.containsKey(topic);
+    void removeRows(int shard) {
+        rowsFrom("").filter(row -> row.getValue().shard() == shard).toList().forEach(row -> set(row.getKey(), null));
     }
 
     @Nullable
     RetainedRef get(String topic) {
-        return entries.get(topic);
+        Recent row = recent.get(topic);
+        return row == null ? paged(topic) : row.ref.isTombstone() ? null : row.ref;
     }
 
-    /** Returns a live view by MQTT topic, which must not be modified. */
-    Iterable<Map.Entry<String, RetainedRef>> entries() {
-        return entries.entrySet();
-    }
-
-    /** Returns the next wanted topics in their order. The page may be short without being the last. */
-    Page<String> page(String prefix, Predicate<String> isWanted, Page.Request page) {
-        List<String> wanted = entries.keySet().stream()
-                .filter(topic -> topic.startsWith(prefix) && topic.compareTo(page.after()) > 0 && isWanted.test(topic))
-                .toList();
-        return Page.byName(wanted, topic -> topic, page);
-    }
-
-    int count() {
-        return entries.size();
-    }
-
-    /** Returns the topics with a retained message that match the filter. */
-    List<String> match(TopicFilter filter) {
-        if (filter.isExact()) {
-            return has(filter.toString()) ? List.of(filter.toString()) : List.of();
+    private @Nullable RetainedRef paged(String topic) {
+        try {
+            String text = pages.get(topic);
+            return text == null ? null : parse(text);
+        } catch (RejectedException unreadable) {
+            report(unreadable);
+            return null;
         }
-        return entries.keySet().stream().filter(filter::matches).toList();
+    }
+
+    /** Returns the retained messages from the given name on, as far as one page reaches. */
+    PagedMap.Slice<RetainedRef> from(String topic) {
+        NavigableMap<String, RetainedRef> entries = new TreeMap<>();
+        String next = pages.nextPage(topic);
+        try {
+            pages.from(topic).entries().forEach((name, text) -> entries.put(name, parse(text)));
+        } catch (RejectedException unreadable) {
+            report(unreadable);
+        }
+        int count = 0;
+        for (Map.Entry<String, Recent> row :
+                (next == null ? recent.tailMap(topic) : recent.subMap(topic, next)).entrySet()) {
+            if (count++ == SLICE_COUNT_MAX) {
+                return new PagedMap.Slice<>(entries.headMap(row.getKey(), false), row.getKey());
+            } else if (row.getValue().ref.isTombstone()) {
+                entries.remove(row.getKey());
+            } else {
+                entries.put(row.getKey(), row.getValue().ref);
+            }
+        }
+        return new PagedMap.Slice<>(entries, next);
+    }
+
+    private void report(RejectedException unreadable) {
+        warnings.warn("retained page", "Skipping retained messages: " + unreadable.detail());
+    }
+
+    /** Returns the value of an entry in the pages. */
+    static String text(RetainedRef ref) {
+        return ref.location() + " " + ref.topicId();
+    }
+
+    private static RetainedRef parse(String text) {
+        int blank = text.indexOf(' ');
+        return new RetainedRef(
+                Long.parseLong(text, 0, blank, 10), Integer.parseInt(text, blank + 1, text.length(), 10));
+    }
+
+    /** Called for each retained message that a client has just stored. */
+    void onPublished(RetainedRef ref) {
+        firstLocations.putIfAbsent(ref.shard(), ref.location());
+        latestLocations.merge(ref.shard(), ref.location(), Math::max);
+    }
+
+    /** Called for each loaded row, which may come from a publish whose outcome was unknown. */
+    void onLoaded(RetainedRef ref) {
+        latestLocations.computeIfPresent(ref.shard(), (shard, latest) -> Math.max(latest, ref.location()));
+    }
+
+    /** Returns a test for the retained messages that will have been published after this call. */
+    Predicate<RetainedRef> publishedLater() {
+        Map<Integer, Long> latest = Map.copyOf(latestLocations);
+        return ref -> {
+            Long known = latest.get(ref.shard());
+            return known == null
+                    ? ref.location() >= firstLocations.getOrDefault(ref.shard(), Long.MAX_VALUE)
+                    : ref.location() > known;
+        };
     }
 }

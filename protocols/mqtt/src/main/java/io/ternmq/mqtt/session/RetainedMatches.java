@@ -1,33 +1,49 @@
 package io.ternmq.mqtt.session;
 
+import io.ternmq.node.pubsub.PagedMap;
 import io.ternmq.node.pubsub.RetainedRef;
+import io.ternmq.protocol.mqtt.TopicFilter;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
-/** The retained messages still to be delivered to one subscription, in a compact form. Event loop only. */
+/**
+ * A cursor over the retained messages still to be delivered to one subscription. It skips those published after the
+ * subscription, which reach the subscriber in their order like any message. Event loop only.
+ */
 final class RetainedMatches {
-    /** The heap size of one match. */
-    static final int MATCH_BYTES = Long.BYTES + Integer.BYTES;
+    private static final int HEAP_BYTES = 300;
 
+    /** Limits how long one poll keeps the event loop busy. */
+    private static final int SLICES_PER_POLL = 16;
+
+    private final RetainedIndex index;
     private final MqttSessionStore.Options options;
-    private final long[] positions;
-    private final int[] topicIds;
-    private int next;
+    private final Predicate<String> isPermitted;
+    private final Predicate<RetainedRef> isLater;
 
-    /**
-     * Takes a snapshot of the matches.
-     *
-     * @param topics topics that currently have a retained message; later messages reach the subscription as usual
-     */
-    RetainedMatches(RetainedIndex retainedIndex, List<String> topics, MqttSessionStore.Options options) {
+    /** The levels before the first wildcard. */
+    private final String parent;
+
+    /** What all matching names but the parent begin with; null for a filter without wildcards. */
+    private final @Nullable String prefix;
+
+    private boolean isParentDue;
+    private @Nullable String next;
+
+    RetainedMatches(RetainedIndex index, MqttSessionStore.Options options, Predicate<String> isPermitted) {
+        this.index = index;
         this.options = options;
-        this.positions = new long[topics.size()];
-        this.topicIds = new int[topics.size()];
-        for (int i = 0; i < positions.length; i++) {
-            RetainedRef entry = Objects.requireNonNull(retainedIndex.get(topics.get(i)));
-            positions[i] = entry.location();
-            topicIds[i] = entry.topicId();
-        }
+        this.isPermitted = isPermitted;
+        this.isLater = index.publishedLater();
+        String filter = options.filter();
+        int wildcard = filter.indexOf('+') < 0 ? filter.indexOf('#') : filter.indexOf('+');
+        this.prefix = wildcard < 0 ? null : filter.substring(0, wildcard);
+        this.parent = wildcard < 0 ? filter : filter.substring(0, Math.max(0, wildcard - 1));
+        this.isParentDue = (wildcard < 0 || filter.charAt(wildcard) == '#') && index.get(parent) != null;
+        this.next = index.count() == 0 ? null : prefix;
     }
 
     int qos() {
@@ -35,20 +51,41 @@ final class RetainedMatches {
     }
 
     boolean isEmpty() {
-        return next == positions.length;
+        return next == null && !isParentDue;
     }
 
-    /** Removes and returns up to {@code countMax} deliveries. */
-    MqttDelivery[] poll(int countMax) {
-        MqttDelivery[] portion = new MqttDelivery[Math.min(countMax, positions.length - next)];
-        for (int i = 0; i < portion.length; i++, next++) {
-            portion[i] = MqttDelivery.ofRetained(new RetainedRef(positions[next], topicIds[next]), options);
+    /** Returns up to {@code countMax} further deliveries. The result may be empty although more follow. */
+    List<MqttDelivery> poll(int countMax) {
+        List<MqttDelivery> portion = new ArrayList<>();
+        if (isParentDue) {
+            isParentDue = false;
+            offer(parent, index.get(parent), portion);
+        }
+        TopicFilter filter = TopicFilter.of(options.filter());
+        for (int i = 0; i < SLICES_PER_POLL && next != null && prefix != null; i++) {
+            PagedMap.Slice<RetainedRef> slice = index.from(next);
+            for (Map.Entry<String, RetainedRef> entry : slice.entries().entrySet()) {
+                if (portion.size() >= countMax || !entry.getKey().startsWith(prefix)) {
+                    next = entry.getKey().startsWith(prefix) ? entry.getKey() : null;
+                    return portion;
+                }
+                if (filter.matches(entry.getKey())) {
+                    offer(entry.getKey(), entry.getValue(), portion);
+                }
+            }
+            next = slice.next() != null && slice.next().startsWith(prefix) ? slice.next() : null;
         }
         return portion;
     }
 
+    private void offer(String topic, @Nullable RetainedRef ref, List<MqttDelivery> portion) {
+        if (ref != null && !isLater.test(ref) && isPermitted.test(topic)) {
+            portion.add(MqttDelivery.ofRetained(ref, options));
+        }
+    }
+
     /** Returns the heap size, which stays constant as matches are removed. */
     int heapBytes() {
-        return MATCH_BYTES * positions.length;
+        return HEAP_BYTES + 3 * Character.BYTES * options.filter().length();
     }
 }

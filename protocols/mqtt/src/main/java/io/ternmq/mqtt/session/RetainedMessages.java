@@ -3,26 +3,45 @@ package io.ternmq.mqtt.session;
 import io.ternmq.broker.request.Callback;
 import io.ternmq.node.pubsub.LoggingCallback;
 import io.ternmq.node.pubsub.MqttRecords;
+import io.ternmq.node.pubsub.PagedMap;
+import io.ternmq.node.pubsub.PubSub;
+import io.ternmq.node.pubsub.Publisher;
 import io.ternmq.node.pubsub.RetainedRef;
 import io.ternmq.protocol.mqtt.TopicName;
-import io.ternmq.shard.command.RejectedException;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the index of retained messages in sync with the shards, and frees the retained messages of deleted topics.
- * This cleanup only saves space: messages of deleted topics are not delivered even before it runs. Event loop only.
+ * This cleanup only saves space: messages of deleted topics are not delivered even before it runs.
+ *
+ * <p>When the rows take too much heap, it moves them to the pages, going round the names in order. The pages are written
+ * first and the rows removed afterwards, and a row overrides the pages, so a crash in between changes nothing. Event
+ * loop only.
  */
 final class RetainedMessages {
-    /** Limits one removal to about 256 KB of records. */
-    private static final int REMOVED_CHARS_MAX = 128 * 1024;
+    /** Limits one command to about a megabyte of records. */
+    private static final int COMMAND_CHARS_MAX = 512 * 1024;
 
     private static final int ROW_CHARS = 256;
+    private static final int SLICES_PER_STEP = 16;
 
     private final SessionContext context;
+    private final Publisher publisher;
+    private final PagedMap pages;
     private final RetainedIndex index;
+    private final ResidentLimit limit;
+
+    /** The shards that have {@link RetainedRef#PAGED_ROW}. */
+    private final BitSet pagedShards = new BitSet();
 
     /**
      * Whether the next sweep must look for retained messages of deleted topics. Volatile because the shard thread also
@@ -30,118 +49,237 @@ final class RetainedMessages {
      */
     private volatile boolean isDue = true;
 
-    /** The shards with a removal in progress. */
-    private final BitSet cleaning = new BitSet();
+    private boolean isCleaning;
+    private boolean isPaging;
+
+    /** Set when rows could not be moved, until the next sweep. */
+    private boolean isPagingPaused;
+
+    private String pagingFrom = "";
 
     RetainedMessages(SessionContext context) {
+        PubSub pubSub = context.pubSub();
         this.context = context;
-        this.index = new RetainedIndex(context.account());
-        context.pubSub().topics().addListener(topic -> {
-            if (MqttRecords.isForApplications(topic)
-                    || context.pubSub().mapping().commonTopics().contains(topic)) {
+        this.publisher = pubSub.publisher();
+        this.pages = pubSub.state().openMap("retained");
+        this.index = new RetainedIndex(pages, context.account(), context.warnings());
+        this.limit = new ResidentLimit(context);
+        pubSub.topics().addListener(topic -> {
+            if ((MqttRecords.isForApplications(topic)
+                            || pubSub.mapping().commonTopics().contains(topic))
+                    && pubSub.topics().wasDeleted(topic)) {
                 isDue = true;
             }
         });
-        context.pubSub()
-                .state()
-                .forEach(RetainedRef.PREFIX, (topic, text) -> stored(0, topic, RetainedRef.parse(0, text)));
+        Map<String, String> rows = new HashMap<>();
+        pubSub.state().forEach("retained", (rest, text) -> rows.put("retained" + rest, text));
+        load(0, rows);
     }
 
     RetainedIndex index() {
         return index;
     }
 
-    /**
-     * Replaces the indexed retained messages of one shard with those in the shard's stored entries. Not used for the
-     * metadata shard.
-     */
+    /** Replaces the indexed rows of one shard with those that the shard stores. */
     void load(int shard, Map<String, String> rows) {
-        index.removeShard(shard);
-        rows.forEach((key, text) -> {
+        index.removeRows(shard);
+        pagedShards.set(shard, rows.containsKey(RetainedRef.PAGED_ROW));
+        new TreeMap<>(rows).forEach((key, text) -> {
             if (key.startsWith(RetainedRef.PREFIX)) {
-                stored(shard, key.substring(RetainedRef.PREFIX.length()), RetainedRef.parse(shard, text));
+                String topic = key.substring(RetainedRef.PREFIX.length());
+                RetainedRef ref = RetainedRef.parse(shard, text);
+                index.onLoaded(ref);
+                RetainedRef current = ref.isTombstone() ? index.get(topic) : null;
+                if (current != null && current.shard() != shard) {
+                    forgetStale(topic, ref);
+                } else {
+                    put(shard, topic, ref);
+                }
             }
         });
     }
 
-    /** @param entry the topic's new retained message; null if the shard has removed it */
+    /** @param entry the topic's new retained message or tombstone; null if the shard has removed its row */
     void stored(int shard, String topic, @Nullable RetainedRef entry) {
-        RetainedRef previous = entry == null ? index.remove(topic) : index.put(topic, entry);
+        if (entry != null) {
+            index.onPublished(entry);
+        }
+        put(shard, topic, entry);
+        page();
+    }
+
+    private void put(int shard, String topic, @Nullable RetainedRef entry) {
+        RetainedRef row = index.row(topic);
+        RetainedRef previous = row == null ? index.get(topic) : row;
+        index.putRow(topic, entry);
         // The replaced message is in another shard, because it was stored before the topic was spread over the shards.
         if (previous != null && previous.shard() != shard) {
-            context.pubSub()
-                    .publisher()
-                    .removeRetained(
-                            previous.shard(),
-                            Map.of(topic, previous),
-                            new LoggingCallback<>("the removal of a replaced retained message"));
+            if (previous.isTombstone()) {
+                forgetStale(topic, previous);
+            } else {
+                remove(
+                        previous.shard(),
+                        Map.of(topic, previous),
+                        new LoggingCallback<>("the removal of a replaced retained message"));
+            }
         }
         // The topic may have been deleted after the message was stored but before the shard's response arrived here.
-        if (entry != null && isDeleted(topic, entry)) {
+        if (entry != null && !entry.isTombstone() && isDeleted(topic, entry)) {
             isDue = true;
         }
+    }
+
+    private void forgetStale(String topic, RetainedRef tombstone) {
+        publisher.forgetRetained(
+                tombstone.shard(),
+                Map.of(topic, tombstone),
+                new LoggingCallback<>("the removal of a replaced tombstone"));
     }
 
     private boolean isDeleted(String topic, RetainedRef entry) {
         return context.topicIds().isDeleted(TopicName.of(topic).topic(), entry.topicId(), entry.location());
     }
 
-    /** Call once per second. */
-    void sweep() {
-        if (!isDue) {
-            return;
-        }
-        isDue = false;
-        Map<Integer, Removal> removals = new HashMap<>();
-        for (Map.Entry<String, RetainedRef> each : index.entries()) {
-            if (isDeleted(each.getKey(), each.getValue())) {
-                isDue = true;
-                if (!cleaning.get(each.getValue().shard())) {
-                    removals.computeIfAbsent(each.getValue().shard(), Removal::new)
-                            .add(each.getKey(), each.getValue());
-                }
-            }
-        }
-        removals.keySet().forEach(cleaning::set);
-        removals.forEach(
-                (shard, removal) -> context.pubSub().publisher().removeRetained(shard, removal.entries, removal));
-    }
-
-    private final class Removal implements Callback<Boolean> {
-        private final int shard;
-        private final Map<String, RetainedRef> entries = new HashMap<>();
-        private long chars;
-
-        Removal(int shard) {
-            this.shard = shard;
-        }
-
-        void add(String topic, RetainedRef entry) {
-            if (chars < REMOVED_CHARS_MAX) {
-                entries.put(topic, entry);
-                chars += ROW_CHARS + topic.length();
-            }
-        }
-
-        @Override
-        public void onSuccess(Boolean stored) {
-            cleaning.clear(shard);
-            entries.forEach((topic, entry) -> {
+    /** Removes retained messages of one shard, except those that have been replaced. */
+    void remove(int shard, Map<String, RetainedRef> expected, Callback<Boolean> callback) {
+        publisher.removeRetained(shard, expected, callback.after(stored -> {
+            expected.forEach((topic, entry) -> {
                 if (entry.equals(index.get(topic))) {
-                    stored(shard, topic, null);
+                    index.putRow(topic, pagedShards.get(shard) ? entry.tombstone() : null);
                 }
             });
-            sweep();
-        }
+            page();
+            callback.onSuccess(true);
+        }));
+    }
 
-        @Override
-        public void onRejected(RejectedException rejection) {
-            cleaning.clear(shard);
+    /** Call once per second. */
+    void sweep() {
+        if (isDue && !isCleaning) {
+            isDue = false;
+            isCleaning = true;
+            clean("");
         }
+        isPagingPaused = false;
+        page();
+    }
 
-        @Override
-        public void onUnknown(String detail) {
-            cleaning.clear(shard);
+    private void clean(String from) {
+        Map<String, RetainedRef> deleted = new HashMap<>();
+        String next = from;
+        long chars = 0;
+        for (int i = 0; i < SLICES_PER_STEP && next != null && chars < COMMAND_CHARS_MAX / 4; i++) {
+            PagedMap.Slice<RetainedRef> slice = index.from(next);
+            next = slice.next();
+            for (Map.Entry<String, RetainedRef> entry : slice.entries().entrySet()) {
+                if (chars >= COMMAND_CHARS_MAX / 4) {
+                    next = entry.getKey();
+                    break;
+                } else if (isDeleted(entry.getKey(), entry.getValue())) {
+                    deleted.put(entry.getKey(), entry.getValue());
+                    chars += ROW_CHARS + entry.getKey().length();
+                }
+            }
+        }
+        String rest = next;
+        inEachShard(deleted, this::remove, isComplete -> {
+            if (!isComplete) {
+                isDue = true;
+            }
+            isCleaning = rest != null;
+            if (rest != null) {
+                context.pubSub().later(1, () -> clean(rest));
+            }
+        });
+    }
+
+    private void page() {
+        if (isPaging || isPagingPaused || !limit.isExceeded(index.residentBytes(), !pagedShards.isEmpty())) {
+            return;
+        }
+        isPaging = true;
+        Map<String, RetainedRef> rows = new LinkedHashMap<>();
+        PagedMap.Rewrite rewrite = pages.rewrite();
+        long excessBytes = index.residentBytes() - limit.targetBytes();
+        long chars = 0;
+        Iterator<Map.Entry<String, RetainedRef>> candidates =
+                index.rowsFrom(pagingFrom).iterator();
+        boolean isFromStart = pagingFrom.isEmpty();
+        while (candidates.hasNext() && !rewrite.isFull() && chars < Math.min(COMMAND_CHARS_MAX, excessBytes / 2 + 1)) {
+            Map.Entry<String, RetainedRef> row = candidates.next();
+            RetainedRef ref = row.getValue();
+            // The rows of a shard that is not loaded may come from a stale replica.
+            if (publisher.isLoaded(ref.shard())) {
+                if (!pagedShards.get(ref.shard())) {
+                    markPaged(ref.shard());
+                    return;
+                }
+                if (rewrite.put(row.getKey(), ref.isTombstone() ? null : RetainedIndex.text(ref))) {
+                    rows.put(row.getKey(), ref);
+                    chars += ROW_CHARS + row.getKey().length();
+                }
+            }
+        }
+        pagingFrom = candidates.hasNext() ? candidates.next().getKey() : "";
+        if (rows.isEmpty()) {
+            onPaged(!isFromStart);
+            return;
+        }
+        rewrite.store(context.pubSub().state().newBatch(), new BackgroundStep(isStored -> {
+            if (isStored) {
+                rows.forEach((topic, ref) -> index.onPaged(topic, !ref.isTombstone()));
+                inEachShard(rows, this::forget, this::onPaged);
+            } else {
+                onPaged(false);
+            }
+        }));
+    }
+
+    /** From then on, the shard's removals leave tombstones. That must precede its first entry in the pages. */
+    private void markPaged(int shard) {
+        publisher.forgetRetained(shard, Map.of(), new BackgroundStep(isStored -> {
+            if (isStored) {
+                pagedShards.set(shard);
+            }
+            onPaged(isStored);
+        }));
+    }
+
+    private void forget(int shard, Map<String, RetainedRef> rows, Callback<Boolean> callback) {
+        publisher.forgetRetained(shard, rows, callback.after(stored -> {
+            rows.forEach((topic, ref) -> {
+                if (ref.equals(index.row(topic))) {
+                    index.putRow(topic, null);
+                }
+            });
+            callback.onSuccess(true);
+        }));
+    }
+
+    private void onPaged(boolean mayContinue) {
+        isPaging = false;
+        isPagingPaused = !mayContinue;
+        page();
+    }
+
+    private interface ShardChange {
+        void apply(int shard, Map<String, RetainedRef> entries, Callback<Boolean> callback);
+    }
+
+    /** @param next receives whether all shards succeeded */
+    private static void inEachShard(Map<String, RetainedRef> entries, ShardChange change, Consumer<Boolean> next) {
+        Map<Integer, Map<String, RetainedRef>> byShard = new HashMap<>();
+        entries.forEach((topic, ref) ->
+                byShard.computeIfAbsent(ref.shard(), shard -> new HashMap<>()).put(topic, ref));
+        List<Boolean> outcomes = new ArrayList<>();
+        byShard.forEach((shard, own) -> change.apply(shard, own, new BackgroundStep(isStored -> {
+            outcomes.add(isStored);
+            if (outcomes.size() == byShard.size()) {
+                next.accept(!outcomes.contains(false));
+            }
+        })));
+        if (byShard.isEmpty()) {
+            next.accept(true);
         }
     }
 }

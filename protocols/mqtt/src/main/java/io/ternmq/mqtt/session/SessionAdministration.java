@@ -36,23 +36,25 @@ public final class SessionAdministration {
     private static final int ROW_CHARS = 256;
 
     private final MqttSessions sessions;
+    private final SessionListing listing;
     private final PubSub pubSub;
 
     public SessionAdministration(MqttSessions sessions) {
         this.sessions = sessions;
+        this.listing = new SessionListing(sessions);
         this.pubSub = sessions.context().pubSub();
     }
 
     public Page<MqttAdmin.MqttSessionView> sessions(MqttAdmin.SessionQuery query, Page.Request page) {
-        return sessions.page(
+        return listing.sessions(
                         query.prefix(),
                         session -> (query.user().isEmpty() || query.user().equals(Principal.nameOf(session.owner())))
                                 && (query.connected() == null || query.connected() == (session.connection() != null)),
                         page)
-                .map(SessionAdministration::view);
+                .map(this::view);
     }
 
-    private static MqttAdmin.MqttSessionView view(MqttSession session) {
+    private MqttAdmin.MqttSessionView view(MqttSession session) {
         SessionConnection connection = session.connection();
         SessionQueue queue = session.queue();
         return new MqttAdmin.MqttSessionView(
@@ -63,11 +65,15 @@ public final class SessionAdministration {
                 session.isPersistent(),
                 connection == null ? Instant.ofEpochMilli(session.expiresMs()) : null,
                 session.subscribers().size(),
-                queue == null ? 0 : queue.unacknowledgedCount());
+                queue == null
+                        ? 0
+                        : Math.min(
+                                sessions.context().limits().messagesMax(),
+                                queue.unacknowledgedCount() + listing.parkedCount(session.clientId())));
     }
 
     private MqttSession require(String clientId) {
-        MqttSession session = sessions.find(clientId);
+        MqttSession session = listing.find(clientId);
         if (session == null) {
             throw new RejectedException(
                     ErrorCode.UNKNOWN_NAME, "client id: '" + clientId + "' (expected: one that has an MQTT session)");
@@ -76,7 +82,15 @@ public final class SessionAdministration {
     }
 
     public void deleteSession(String clientId, Callback<Boolean> callback) {
-        sessions.delete(require(clientId), callback);
+        MqttSession unused = require(clientId);
+        sessions.parking().unpark(clientId, parked -> false, callback.after(unparked -> {
+            MqttSession resident = sessions.resident(clientId);
+            if (resident == null) {
+                callback.onSuccess(true);
+            } else {
+                sessions.delete(resident, callback);
+            }
+        }));
     }
 
     /** The cursor is the length of the client id, a colon, the client id and the filter. */
@@ -95,13 +109,13 @@ public final class SessionAdministration {
         }
         List<MqttAdmin.MqttSubscriptionView> found = new ArrayList<>();
         // An empty filter in the cursor means that its session is complete.
-        MqttSession first = sessions.find(clientId.isEmpty() ? afterClient : clientId);
+        MqttSession first = listing.find(clientId.isEmpty() ? afterClient : clientId);
         if (first != null && (!afterFilter.isEmpty() || afterClient.isEmpty())) {
             addSubscriptions(first, topic, afterFilter, page.limit() + 1, found);
         }
         String next = null;
         if (clientId.isEmpty() && found.size() <= page.limit()) {
-            Page<MqttSession> others = sessions.page(
+            Page<MqttSession> others = listing.sessions(
                     "",
                     session -> matching(session, topic).findAny().isPresent(),
                     new Page.Request(afterClient, page.limit()));
@@ -141,6 +155,11 @@ public final class SessionAdministration {
     }
 
     public void deleteSubscription(String clientId, String filter, Callback<Boolean> callback) {
+        sessions.parking()
+                .unpark(clientId, parked -> true, callback.after(unparked -> unsubscribe(clientId, filter, callback)));
+    }
+
+    private void unsubscribe(String clientId, String filter, Callback<Boolean> callback) {
         MqttSession session = require(clientId);
         if (!session.subscribers().containsKey(filter)) {
             throw new RejectedException(
@@ -165,7 +184,7 @@ public final class SessionAdministration {
         String prefix = filter.levels().stream()
                 .takeWhile(level -> !level.equals(TopicFilter.SINGLE_LEVEL) && !level.equals(TopicFilter.MULTI_LEVEL))
                 .collect(Collectors.joining("/"));
-        return sessions.retained().page(prefix, filter::matches, page);
+        return listing.retained(prefix, filter::matches, page);
     }
 
     private @Nullable RetainedRef live(String topic) {
@@ -233,13 +252,11 @@ public final class SessionAdministration {
             batch.put(next.getKey(), next.getValue());
             chars += ROW_CHARS + next.getKey().length();
         }
-        pubSub.publisher().removeRetained(shard, batch, callback.after(stored -> {
-            List<String> removed = batch.keySet().stream()
-                    .filter(topic ->
-                            Objects.equals(batch.get(topic), sessions.retained().get(topic)))
-                    .toList();
-            removed.forEach(topic -> sessions.retain(shard, topic, null));
-            deleteNext(left, deleted + removed.size(), callback);
+        sessions.retainedMessages().remove(shard, batch, callback.after(stored -> {
+            long removedCount = batch.keySet().stream()
+                    .filter(topic -> sessions.retained().get(topic) == null)
+                    .count();
+            deleteNext(left, deleted + (int) removedCount, callback);
         }));
     }
 }

@@ -41,4 +41,11 @@ record SessionContext(
         warnings.warn(setting, "Rejecting MQTT requests: " + detail);
         return new RejectedException(ErrorCode.BUSY, detail);
     }
+
+    void reportDropped(String clientId, long countMax) {
+        warnings.warn(
+                "dropped",
+                "Dropping messages for the MQTT client '" + clientId + "': more than " + countMax
+                        + " are queued (see mqtt.session-messages-max)");
+    }
 }

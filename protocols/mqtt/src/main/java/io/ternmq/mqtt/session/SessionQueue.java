@@ -40,6 +40,9 @@ final class SessionQueue implements Callback<StateStore.QueuePage> {
     private final String clientId;
     private final String topic;
 
+    /** The offset, modulo the packet ids, at which it continues the queue of a session that was parked. */
+    private final int firstOffset;
+
     /**
      * Null while the client is offline, as is {@link #readAhead}. This saves memory, because there may be very many
      * offline sessions.
@@ -62,6 +65,8 @@ final class SessionQueue implements Callback<StateStore.QueuePage> {
     private boolean isDirty;
     private boolean isStoring;
     private boolean isEnded;
+    private boolean isFrozen;
+    private long expiresMs;
 
     /** The offsets of QoS 2 messages whose PUBREC has arrived but is not persisted yet. */
     private Set<Long> unpersistedReceipts = Set.of();
@@ -77,6 +82,7 @@ final class SessionQueue implements Callback<StateStore.QueuePage> {
         this.context = context;
         this.clientId = clientId;
         this.topic = topic;
+        this.firstOffset = topic.indexOf('-') < 0 ? 0 : Integer.parseInt(topic.substring(topic.indexOf('-') + 1));
         this.inFlightState = inFlightState;
         this.readTo = inFlightState.low();
         this.end = end;
@@ -95,8 +101,45 @@ final class SessionQueue implements Callback<StateStore.QueuePage> {
         return topic;
     }
 
-    static int packetId(long offset) {
-        return (int) (offset % PACKET_IDS) + 1;
+    int packetId(long offset) {
+        return (int) ((firstOffset + offset) % PACKET_IDS) + 1;
+    }
+
+    /**
+     * Returns the name for a queue that continues this one from the given offset. The name carries that offset, so that
+     * the messages keep their packet ids.
+     */
+    String successor(String newTopic, long offset) {
+        return newTopic + "-" + (packetId(offset) - 1);
+    }
+
+    long endOffset() {
+        return end;
+    }
+
+    /** Returns the number of entries from the first that is not acknowledged. */
+    long backlog() {
+        return end - inFlightState.low();
+    }
+
+    boolean isIdle() {
+        return !isStoring && !isReading && unpersistedReceipts.isEmpty();
+    }
+
+    /** Returns the client's progress, without the entries before the offset, which retention has deleted. */
+    InFlightState progressFrom(long offset) {
+        inFlightState = inFlightState.skipTo(offset);
+        readTo = inFlightState.low();
+        return inFlightState.sentTo(Math.max(sentTo, inFlightState.low()));
+    }
+
+    /** While the session is being parked, nothing is persisted, since that would recreate its rows. */
+    void setFrozen(boolean newIsFrozen) {
+        isFrozen = newIsFrozen;
+    }
+
+    void expireAt(long newExpiresMs) {
+        expiresMs = newExpiresMs;
     }
 
     /**
@@ -105,7 +148,7 @@ final class SessionQueue implements Callback<StateStore.QueuePage> {
      */
     void connecting(AtomicBatch atomicBatch) {
         isSending = true;
-        context.store().putFlight(atomicBatch, clientId, stateToPersist());
+        context.store().putFlight(atomicBatch, clientId, stateToPersist(), expiresMs);
     }
 
     private InFlightState stateToPersist() {
@@ -242,7 +285,7 @@ final class SessionQueue implements Callback<StateStore.QueuePage> {
 
     /** Persists the client's progress if it has changed. */
     void persist() {
-        if (!isDirty || isStoring || isEnded) {
+        if (!isDirty || isStoring || isEnded || isFrozen) {
             return;
         }
         isDirty = false;
@@ -250,7 +293,7 @@ final class SessionQueue implements Callback<StateStore.QueuePage> {
         List<Long> receipts = List.copyOf(unpersistedReceipts);
         PubSub pubSub = context.pubSub();
         AtomicBatch atomicBatch = pubSub.state().newBatch();
-        context.store().putFlight(atomicBatch, clientId, stateToPersist());
+        context.store().putFlight(atomicBatch, clientId, stateToPersist(), expiresMs);
         pubSub.state().store(atomicBatch, new Callback<>() {
             @Override
             public void onSuccess(AtomicBatch stored) {
@@ -291,6 +334,7 @@ final class SessionQueue implements Callback<StateStore.QueuePage> {
     private void read() {
         long countMax = context.limits().messagesMax();
         if (end - readTo > countMax) {
+            context.reportDropped(clientId, countMax);
             inFlightState = inFlightState.skipTo(end - countMax);
             isDirty = true;
             readTo = end - countMax;

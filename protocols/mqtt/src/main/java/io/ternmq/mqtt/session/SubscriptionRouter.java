@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * Routes messages to the sessions whose subscriptions match. QoS 0 messages, and all messages for non-persistent
@@ -39,40 +40,23 @@ final class SubscriptionRouter implements TailListener<ApplicationMessage> {
     private final PubSub pubSub;
     private final SessionContext context;
     private final Subscriptions subscriptions;
+    private final Supplier<ParkedSessions> parked;
     private long referenceBytes;
 
-    SubscriptionRouter(SessionContext context, Subscriptions subscriptions) {
+    /** @param parked is not called before the first message */
+    SubscriptionRouter(SessionContext context, Subscriptions subscriptions, Supplier<ParkedSessions> parked) {
+        this.parked = parked;
         this.pubSub = context.pubSub();
         this.context = context;
         this.subscriptions = subscriptions;
     }
 
-    /** The combined options of one session's filters that match a message. */
-    private static final class Match {
-        private int qos;
-        private boolean isRetainAsPublished;
-        private final List<Integer> identifiers = new ArrayList<>(1);
-
-        void add(MqttSessionStore.Options options) {
-            qos = Math.max(qos, options.qos());
-            isRetainAsPublished |= options.isRetainAsPublished();
-            if (options.identifier() > 0) {
-                identifiers.add(options.identifier());
-            }
-        }
-
-        MqttDelivery delivery(ApplicationMessage message, int topicId) {
-            return MqttDelivery.of(
-                    message.location(),
-                    topicId,
-                    Math.min(qos, message.qos()),
-                    isRetainAsPublished && message.isRetained(),
-                    identifiers.stream().mapToInt(Integer::intValue).toArray());
-        }
-    }
-
     /** A message reference to append to a session's queue. */
     private record QueuedReference(MqttSession session, MqttDelivery delivery, ApplicationMessage message) {}
+
+    /** A message reference for parked sessions, with the keys of their filters. */
+    @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
+    private record KeyedReference(ParkedReference reference, long[] keys) {}
 
     @Override
     public void onMessages(TailSource from, List<ApplicationMessage> messages, Runnable next) {
@@ -89,6 +73,8 @@ final class SubscriptionRouter implements TailListener<ApplicationMessage> {
             return;
         }
         List<QueuedReference> references = new ArrayList<>();
+        List<KeyedReference> forParked = new ArrayList<>();
+        ParkedSessions parkedSessions = parked.get();
         Set<MqttSession> touched = new LinkedHashSet<>();
         long nowMs = pubSub.nowMs();
         long bytes = 0;
@@ -98,11 +84,27 @@ final class SubscriptionRouter implements TailListener<ApplicationMessage> {
             int topicId = topicIds[at];
             ApplicationMessage message = messages.get(at++);
             long bytesBefore = bytes;
-            for (Map.Entry<MqttSession, Match> match : matches(message).entrySet()) {
+            if (message.qos() > 0 && parkedSessions.isUsed()) {
+                long[] keys = parkedSessions.keys(message);
+                if (keys.length > 0) {
+                    ParkedReference reference = ParkedReference.of(message, topicId);
+                    forParked.add(new KeyedReference(reference, keys));
+                    parkedSessions.pending().add(reference);
+                    newReferenceBytes += REFERENCE_HEAP_BYTES
+                            + 3L
+                                    * (reference.name().length()
+                                            + reference.publisher().length())
+                            + 16L * keys.length;
+                }
+            }
+            for (Map.Entry<MqttSession, SubscriptionMatch> match :
+                    matches(message).entrySet()) {
                 MqttSession mqttSession = match.getKey();
-                MqttDelivery mqttDelivery = match.getValue().delivery(message, topicId);
+                MqttDelivery mqttDelivery =
+                        match.getValue().delivery(message.location(), topicId, message.qos(), message.isRetained());
                 if (mqttDelivery.qos() > 0 && mqttSession.isPersistent()) {
                     references.add(new QueuedReference(mqttSession, mqttDelivery, message));
+                    mqttSession.beginRequest();
                     newReferenceBytes += REFERENCE_HEAP_BYTES + 2L * Integer.BYTES * mqttDelivery.identifiers().length;
                 } else {
                     mqttSession.deliver(mqttDelivery, nowMs);
@@ -119,12 +121,12 @@ final class SubscriptionRouter implements TailListener<ApplicationMessage> {
         int end = at;
         Runnable continuation =
                 end == messages.size() ? next : () -> pubSub.later(0, () -> route(from, messages, topicIds, end, next));
-        if (references.isEmpty()) {
+        if (references.isEmpty() && forParked.isEmpty()) {
             continuation.run();
         } else {
             long chargedBytes = newReferenceBytes;
             chargeReferences(chargedBytes);
-            store(from, messages.get(end - 1), references, 0, () -> {
+            store(from, messages.get(end - 1), forParked, references, 0, () -> {
                 chargeReferences(-chargedBytes);
                 continuation.run();
             });
@@ -142,13 +144,14 @@ final class SubscriptionRouter implements TailListener<ApplicationMessage> {
         }
     }
 
-    private Map<MqttSession, Match> matches(ApplicationMessage message) {
-        Map<MqttSession, Match> matches = new LinkedHashMap<>();
+    private Map<MqttSession, SubscriptionMatch> matches(ApplicationMessage message) {
+        Map<MqttSession, SubscriptionMatch> matches = new LinkedHashMap<>(2);
         subscriptions.match(message.topic(), subscriber -> {
             MqttSession mqttSession = subscriber.session();
             boolean isEcho = subscriber.options().isNoLocal() && message.isPublishedBy(mqttSession.clientId());
             if (!isEcho && isPermitted(mqttSession, message)) {
-                matches.computeIfAbsent(mqttSession, missing -> new Match()).add(subscriber.options());
+                matches.computeIfAbsent(mqttSession, missing -> new SubscriptionMatch())
+                        .add(subscriber.options());
             }
         });
         return matches;
@@ -170,8 +173,20 @@ final class SubscriptionRouter implements TailListener<ApplicationMessage> {
      * references are then stored in several batches, and the router's read position is stored with the last batch. A
      * crash between batches queues that message twice for some sessions, but loses nothing.
      */
-    private void store(TailSource from, ApplicationMessage last, List<QueuedReference> all, int begin, Runnable next) {
+    private void store(
+            TailSource from,
+            ApplicationMessage last,
+            List<KeyedReference> forParked,
+            List<QueuedReference> all,
+            int begin,
+            Runnable next) {
         AtomicBatch atomicBatch = pubSub.state().newBatch();
+        if (!forParked.isEmpty()) {
+            atomicBatch.createQueue(ParkedReference.TOPIC);
+        }
+        for (KeyedReference keyed : forParked) {
+            LongSupplier unused = atomicBatch.enqueue(ParkedReference.TOPIC, keyed.reference.encode(), keyed.keys);
+        }
         List<LongSupplier> stored = new ArrayList<>();
         while (begin + stored.size() < all.size() && atomicBatch.bytes() < BATCH_BYTES_MAX) {
             QueuedReference reference = all.get(begin + stored.size());
@@ -186,9 +201,11 @@ final class SubscriptionRouter implements TailListener<ApplicationMessage> {
         pubSub.state().store(atomicBatch, new Callback<>() {
             @Override
             public void onSuccess(AtomicBatch committed) {
+                forParked.forEach(keyed -> parked.get().pending().remove(keyed.reference));
                 Set<MqttSession> touched = new LinkedHashSet<>();
                 for (int i = 0; i < references.size(); i++) {
                     QueuedReference reference = references.get(i);
+                    reference.session.endRequest();
                     long offset = stored.get(i).getAsLong();
                     // A negative offset means that the session ended before the reference was stored.
                     if (offset >= 0) {
@@ -201,13 +218,13 @@ final class SubscriptionRouter implements TailListener<ApplicationMessage> {
                 if (end == all.size()) {
                     next.run();
                 } else {
-                    store(from, last, all, end, next);
+                    store(from, last, List.of(), all, end, next);
                 }
             }
 
             @Override
             public void onRejected(RejectedException rejection) {
-                pubSub.later(RETRY_MS, () -> store(from, last, all, begin, next));
+                pubSub.later(RETRY_MS, () -> store(from, last, forParked, all, begin, next));
             }
 
             @Override

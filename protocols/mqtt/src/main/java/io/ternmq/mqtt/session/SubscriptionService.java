@@ -5,7 +5,6 @@ import io.ternmq.broker.request.Callback;
 import io.ternmq.mqtt.topic.SharedFilter;
 import io.ternmq.node.pubsub.AtomicBatch;
 import io.ternmq.node.pubsub.PubSub;
-import io.ternmq.node.pubsub.RetainedRef;
 import io.ternmq.node.pubsub.TopicDirectory;
 import io.ternmq.protocol.mqtt.TopicName;
 import io.ternmq.shard.command.ErrorCode;
@@ -14,7 +13,6 @@ import io.ternmq.shard.memory.Charge;
 import io.ternmq.shard.memory.MemoryUse;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +20,7 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /** Adds subscriptions to sessions, and removes them. Event loop only. */
 public final class SubscriptionService {
@@ -80,7 +79,7 @@ public final class SubscriptionService {
         if (!mqttSessions.isActive(mqttSession)) {
             callback.onUnknown("the session has ended");
         } else if (mqttSessions.tailers().isReady()
-                && (waitsLeft == 0 || (!pubSub.publisher().isLoading() && hasMemoryForRetained(all)))) {
+                && (waitsLeft == 0 || !pubSub.publisher().isLoading())) {
             new Request(mqttSession, callback).start(all);
         } else if (waitsLeft == 0) {
             callback.onRejected(new RejectedException(
@@ -88,22 +87,6 @@ public final class SubscriptionService {
         } else {
             pubSub.later(WAIT_MS, () -> subscribe(mqttSession, all, callback, waitsLeft - 1));
         }
-    }
-
-    /**
-     * Returns whether there is memory for the retained messages that these filters may match. When many clients
-     * subscribe at once, a client whose retained messages do not fit waits until those of other clients have been
-     * delivered.
-     */
-    private boolean hasMemoryForRetained(List<SubscriptionRequest> all) {
-        long count = all.stream()
-                        .anyMatch(requested -> requested.filter().contains("#")
-                                || requested.filter().contains("+"))
-                ? mqttSessions.retained().count()
-                : 0;
-        long bytesMax = context.account().budget().reservedBytes(MemoryUse.DELIVERIES) / 2;
-        return context.account()
-                .hasCapacity(MemoryUse.DELIVERIES, Math.min(bytesMax, count * RetainedMatches.MATCH_BYTES));
     }
 
     /** Removes subscriptions. The result says, for each filter in order, whether it existed. */
@@ -121,8 +104,10 @@ public final class SubscriptionService {
         mqttSessions.store(atomicBatch, callback.after(stored -> callback.onSuccess(existed)));
     }
 
-    /** The topics whose retained messages are still to be queued for a subscription. */
-    private record Matches(Iterator<String> topics, MqttSessionStore.Options options) {}
+    private static Predicate<String> mayReceive(Principal user, String clientId) {
+        return topic ->
+                user.mayUseAll() || user.mayReceivePublished(TopicName.of(topic).topic(), topic, clientId);
+    }
 
     /** The state of one SUBSCRIBE packet until its response. */
     private final class Request implements Callback<AtomicBatch> {
@@ -133,7 +118,7 @@ public final class SubscriptionService {
         private final List<String> rejections = new ArrayList<>();
         private final List<Subscriber> added = new ArrayList<>();
         private final Map<String, Subscriber> shared = new LinkedHashMap<>();
-        private final Queue<Matches> queuedMatches = new ArrayDeque<>();
+        private final Queue<RetainedMatches> queuedMatches = new ArrayDeque<>();
         private final AtomicBatch groups = pubSub.state().newBatch();
         private long filterChars;
         private boolean hasReplaced;
@@ -147,6 +132,7 @@ public final class SubscriptionService {
         }
 
         void start(List<SubscriptionRequest> all) {
+            mqttSession.beginRequest();
             for (SubscriptionRequest requested : all) {
                 if (!mqttSessions.isActive(
                         mqttSession)) { // The client was too slow for its retained messages and was disconnected.
@@ -174,7 +160,7 @@ public final class SubscriptionService {
                     && (requested.retainHandling() == SubscriptionRequest.RetainHandling.ALWAYS
                             || (requested.retainHandling() == SubscriptionRequest.RetainHandling.WHEN_NEW
                                     && before == null));
-            List<String> retainedTopics = wantsRetained ? admitRetained(subscriber) : List.of();
+
             if (subscriber.isShared()) {
                 startGroup(subscriber);
             } else {
@@ -189,7 +175,9 @@ public final class SubscriptionService {
                 hasReplaced = true;
                 mqttSessions.unregister(before);
             }
-            deliverRetained(retainedTopics, subscriber.options());
+            if (wantsRetained) {
+                deliverRetained(subscriber.options());
+            }
         }
 
         private void admit(Subscriber subscriber) {
@@ -238,38 +226,17 @@ public final class SubscriptionService {
             }
         }
 
-        private List<String> admitRetained(Subscriber subscriber) {
+        private void deliverRetained(MqttSessionStore.Options options) {
             Principal user = mqttSession.principal();
-            List<String> topics = mqttSessions.retained().match(subscriber.filter()).stream()
-                    .filter(topic -> user.mayUseAll()
-                            || user.mayReceivePublished(TopicName.of(topic).topic(), topic, mqttSession.clientId()))
-                    .toList();
-            boolean isQueued = isQueued(subscriber.options());
-            long bytes = (long) RetainedMatches.MATCH_BYTES * topics.size()
-                    + (isQueued ? (long) REFERENCE_HEAP_BYTES * Math.min(topics.size(), REFERENCES_PER_BATCH) : 0);
-            // The headroom beyond the budget may be used here, so that a server whose budget is filled by retained
-            // messages can still deliver all of them.
-            if (!context.account().hasHeadroom(MemoryUse.DELIVERIES, bytes)) {
-                throw RejectedException.overBudget(context.account(), MemoryUse.DELIVERIES);
-            }
-            retainedReserve.add(isQueued ? bytes : 0);
-            return topics;
-        }
-
-        private boolean isQueued(MqttSessionStore.Options options) {
-            return mqttSession.isPersistent() && options.qos() > 0;
-        }
-
-        private void deliverRetained(List<String> topics, MqttSessionStore.Options options) {
-            if (topics.isEmpty()) {
+            String clientId = mqttSession.clientId();
+            RetainedMatches matches = new RetainedMatches(mqttSessions.retained(), options, mayReceive(user, clientId));
+            if (matches.isEmpty()) {
                 return;
             }
-            if (isQueued(options)) {
-                queuedMatches.add(new Matches(topics.iterator(), options));
+            if (mqttSession.isPersistent() && options.qos() > 0) {
+                queuedMatches.add(matches);
             } else {
-                mqttSession.deliver(
-                        MqttDelivery.placeholder(new RetainedMatches(mqttSessions.retained(), topics, options)),
-                        pubSub.nowMs());
+                mqttSession.deliver(MqttDelivery.placeholder(matches), pubSub.nowMs());
             }
         }
 
@@ -293,23 +260,24 @@ public final class SubscriptionService {
                             }));
         }
 
-        /**
-         * Adds references to the next retained messages to the batch. Each message is looked up again at this point,
-         * so that a retained message that was replaced since the SUBSCRIBE is never queued.
-         */
+        /** Adds references to the next retained messages to the batch; only a few while memory is short. */
         private void addReferences(AtomicBatch atomicBatch, Map<MqttDelivery, LongSupplier> references) {
             String queue = Objects.requireNonNull(mqttSession.queue()).topic();
-            while (references.size() < REFERENCES_PER_BATCH && !queuedMatches.isEmpty()) {
-                Matches match = queuedMatches.element();
-                RetainedRef entry = mqttSessions.retained().get(match.topics.next());
-                if (!match.topics.hasNext()) {
-                    queuedMatches.remove();
-                }
-                if (entry != null) {
-                    MqttDelivery mqttDelivery = MqttDelivery.ofRetained(entry, match.options);
+            int countMax = context.account()
+                            .hasCapacity(MemoryUse.DELIVERIES, (long) REFERENCE_HEAP_BYTES * REFERENCES_PER_BATCH)
+                    ? REFERENCES_PER_BATCH
+                    : 1;
+            while (references.size() < countMax && !queuedMatches.isEmpty()) {
+                RetainedMatches matches = queuedMatches.element();
+                for (MqttDelivery mqttDelivery : matches.poll(countMax - references.size())) {
                     references.put(mqttDelivery, atomicBatch.enqueue(queue, mqttDelivery.encode()));
                 }
+                if (!matches.isEmpty()) {
+                    break;
+                }
+                queuedMatches.remove();
             }
+            retainedReserve.resize((long) REFERENCE_HEAP_BYTES * references.size());
         }
 
         private void onReferencesStored(Map<MqttDelivery, LongSupplier> references) {
@@ -318,10 +286,14 @@ public final class SubscriptionService {
                     mqttSession.stored(mqttDelivery.at(reference.getAsLong()));
                 }
             });
-            if (queuedMatches.isEmpty()) {
+            if (queuedMatches.isEmpty() || !mqttSessions.isActive(mqttSession)) {
                 joinGroups();
-                return;
+            } else {
+                pubSub.later(0, this::storeReferences);
             }
+        }
+
+        private void storeReferences() {
             AtomicBatch atomicBatch = pubSub.state().newBatch();
             Map<MqttDelivery, LongSupplier> nextReferences = new LinkedHashMap<>();
             addReferences(atomicBatch, nextReferences);
@@ -365,6 +337,7 @@ public final class SubscriptionService {
         }
 
         private void release() {
+            mqttSession.endRequest();
             rowReserve.resize(0);
             retainedReserve.resize(0);
         }

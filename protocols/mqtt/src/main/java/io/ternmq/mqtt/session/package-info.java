@@ -6,6 +6,9 @@
  *                                               └─► reference in the session queue ─► outbox ─► client
  * </pre>
  *
+ * <p>When the heap runs short, offline sessions are parked on disk ({@code ParkedSessions}), and so are the references of
+ * retained messages ({@code RetainedIndex}).
+ *
  * <p>Start at {@link io.ternmq.mqtt.session.MqttSessions}. Everything runs on the MQTT event loop.
  */
 @NullMarked

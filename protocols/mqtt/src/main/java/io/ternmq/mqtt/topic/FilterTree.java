@@ -1,6 +1,7 @@
 package io.ternmq.mqtt.topic;
 
 import io.ternmq.protocol.mqtt.TopicFilter;
+import io.ternmq.protocol.mqtt.TopicName;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -100,16 +101,21 @@ public final class FilterTree<T> {
         if (isEmpty()) {
             return;
         }
-        List<String> levels = TopicFilter.split(topic);
         boolean isSystemTopic = !topic.isEmpty() && topic.charAt(0) == TopicFilter.SYSTEM_PREFIX;
         if (isSystemTopic) {
-            visit(root.children.get(levels.get(0)), levels, 1, found);
+            int end = levelEnd(topic, 0);
+            visit(root.children.get(topic.substring(0, end)), topic, end + 1, found);
         } else {
-            visit(root, levels, 0, found);
+            visit(root, topic, 0, found);
         }
     }
 
-    private static <T> void visit(@Nullable Node<T> node, List<String> levels, int at, Consumer<T> found) {
+    private static int levelEnd(String topic, int from) {
+        int slash = topic.indexOf(TopicName.SEPARATOR, from);
+        return slash < 0 ? topic.length() : slash;
+    }
+
+    private static <T> void visit(@Nullable Node<T> node, String topic, int from, Consumer<T> found) {
         if (node == null) {
             return;
         }
@@ -117,11 +123,14 @@ public final class FilterTree<T> {
         if (all != null) {
             all.values.forEach(found);
         }
-        if (at == levels.size()) {
+        if (from > topic.length()) {
             node.values.forEach(found);
             return;
         }
-        visit(node.children.get(levels.get(at)), levels, at + 1, found);
-        visit(node.children.get(TopicFilter.SINGLE_LEVEL), levels, at + 1, found);
+        if (node.children.size() > (all == null ? 0 : 1)) {
+            int end = levelEnd(topic, from);
+            visit(node.children.get(topic.substring(from, end)), topic, end + 1, found);
+            visit(node.children.get(TopicFilter.SINGLE_LEVEL), topic, end + 1, found);
+        }
     }
 }

@@ -34,9 +34,7 @@ class GrowthTest {
     /** Each of these can use up the memory for stored state alone. */
     private static final List<Dimension> STORED = List.of(
             MqttGrowth.TOPICS,
-            MqttGrowth.SESSIONS,
             MqttGrowth.STORED_SUBSCRIPTIONS,
-            MqttGrowth.RETAINED,
             RemotingGrowth.GROUPS,
             RemotingGrowth.OFFSETS,
             RemotingGrowth.SETTINGS,
@@ -74,7 +72,12 @@ class GrowthTest {
 
     static Stream<Dimension> limited() {
         return Stream.of(
-                HttpGrowth.SCHEDULES, HttpGrowth.SCHEDULE_BODIES, RemotingGrowth.LOCKS, RemotingGrowth.UNACKNOWLEDGED);
+                MqttGrowth.SESSIONS,
+                MqttGrowth.RETAINED,
+                HttpGrowth.SCHEDULES,
+                HttpGrowth.SCHEDULE_BODIES,
+                RemotingGrowth.LOCKS,
+                RemotingGrowth.UNACKNOWLEDGED);
     }
 
     /** On a server of their own, where they can take all of the shared budget before they reach a limit by count. */

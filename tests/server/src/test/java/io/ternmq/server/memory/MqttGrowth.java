@@ -18,12 +18,14 @@ final class MqttGrowth {
 
     static final Dimension TOPICS =
             new Dimension("MQTT first levels, with a persistent wildcard subscriber", QUOTA, MqttGrowth::topics);
-    static final Dimension SESSIONS = new Dimension("MQTT persistent sessions", QUOTA, MqttGrowth::sessions);
+    static final Dimension SESSIONS =
+            new Dimension("MQTT persistent sessions", "0x97 .*mqtt.sessions-max", MqttGrowth::sessions);
     static final Dimension STORED_SUBSCRIPTIONS = new Dimension(
             "MQTT persistent subscriptions", QUOTA, server -> subscriptions(server, PERSISTENT, "commands/"));
     static final Dimension SHARED_GROUPS = new Dimension(
             "MQTT shared subscriptions", QUOTA, server -> subscriptions(server, NONE, "$share/workers/jobs/"));
-    static final Dimension RETAINED = new Dimension("MQTT retained messages", QUOTA, MqttGrowth::retained);
+    static final Dimension RETAINED =
+            new Dimension("MQTT retained messages", "0x97 .*mqtt.retained-max", MqttGrowth::retained);
 
     static final List<Dimension> TRANSIENT = List.of(
             new Dimension(

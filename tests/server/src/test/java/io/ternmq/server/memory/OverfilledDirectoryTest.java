@@ -51,7 +51,7 @@ class OverfilledDirectoryTest {
                             .connect("new", MqttSocket.PERSISTENT)
                             .read()
                             .rejection())
-                    .containsPattern(Dimension.BUDGET);
+                    .containsPattern(sessionCount > topicCount ? "mqtt.sessions-max" : Dimension.BUDGET);
             assertThat(server.http("DELETE", "topics/device0", "")).isNull();
             server.assertHealthy();
         }

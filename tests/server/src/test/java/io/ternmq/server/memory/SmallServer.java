@@ -44,32 +44,39 @@ final class SmallServer implements AutoCloseable {
 
     private void start(String heap, String classPath) throws IOException {
         Path out = folder.resolve("out");
-        process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx" + heap,
-                        "-XX:MaxDirectMemorySize=96m",
-                        "-XX:+UseSerialGC",
-                        "-XX:+ExitOnOutOfMemoryError",
-                        "-XX:TieredStopAtLevel=1",
-                        "-Dio.netty.leakDetection.level=disabled",
-                        "-Dio.netty.tryReflectionSetAccessible=true",
-                        "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED",
-                        "--add-opens=java.base/java.nio=ALL-UNNAMED",
-                        "-cp",
-                        classPath,
-                        Main.class.getName(),
-                        "server",
-                        "--json",
-                        "--data=" + folder.resolve("data"),
-                        "--set=nameserver.port=0",
-                        "--set=broker.port=0",
-                        "--set=grpc.port=0",
-                        "--set=http.port=0",
-                        "--set=mqtt.port=0",
-                        "--set=flush.mode=async",
-                        "--set=log.checkpoint-size=4MiB",
-                        "--set=connection.count-max=1000000",
-                        "--set=mqtt.topic-aliases-max=64")
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx" + heap,
+                "-XX:MaxDirectMemorySize=96m",
+                "-XX:+UseSerialGC",
+                "-XX:+ExitOnOutOfMemoryError",
+                "-XX:TieredStopAtLevel=1",
+                "-Dio.netty.leakDetection.level=disabled",
+                "-Dio.netty.tryReflectionSetAccessible=true",
+                "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED",
+                "--add-opens=java.base/java.nio=ALL-UNNAMED",
+                "-cp",
+                classPath,
+                Main.class.getName(),
+                "server",
+                "--json",
+                "--data=" + folder.resolve("data"),
+                "--set=nameserver.port=0",
+                "--set=broker.port=0",
+                "--set=grpc.port=0",
+                "--set=http.port=0",
+                "--set=mqtt.port=0",
+                "--set=flush.mode=async",
+                "--set=log.checkpoint-size=4MiB",
+                "--set=connection.count-max=1000000",
+                "--set=mqtt.topic-aliases-max=64"));
+        if (classPath.equals(OWN_CLASS_PATH)) {
+            command.add("--set=mqtt.topics-max=1000000");
+        }
+        if (heap.equals(HEAP)) { // More than the heap could hold.
+            command.addAll(List.of("--set=mqtt.sessions-max=25000", "--set=mqtt.retained-max=100000"));
+        }
+        process = new ProcessBuilder(command)
                 .redirectOutput(out.toFile())
                 .redirectError(folder.resolve("log").toFile())
                 .start();

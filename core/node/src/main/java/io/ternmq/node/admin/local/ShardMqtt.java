@@ -29,7 +29,8 @@ public final class ShardMqtt {
         running = server;
     }
 
-    static MqttAdmin admin(LocalShard shard) {
+    /** Returns the administration of the MQTT server that runs on the shard. */
+    public static MqttAdmin admin(LocalShard shard) {
         if (!shard.node().provides(ShardMqtt.class) || shard.number() != 0) {
             throw AdminException.unsupported(
                     "MQTT: not served here (expected: the first shard of a server with mqtt.enabled)");

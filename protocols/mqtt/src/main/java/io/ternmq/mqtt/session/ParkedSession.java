@@ -1,0 +1,47 @@
+package io.ternmq.mqtt.session;
+
+import java.util.List;
+
+/**
+ * An offline session that is only on disk. Stored as the line {@code POSITION PARKED_MS EXPIRES_MS ENTRY,… FLIGHT},
+ * followed by the text of its row.
+ *
+ * @param position the log position from which {@link ParkedReference}s count for it
+ * @param parkedMs the time of that position
+ * @param entries what was in its queue, in Base64; they get the offsets from 0 in the queue that the row names
+ * @param flight the client's progress in these entries
+ */
+record ParkedSession(
+        long position,
+        long parkedMs,
+        long expiresMs,
+        List<String> entries,
+        InFlightState flight,
+        MqttSessionStore.Row row) {
+    private static final int FIELDS = 5;
+
+    static ParkedSession parse(String text) {
+        int lineEnd = text.indexOf('\n');
+        String[] fields = text.substring(0, lineEnd).split(" ", FIELDS);
+        return new ParkedSession(
+                Long.parseLong(fields[0]),
+                Long.parseLong(fields[1]),
+                Long.parseLong(fields[2]),
+                fields[3].isEmpty() ? List.of() : List.of(fields[3].split(",", -1)),
+                InFlightState.parse(fields[4]),
+                MqttSessionStore.parse(text.substring(lineEnd + 1)));
+    }
+
+    String text() {
+        return position + " " + parkedMs + " " + expiresMs + " " + String.join(",", entries) + " " + flight.text()
+                + "\n" + MqttSessionStore.text(row);
+    }
+
+    /** Returns the filters for which messages are queued. */
+    List<String> queueingFilters() {
+        return row.subscriptions().stream()
+                .filter(options -> options.qos() > 0)
+                .map(MqttSessionStore.Options::filter)
+                .toList();
+    }
+}

@@ -1,0 +1,384 @@
+package io.ternmq.mqtt.session;
+
+import io.ternmq.broker.request.Callback;
+import io.ternmq.mqtt.message.ApplicationMessage;
+import io.ternmq.mqtt.topic.FilterSketch;
+import io.ternmq.node.pubsub.AtomicBatch;
+import io.ternmq.node.pubsub.LogTailers;
+import io.ternmq.node.pubsub.LoggingCallback;
+import io.ternmq.node.pubsub.PagedMap;
+import io.ternmq.node.pubsub.StateStore;
+import io.ternmq.protocol.mqtt.TopicFilter;
+import io.ternmq.protocol.mqtt.TopicName;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.memory.Charge;
+import io.ternmq.shard.memory.MemoryUse;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.LongStream;
+import org.agrona.collections.LongArrayList;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The offline sessions that are only on disk, in a {@link PagedMap} by client id. The heap holds a sketch of their
+ * filters, from which the router learns whether a message needs a {@link ParkedReference}.
+ *
+ * <p>When a parked session is resumed or discarded, the row {@code unparked/CLIENT} voids its entry, which saves a page
+ * write. Event loop only.
+ */
+final class ParkedSessions {
+    private static final String UNPARKED = "unparked/";
+    private static final int KEYS_MAX = 64;
+    private static final int VOID_COUNT_MAX = 2_000;
+    private static final int PAGES_PER_STEP = 16;
+
+    /** The least time between two searches for expired sessions, for each thousand pages. */
+    private static final long SCAN_INTERVAL_MS = 60_000;
+
+    /** Bounds the memory of one resumption, however high {@link SessionLimits#messagesMax} is. */
+    private static final int POSITIONS_MAX = 1_000_000;
+
+    /** Covers references that were decided before the parking and committed after it. */
+    private static final long TIME_MARGIN_MS = 60_000;
+
+    private final SessionContext context;
+    private final StateStore state;
+    private final LogTailers<?> tailers;
+    private final PagedMap pages;
+    private final Charge charge;
+
+    /** The client ids whose entries are void. */
+    private final NavigableSet<String> voided = new TreeSet<>();
+
+    /** The client ids that are being parked, resumed or removed. */
+    private final Set<String> busy = new HashSet<>();
+
+    /** The references that are routed, but not known to be stored. */
+    private final Set<ParkedReference> pending = new LinkedHashSet<>();
+
+    private volatile FilterSketch sketch = new FilterSketch();
+
+    /** The sketch that the running scan builds, without the filters of sessions that are gone; or null. */
+    private @Nullable FilterSketch nextSketch;
+
+    private boolean isUsed;
+
+    /** Whether a page could not be read, so that the sketch lacks filters. */
+    private boolean isIncomplete;
+
+    private boolean isRewriting;
+    private long firstExpiryMs = Long.MAX_VALUE;
+    private long nextScanMs;
+    private long subscriptionCount;
+    private long expiredCount;
+
+    ParkedSessions(SessionContext context, LogTailers<?> tailers) {
+        this.context = context;
+        this.state = context.pubSub().state();
+        this.tailers = tailers;
+        this.pages = state.openMap("sessions");
+        this.charge = context.account().newCharge(MemoryUse.METADATA);
+        state.forEach(UNPARKED, (clientId, value) -> voided.add(clientId));
+    }
+
+    /**
+     * Reads all pages. Call once, in the turn in which the other sessions are restored.
+     *
+     * @param isResident tests whether a client has a session in rows
+     */
+    void restore(Predicate<String> isResident) {
+        AtomicBatch repairs = state.newBatch();
+        for (String from = pages.pageCount() == 0 ? null : ""; from != null; from = pages.nextPage(from)) {
+            use();
+            try {
+                pages.from(from).entries().forEach((clientId, text) -> {
+                    // An earlier version knows no pages, and has begun a new session.
+                    if (isResident.test(clientId) && voided.add(clientId)) {
+                        repairs.put(UNPARKED + clientId, "1");
+                    }
+                    if (!voided.contains(clientId)) {
+                        ParkedSession session = ParkedSession.parse(text);
+                        watch(session, true);
+                        subscriptionCount += session.row().subscriptions().size();
+                    }
+                });
+            } catch (RejectedException unreadable) {
+                onUnreadable(unreadable);
+                tailers.keepFilter(TopicFilter.of(TopicFilter.MULTI_LEVEL), true);
+            }
+        }
+        state.store(repairs, new LoggingCallback<>("the end of replaced sessions"));
+    }
+
+    private void onUnreadable(RejectedException unreadable) {
+        isIncomplete = true;
+        context.warnings().warn("session page", "Some offline MQTT sessions cannot be resumed: " + unreadable.detail());
+    }
+
+    private void use() {
+        if (!isUsed) {
+            isUsed = true;
+            tailers.awaitTopics(topic -> sketch.mayHaveFirstLevel(TopicName.of(topic, null)));
+        }
+    }
+
+    /** From now on, the session's messages get references. */
+    private void watch(ParkedSession session, boolean isRestored) {
+        for (String text : session.queueingFilters()) {
+            TopicFilter filter = TopicFilter.of(text);
+            sketch.add(filter);
+            if (nextSketch != null) {
+                nextSketch.add(filter);
+            }
+            tailers.keepFilter(filter, isRestored);
+        }
+        firstExpiryMs = Math.min(firstExpiryMs, session.expiresMs());
+        charge();
+    }
+
+    private void charge() {
+        charge.resize(sketch.heapBytes() + (nextSketch == null ? 0 : nextSketch.heapBytes()));
+    }
+
+    boolean isUsed() {
+        return isUsed;
+    }
+
+    long count() {
+        return pages.count() - voided.size();
+    }
+
+    long subscriptionCount() {
+        return subscriptionCount;
+    }
+
+    long expiredCount() {
+        return expiredCount;
+    }
+
+    boolean isBusy(String clientId) {
+        return busy.contains(clientId);
+    }
+
+    void setBusy(String clientId, boolean isBusy) {
+        if (isBusy) {
+            busy.add(clientId);
+        } else {
+            busy.remove(clientId);
+        }
+    }
+
+    /**
+     * Returns the client's parked session, which may have expired, or null.
+     *
+     * @throws RejectedException if its page cannot be read
+     */
+    @Nullable
+    ParkedSession get(String clientId) {
+        String text = voided.contains(clientId) ? null : pages.get(clientId);
+        return text == null ? null : ParkedSession.parse(text);
+    }
+
+    /**
+     * Returns the sessions from the client id to the end of its page.
+     *
+     * @throws RejectedException if that page cannot be read
+     */
+    PagedMap.Slice<ParkedSession> from(String clientId) {
+        NavigableMap<String, ParkedSession> sessions = new TreeMap<>();
+        pages.from(clientId).entries().forEach((id, text) -> {
+            if (!voided.contains(id)) {
+                sessions.put(id, ParkedSession.parse(text));
+            }
+        });
+        return new PagedMap.Slice<>(sessions, pages.nextPage(clientId));
+    }
+
+    /** Returns the keys with which a reference to the message must be stored; none if no parked session wants it. */
+    long[] keys(ApplicationMessage message) {
+        long[] keys = sketch.match(message.topic(), KEYS_MAX);
+        return keys.length > KEYS_MAX || isIncomplete ? new long[] {ParkedReference.ANY_KEY} : keys;
+    }
+
+    /** Returns the positions of a session's newest references, in ascending order. */
+    long[] references(ParkedSession session, long fromPosition) {
+        int countMax = (int) Math.min(POSITIONS_MAX, context.limits().messagesMax());
+        long[] found = {};
+        LongArrayList keys = new LongArrayList();
+        session.queueingFilters().forEach(filter -> keys.addLong(FilterSketch.key(filter)));
+        keys.addLong(ParkedReference.ANY_KEY);
+        for (long key : keys.toLongArray()) {
+            LongArrayList more = state.reads().positions(key, session.parkedMs() - TIME_MARGIN_MS, countMax);
+            if (!more.isEmpty()) {
+                long[] all = LongStream.concat(LongStream.of(found), more.longStream())
+                        .filter(position -> position >= fromPosition)
+                        .sorted()
+                        .distinct()
+                        .toArray();
+                found = Arrays.copyOfRange(all, Math.max(0, all.length - countMax), all.length);
+            }
+        }
+        return found;
+    }
+
+    /** Returns a live view, which the router maintains. */
+    Set<ParkedReference> pending() {
+        return pending;
+    }
+
+    /** Stores the batch together with the end of the parked session. */
+    void remove(String clientId, ParkedSession session, AtomicBatch batch, Callback<Boolean> callback) {
+        batch.putForClient(UNPARKED + clientId, "1");
+        state.store(batch, callback.after(stored -> {
+            voided.add(clientId);
+            subscriptionCount -= session.row().subscriptions().size();
+            callback.onSuccess(true);
+        }));
+    }
+
+    boolean isRewriting() {
+        return isRewriting;
+    }
+
+    /** Must not be called while {@link #isRewriting}. */
+    Changes newChanges() {
+        return new Changes();
+    }
+
+    /** Changes to the pages. Their clients are busy until they are stored. */
+    final class Changes {
+        private final PagedMap.Rewrite rewrite = pages.rewrite();
+        private final AtomicBatch batch = state.newBatch();
+        private final List<String> clientIds = new ArrayList<>();
+        private long addedSubscriptions;
+        private int expired;
+
+        AtomicBatch batch() {
+            return batch;
+        }
+
+        boolean isFull() {
+            return rewrite.isFull() || batch.bytes() > 512 * 1024;
+        }
+
+        boolean park(String clientId, ParkedSession session) {
+            if (!put(clientId, session.text())) {
+                return false;
+            }
+
+            use();
+            watch(session, false);
+            addedSubscriptions += session.row().subscriptions().size();
+            return true;
+        }
+
+        private boolean put(String clientId, @Nullable String text) {
+            if (!rewrite.put(clientId, text)) {
+                return false;
+            }
+            if (voided.contains(clientId)) {
+                batch.remove(UNPARKED + clientId);
+            }
+            return clientIds.add(clientId);
+        }
+
+        void store(Consumer<Boolean> next) {
+            isRewriting = true;
+            busy.addAll(clientIds);
+            rewrite.store(batch, new BackgroundStep(isStored -> {
+                isRewriting = false;
+                clientIds.forEach(busy::remove);
+                if (isStored) {
+                    clientIds.forEach(voided::remove);
+                    subscriptionCount += addedSubscriptions;
+                    expiredCount += expired;
+                }
+                next.accept(isStored);
+            }));
+        }
+    }
+
+    /** Removes void entries if there are too many. Returns whether it has begun to. */
+    boolean removeVoid(Consumer<Boolean> next) {
+        if (voided.size() <= VOID_COUNT_MAX) {
+            return false;
+        }
+        Changes changes = new Changes();
+        for (Iterator<String> ids = voided.iterator(); ids.hasNext() && !changes.isFull(); ) {
+            boolean unused = changes.put(ids.next(), null);
+        }
+        changes.store(isStored -> next.accept(isStored && !changes.clientIds.isEmpty()));
+        return true;
+    }
+
+    /** Begins a search for expired sessions if one is due. Call once per second. */
+    void sweep() {
+        if (nextSketch == null && !isRewriting && context.pubSub().nowMs() >= Math.max(firstExpiryMs, nextScanMs)) {
+            nextSketch = new FilterSketch();
+            firstExpiryMs = Long.MAX_VALUE;
+            scan("");
+        }
+    }
+
+    private void scan(String from) {
+        if (isRewriting) {
+            context.pubSub().later(1, () -> scan(from));
+            return;
+        }
+        FilterSketch rebuilt = Objects.requireNonNull(nextSketch);
+        long nowMs = context.pubSub().nowMs();
+        Changes changes = new Changes();
+        String next = from;
+        for (int i = 0; i < PAGES_PER_STEP && next != null && !changes.isFull(); i++) {
+            try {
+                from(next).entries().forEach((clientId, session) -> {
+                    if (session.expiresMs() <= nowMs && !busy.contains(clientId) && changes.put(clientId, null)) {
+                        changes.expired++;
+                        changes.addedSubscriptions -=
+                                session.row().subscriptions().size();
+                        deleteQueue(session, changes.batch);
+                    } else {
+                        session.queueingFilters().forEach(filter -> rebuilt.add(TopicFilter.of(filter)));
+                        firstExpiryMs = Math.min(firstExpiryMs, session.expiresMs());
+                    }
+                });
+            } catch (RejectedException unreadable) {
+                onUnreadable(unreadable);
+            }
+            next = pages.nextPage(next);
+        }
+        String rest = next;
+        changes.store(isStored -> {
+            if (!isStored) {
+                firstExpiryMs = nowMs;
+            }
+            if (rest == null) {
+                sketch = rebuilt;
+                nextSketch = null;
+                nextScanMs = nowMs + SCAN_INTERVAL_MS * (1 + pages.pageCount() / 1_000);
+            } else {
+                context.pubSub().later(1, () -> scan(rest));
+            }
+            charge();
+        });
+    }
+
+    /** Deletes the queue that an interrupted resumption has left behind, if any. */
+    void deleteQueue(ParkedSession session, AtomicBatch batch) {
+        if (context.pubSub().topics().queueCount(session.row().queue()) > 0) {
+            batch.deleteQueue(session.row().queue());
+        }
+    }
+}

@@ -1,0 +1,40 @@
+package io.ternmq.mqtt.session;
+
+import io.ternmq.shard.memory.MemoryAccount;
+import io.ternmq.shard.memory.MemoryUse;
+
+/**
+ * Decides when offline sessions or the references of retained messages move from the heap to pages. That begins only
+ * when the heap requires it, so that smaller installations keep the format that earlier versions read.
+ */
+final class ResidentLimit {
+    /** Keeps the rows well within the limits of a shard's settings, however large the heap is. */
+    private static final long FIRST_BYTES_MAX = 48L * 1024 * 1024;
+
+    private final MemoryAccount account;
+    private final boolean isFixed;
+    private final long bytesMax;
+
+    ResidentLimit(SessionContext context) {
+        this.account = context.account();
+        this.isFixed = context.limits().residentBytesMax() != SessionLimits.BY_BUDGET;
+        this.bytesMax = isFixed ? context.limits().residentBytesMax() : Math.min(FIRST_BYTES_MAX, reservedBytes()) / 2;
+    }
+
+    private long reservedBytes() {
+        return account.budget().reservedBytes(MemoryUse.METADATA);
+    }
+
+    boolean isExceeded(long bytes, boolean hasPages) {
+        return bytes > bytesMax
+                && (hasPages
+                        || isFixed
+                        || bytes > FIRST_BYTES_MAX
+                        || account.availableBytes(MemoryUse.METADATA) < reservedBytes());
+    }
+
+    /** Returns the size down to which entries are moved, so that they move in groups. */
+    long targetBytes() {
+        return bytesMax - bytesMax / 8;
+    }
+}

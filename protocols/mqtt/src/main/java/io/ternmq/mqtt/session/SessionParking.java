@@ -1,0 +1,265 @@
+package io.ternmq.mqtt.session;
+
+import io.ternmq.broker.account.Principal;
+import io.ternmq.broker.request.Callback;
+import io.ternmq.node.pubsub.AtomicBatch;
+import io.ternmq.node.pubsub.StateStore;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.RejectedException;
+import io.ternmq.shard.memory.Charge;
+import io.ternmq.shard.memory.MemoryUse;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Parks offline sessions when they take too much heap, going round the client ids in order. A session stays subscribed
+ * until its parking is committed, so a failure loses nothing. Event loop only.
+ */
+final class SessionParking {
+    /** A session with a longer backlog, or longer filters, stays on the heap. */
+    private static final int ENTRIES_MAX = 1_000;
+
+    private static final int FILTER_CHARS_MAX = 64 * 1024;
+
+    /** The heap estimate of an offline session with its queue and rows, and of each of its subscriptions. */
+    private static final int SESSION_BYTES = 2_000;
+
+    private static final int SUBSCRIPTION_BYTES = 700;
+
+    /** The free memory needed to resume parked sessions concurrently. */
+    private static final long RESUMPTION_BYTES = 2L * 1024 * 1024;
+
+    private static final long WAIT_MS = 5;
+
+    private final SessionContext context;
+    private final StateStore state;
+    private final MqttSessions sessions;
+    private final ParkedSessions parked;
+    private final ResidentLimit limit;
+
+    /** The offline sessions on the heap, with their sizes. */
+    private final NavigableMap<String, Long> offline = new TreeMap<>();
+
+    private long offlineBytes;
+    private int resumptionCount;
+    private String from = "";
+
+    /** Set when nothing could be parked, until the next sweep. */
+    private boolean isPaused;
+
+    SessionParking(SessionContext context, MqttSessions sessions, ParkedSessions parked) {
+        this.context = context;
+        this.state = context.pubSub().state();
+        this.sessions = sessions;
+        this.parked = parked;
+        this.limit = new ResidentLimit(context);
+    }
+
+    static long heapBytes(String clientId, Collection<String> filters) {
+        long bytes = SESSION_BYTES + 8L * clientId.length();
+        for (String filter : filters) {
+            bytes += SUBSCRIPTION_BYTES + 6L * filter.length();
+        }
+        return bytes;
+    }
+
+    void addOffline(MqttSession session) {
+        long bytes = heapBytes(session.clientId(), session.subscribers().keySet());
+        removeOffline(session.clientId());
+        offline.put(session.clientId(), bytes);
+        offlineBytes += bytes;
+    }
+
+    void removeOffline(String clientId) {
+        offlineBytes -= Objects.requireNonNullElse(offline.remove(clientId), 0L);
+    }
+
+    /** Call once per second. */
+    void sweep() {
+        isPaused = false;
+        parked.sweep();
+        work();
+    }
+
+    /** Begins to park sessions, if that is needed. */
+    void work() {
+        if (isPaused
+                || parked.isRewriting()
+                || parked.removeVoid(this::onStored)
+                || !limit.isExceeded(offlineBytes, parked.isUsed())) {
+            return;
+        }
+        ParkedSessions.Changes changes = parked.newChanges();
+        List<MqttSession> chosen = new ArrayList<>();
+        long excessBytes = offlineBytes - limit.targetBytes();
+        boolean isFromStart = from.isEmpty();
+        Iterator<Map.Entry<String, Long>> candidates =
+                offline.tailMap(from, true).entrySet().iterator();
+        while (candidates.hasNext() && excessBytes > 0 && !changes.isFull()) {
+            Map.Entry<String, Long> candidate = candidates.next();
+            MqttSession session = Objects.requireNonNull(sessions.resident(candidate.getKey()));
+            SessionQueue queue = Objects.requireNonNull(session.queue());
+            ParkedSession stored = mayPark(session, queue) ? snapshot(session, queue) : null;
+            if (stored != null && changes.park(session.clientId(), stored)) {
+                context.store().removeSession(changes.batch(), session.clientId(), queue.topic());
+                queue.setFrozen(true);
+                session.beginRequest();
+                chosen.add(session);
+                excessBytes -= candidate.getValue();
+            }
+        }
+        from = candidates.hasNext() ? candidates.next().getKey() : "";
+        if (chosen.isEmpty()) {
+            onStored(!isFromStart);
+            return;
+        }
+        changes.store(isStored -> {
+            for (MqttSession session : chosen) {
+                session.endRequest();
+                Objects.requireNonNull(session.queue()).setFrozen(false);
+                if (isStored) {
+                    sessions.evict(session);
+                }
+            }
+            onStored(isStored);
+        });
+    }
+
+    private void onStored(boolean mayContinue) {
+        isPaused = !mayContinue;
+        work();
+    }
+
+    /**
+     * A parked session gets its newest references by filter, whoever may read them. So its user must be permitted all of
+     * them, or others could crowd out its own.
+     */
+    private boolean mayPark(MqttSession session, SessionQueue queue) {
+        if (!session.isIdle()
+                || !queue.isIdle()
+                || queue.backlog() > ENTRIES_MAX
+                || parked.isBusy(session.clientId())
+                || session.subscribers().size() > MqttSessionStore.FIRST_PART_COUNT
+                || !context.pubSub().publisher().isLoaded()) { // Another shard may have packet ids of the session.
+            return false;
+        }
+        Principal user = session.principal();
+        long chars = 0;
+        for (Subscriber subscriber : session.subscribers().values()) {
+            String filter = subscriber.options().filter();
+            chars += filter.length();
+            if (subscriber.isShared()
+                    || chars > FILTER_CHARS_MAX
+                    || (subscriber.options().qos() > 0
+                            && !user.mayReceivePublished(
+                                    Objects.requireNonNullElse(
+                                            subscriber.filter().brokerTopic(), ""),
+                                    filter,
+                                    session.clientId()))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Returns null if the queue cannot be read. */
+    private @Nullable ParkedSession snapshot(MqttSession session, SessionQueue queue) {
+        List<String> entries = new ArrayList<>();
+        try {
+            InFlightState flight = queue.progressFrom(state.beginOffset(queue.topic()));
+            for (long offset = flight.low(); offset < queue.endOffset(); offset++) {
+                byte[] entry = state.reads().body(queue.topic(), offset);
+                if (entry == null) {
+                    return null;
+                }
+                entries.add(Base64.getEncoder().encodeToString(entry));
+            }
+            MqttSessionStore.Row row = session.row(session.expiryS());
+            return new ParkedSession(
+                    state.reads().endPosition(),
+                    context.pubSub().nowMs(),
+                    session.expiresMs(),
+                    entries,
+                    flight.fromZero(),
+                    new MqttSessionStore.Row(
+                            row.expiryS(),
+                            row.user(),
+                            queue.successor(sessions.newQueue(), flight.low()),
+                            row.subscriptions()));
+        } catch (RejectedException unreadable) {
+            return null;
+        }
+    }
+
+    /**
+     * Completes at a moment when the client has no parked session.
+     *
+     * @param isKept decides whether such a session returns to the heap or ends; may reject by throwing
+     */
+    void unpark(String clientId, Predicate<ParkedSession> isKept, Callback<Boolean> callback) {
+        ParkedSession stored;
+        boolean resumes;
+        try {
+            stored = sessions.resident(clientId) != null || parked.isBusy(clientId) ? null : parked.get(clientId);
+            resumes = stored != null && stored.expiresMs() > context.pubSub().nowMs() && isKept.test(stored);
+        } catch (RejectedException rejection) {
+            callback.onRejected(rejection);
+            return;
+        }
+        if (parked.isBusy(clientId)
+                || (resumes
+                        && !context.account().hasCapacity(MemoryUse.DELIVERIES, RESUMPTION_BYTES)
+                        && resumptionCount > 0)) {
+            context.pubSub().later(WAIT_MS, () -> unpark(clientId, isKept, callback));
+        } else if (stored == null) {
+            callback.onSuccess(true);
+        } else if (resumes) {
+            resume(clientId, stored, callback);
+        } else {
+            AtomicBatch atomicBatch = state.newBatch();
+            parked.deleteQueue(stored, atomicBatch);
+            parked.setBusy(clientId, true);
+            parked.remove(
+                    clientId,
+                    stored,
+                    atomicBatch,
+                    new ReservationCallback<>(() -> parked.setBusy(clientId, false), callback));
+        }
+    }
+
+    private void resume(String clientId, ParkedSession stored, Callback<Boolean> callback) {
+        String partitionsProblem = context.account().partitionsProblem(1);
+        Charge reserved = context.account().newCharge(MemoryUse.METADATA);
+        if (partitionsProblem != null) {
+            callback.onRejected(new RejectedException(ErrorCode.BUSY, partitionsProblem));
+        } else if (!reserved.tryAdd(heapBytes(
+                clientId,
+                stored.row().subscriptions().stream()
+                        .map(MqttSessionStore.Options::filter)
+                        .toList()))) {
+            callback.onRejected(RejectedException.overBudget(context.account(), MemoryUse.METADATA));
+        } else {
+            resumptionCount++;
+            new SessionResumption(
+                            sessions,
+                            clientId,
+                            stored,
+                            new ReservationCallback<>(
+                                    () -> {
+                                        resumptionCount--;
+                                        reserved.resize(0);
+                                    },
+                                    callback))
+                    .start();
+        }
+    }
+}
