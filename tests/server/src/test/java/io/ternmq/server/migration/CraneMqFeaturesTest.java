@@ -23,6 +23,7 @@ import io.ternmq.TernMQException;
 import io.ternmq.server.HttpApi;
 import io.ternmq.server.NodePorts;
 import io.ternmq.server.ServerFixture;
+import io.ternmq.server.registry.RegistryFixture;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** CraneMQ's description, feature by feature, against a server. Its Spring integration is in {@code tests/spring}. */
@@ -264,6 +266,12 @@ class CraneMqFeaturesTest {
                     .hasSize(2);
             assertConsumed(client, "wide", "widely", numbers(8));
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"ZOOKEEPER", "NACOS_2"})
+    void otherRegistries(RegistryFixture.Kind kind, @TempDir Path folder) throws Exception {
+        Features.clientsFindTheServerInARegistry(kind, folder);
     }
 
     @Test

@@ -12,6 +12,9 @@ import io.ternmq.StartAt;
 import io.ternmq.TernMQ;
 import io.ternmq.Transaction;
 import io.ternmq.TransactionChecker;
+import io.ternmq.server.ServerFixture;
+import io.ternmq.server.registry.RegistryFixture;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -177,6 +180,15 @@ final class Features {
             assertThatThrownBy(cancelled::commit).isInstanceOf(RuntimeException.class);
         }
         assertConsumed(mq, "payments", "ledger", List.of("committed"));
+    }
+
+    static void clientsFindTheServerInARegistry(RegistryFixture.Kind kind, Path folder) throws Exception {
+        try (RegistryFixture registry = kind.start(folder, null);
+                var unused = ServerFixture.start(folder.resolve("data"), "registry.address=" + registry.address("mq"));
+                TernMQ mq = connect("tern+" + registry.address("mq"))) {
+            mq.producer().timeout(TIMEOUT).open().send(Message.to("found").body("discovered"));
+            assertConsumed(mq, "found", "finders", List.of("discovered"));
+        }
     }
 
     static List<String> stored(TernMQ mq, String topic) {

@@ -10,8 +10,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpServer;
 import io.ternmq.Message;
 import io.ternmq.Producer;
+import io.ternmq.Reader;
 import io.ternmq.Schedule;
 import io.ternmq.SendReceipt;
+import io.ternmq.StartAt;
 import io.ternmq.TernMQ;
 import io.ternmq.server.HttpApi;
 import io.ternmq.server.ServerFixture;
@@ -21,6 +23,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
@@ -166,16 +169,36 @@ class LiteMqFeaturesTest {
     }
 
     @Test
-    void replicationWithAutomaticFailover(@TempDir Path folder) throws Exception {
-        try (var nodes = new Nodes(folder);
+    void replicasServeReadsAndTakeOver(@TempDir Path folder) throws Exception {
+        try (var nodes = new Nodes(folder, "cluster.follower-reads=true", "cluster.follower-read-lag=10");
                 TernMQ client = connect("tern://" + nodes.addresses())) {
             Producer producer =
                     client.producer().timeout(Features.TIMEOUT).attempts(16).open();
+            client.admin().putTopic("backlog", 1);
+            producer.send(numbers(100).stream()
+                    .map(body -> Message.to("backlog").body(body))
+                    .toList());
+            await().untilAsserted(() -> {
+                assertThat(readAll(client, "backlog")).isEqualTo(numbers(100));
+                assertThat(nodes.http().text("GET", "/metrics", ""))
+                        .containsPattern("ternmq_follower_read_messages_total\\S* [1-9]");
+            });
+
             client.admin().putTopic("replicated", 1);
             producer.send(Message.to("replicated").body("0"));
             nodes.stopLeader();
             producer.send(Message.to("replicated").body("1"));
             assertConsumed(client, "replicated", "survivors", numbers(2));
         }
+    }
+
+    private static List<String> readAll(TernMQ client, String topic) {
+        List<String> bodies = new ArrayList<>();
+        try (Reader reader = client.reader(topic).startAt(StartAt.EARLIEST).open()) {
+            while (reader.lag().messages() > 0) {
+                reader.read(20, Features.TIMEOUT).forEach(message -> bodies.add(message.text()));
+            }
+        }
+        return bodies;
     }
 }

@@ -12,6 +12,10 @@ import io.ternmq.Reader;
 import io.ternmq.ReceivedMessage;
 import io.ternmq.SendReceipt;
 import io.ternmq.TernMQ;
+import io.ternmq.server.HttpApi;
+import io.ternmq.server.SettingsReader;
+import io.ternmq.server.TernServer;
+import io.ternmq.server.registry.RegistryFixture;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -20,7 +24,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** LMQ's description, feature by feature, against its minimal deployment: three nodes that register in Consul. */
+/** LMQ's description, feature by feature, against its minimal deployment: three nodes. */
 class LmqFeaturesTest {
     private static Nodes nodes;
     private static TernMQ mq;
@@ -41,6 +45,32 @@ class LmqFeaturesTest {
     void producerAndConsumerExamples() {
         mq.send(Message.to("test-topic").body("Hello, LMQ!"));
         assertConsumed(mq, "test-topic", "test-group", List.of("Hello, LMQ!"));
+    }
+
+    @Test
+    void consulHoldsTheServicesAndTheConfiguration(@TempDir Path folder) throws Exception {
+        try (RegistryFixture consul = RegistryFixture.Kind.CONSUL.start(folder, null)) {
+            String settings = "broker.name=broker-1\nregistry.address=" + consul.address("lmq");
+            consul.put("lmq.properties", settings);
+            SettingsReader reader = new SettingsReader()
+                    .config(consul.address("lmq.properties"))
+                    .text("data.dir", folder.resolve("data").toString(), "test");
+            List.of("nameserver.port", "broker.port", "grpc.port", "http.port", "mqtt.port")
+                    .forEach(port -> reader.text(port, "0", "test"));
+            try (TernServer server = TernServer.start(reader.settings());
+                    TernMQ client = connect("tern+" + consul.address("lmq"))) {
+                SendReceipt receipt = client.producer()
+                        .timeout(Features.TIMEOUT)
+                        .open()
+                        .send(Message.to("found").body("x"));
+                assertThat(receipt.partition().broker()).isEqualTo("broker-1");
+
+                consul.put("lmq.properties", settings + "\nlog.retention-time=99h");
+                var http = new HttpApi(server.httpPorts().get(0), "");
+                await().untilAsserted(() -> assertThat(http.get("settings").findValuesAsText("value"))
+                        .contains("99h"));
+            }
+        }
     }
 
     @Test

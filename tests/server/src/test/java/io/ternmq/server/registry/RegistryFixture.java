@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /** A registry that a test can stop and restart. */
-interface RegistryFixture extends AutoCloseable {
+public interface RegistryFixture extends AutoCloseable {
 
     enum Kind {
         CONSUL,
@@ -18,7 +18,7 @@ interface RegistryFixture extends AutoCloseable {
         REAL_NACOS;
 
         /** @param pem if not null, the address is that of a TLS port with this certificate */
-        RegistryFixture start(Path folder, @Nullable PemFiles pem) throws Exception {
+        public RegistryFixture start(Path folder, @Nullable PemFiles pem) throws Exception {
             RegistryFixture registry =
                     compareTo(NACOS_2) < 0 ? new RegistryProcess(this, folder, pem) : new NacosStub(this, pem);
             try {
