@@ -54,6 +54,11 @@ final class NodeGateways implements AutoCloseable {
         }
     }
 
+    /** Returns whether other machines can reach the remoting ports, if only through a proxy on this one. */
+    static boolean isExposed(ServerConfig config) {
+        return !ListenAddress.of(config.get(ServerSetting.HOST)).isLoopbackAddress() || externalAddress(config).isPresent();
+    }
+
     static Optional<HostPort> externalAddress(ServerConfig config) {
         return HostPort.parse(config.get(ServerSetting.EXTERNAL_ADDRESS));
     }

@@ -58,7 +58,7 @@ final class NodeServices implements AutoCloseable {
         return new AdminSettings(
                 number -> number == 0 ? directory : DataDirectory.ofShard(directory, number),
                 config.get(ServerSetting.RESERVE_SIZE),
-                !ListenAddress.of(config.get(ServerSetting.HOST)).isLoopbackAddress(),
+                NodeGateways.isExposed(config),
                 config.get(ServerSetting.HTTP_ENABLED),
                 ShardSpec.PORTS_APART,
                 new ProcessMetrics(directory));

@@ -98,7 +98,7 @@ public final class ServerSetting {
             "external.address",
             new Text(
                     text -> text.isEmpty()
-                            || (text.matches("[\\w.-]+:\\d+")
+                            || (text.matches("([\\w.-]+|\\[[\\p{XDigit}:.]+]):\\d+")
                                     && HostPort.parse(text).isPresent()),
                     "HOST:PORT, or empty"),
             "",

@@ -178,7 +178,7 @@ final class ShardServer implements AutoCloseable {
             LOG.error("No client that signs its requests can log in: {}", keyProblem);
         }
         boolean isExposed =
-                !ListenAddress.of(serverConfig.get(ServerSetting.HOST)).isLoopbackAddress();
+                NodeGateways.isExposed(serverConfig);
         if (isExposed && !broker.authentication().isRequired()) {
             LOG.warn("Anyone who can reach a RocketMQ port of this server has full access, because it has no "
                     + "users. To require authentication, run: tern user create admin --role admin --save "

@@ -14,9 +14,11 @@ final class FanOut {
     private FanOut() {}
 
     /** Returns whether the request is an admin tool's, and concerns the queues or messages of every shard. */
-    static boolean isQueryOfAllShards(int code) {
+    static boolean isAdminOfAllShards(int code) {
         return code == RequestCode.QUERY_MESSAGE
                 || code == RequestCode.CLONE_GROUP_OFFSET
+|| code == RequestCode.DELETE_TOPIC_IN_BROKER
+|| code == RequestCode.DELETE_SUBSCRIPTIONGROUP
                 || (table(code) != null && code != RequestCode.LOCK_BATCH_MQ);
     }
 
@@ -59,9 +61,9 @@ final class FanOut {
                         successes.stream().map(GatewayFrame::text).toList(), table));
     }
 
-    /** Queries fail if a shard is missing. Clients go on with the other shards, and repeat heartbeats and locks. */
+    /** Admin requests fail if a shard is missing. Clients go on with the other shards, and repeat heartbeats and locks. */
     private static boolean isTolerated(int request, int response) {
-        if (isQueryOfAllShards(request)) {
+        if (isAdminOfAllShards(request)) {
             return response == ResponseCode.TOPIC_NOT_EXIST || response == ResponseCode.QUERY_NOT_FOUND;
         }
         return request == RequestCode.LOCK_BATCH_MQ || response == ResponseCode.SERVICE_NOT_AVAILABLE;

@@ -46,8 +46,11 @@ final class GatewaySession {
     /** A shard leaves some failed requests without a response. Longer than any request takes. */
     private static final long PENDING_MS_MAX = 15 * 60_000;
 
-    /** Limits the queries of all shards, whose responses are held until the last one arrives. */
-    private static final int QUERIES_MAX = 64;
+    /** Limits the admin requests to all shards, whose responses are held until the last one arrives. */
+    private static final int ADMIN_REQUESTS_MAX = 64;
+
+    /** The heap estimate of a request, in its tunnel or while it awaits its response. */
+    private static final int REQUEST_BYTES = 384;
 
     /** The heap estimate of a tunnel. */
     private static final int TUNNEL_BYTES = 4 * 1024;
@@ -146,7 +149,7 @@ final class GatewaySession {
         if (pending.size() >= tunnels.length * (limits.requestsInFlightMax() + (long) limits.waitingPullsMax())) {
             throw RejectedException.busy();
         }
-        if (isForAll && FanOut.isQueryOfAllShards(frame.code()) && queryCount() >= QUERIES_MAX) {
+        if (isForAll && FanOut.isAdminOfAllShards(frame.code()) && adminCount() >= ADMIN_REQUESTS_MAX) {
             throw RejectedException.busy();
         }
         if (frame.code() == RequestCode.HEART_BEAT || frame.code() == RequestCode.UNREGISTER_CLIENT) {
@@ -155,43 +158,48 @@ final class GatewaySession {
         for (int i = first; i < end; i++) {
             ShardTunnel unused = tunnel(i);
         }
+        if (!frame.isOneway()) {
+            charge(REQUEST_BYTES);
+            request.responses = isForAll ? new ArrayList<>() : null;
+            remove(request.opaque);
+            pending.put(request.opaque, request);
+        }
         // The tunnels share the frame, but each may be the last to send it.
         int bytes = frame.bytes().readableBytes();
-        if (!port.admission().admitRequest((long) bytes * (end - first))) {
+        if (!port.admission().admitRequest((long) (bytes + REQUEST_BYTES) * (end - first))) {
+            if (!frame.isOneway()) {
+                remove(request.opaque);
+            }
             throw RejectedException.busy();
         }
         for (int i = first; i < end; i++) {
-            tunnel(i).write(frame.bytes().retainedDuplicate(), bytes);
+            tunnel(i).write(frame.bytes().retainedDuplicate(), bytes + REQUEST_BYTES);
             // Waiting for an election would make the client give up on the shards that work.
             request.shards.set(
                     i,
                     !isForAll
-                            || FanOut.isQueryOfAllShards(frame.code())
+                            || FanOut.isAdminOfAllShards(frame.code())
                             || port.dialer().isAvailable(i));
         }
         if (request.shards.isEmpty()) {
             request.shards.set(first, end);
-        }
-        if (!frame.isOneway()) {
-            request.responses = isForAll ? new ArrayList<>() : null;
-            pending.put(request.opaque, request);
-        }
+}
         if (frame.code() == RequestCode.HEART_BEAT && port.dialer().chargeConnection(bytes) == null) {
             heartbeat = ByteBufUtil.getBytes(frame.bytes());
             heartbeatMs = ageMs;
         }
     }
 
-    private long queryCount() {
+    private long adminCount() {
         return pending.values().stream()
-                .filter(request -> request.responses != null && FanOut.isQueryOfAllShards(request.code))
+                .filter(request -> request.responses != null && FanOut.isAdminOfAllShards(request.code))
                 .count();
     }
 
     private void forwardResponse(RemotingFrame response) {
         int shard = response.opaque() & ((1 << SHARD_BITS) - 1);
         ShardTunnel tunnel = shard < tunnels.length ? tunnels[shard] : null;
-        int bytes = response.bytes().readableBytes();
+        int bytes = response.bytes().readableBytes() + REQUEST_BYTES;
         if (tunnel != null && port.admission().admitRequest(bytes)) {
             encoder.beginResponse(
                     response.format(), response.opaque() >>> SHARD_BITS, response.code(), response.remark());
@@ -206,10 +214,7 @@ final class GatewaySession {
     private ShardTunnel tunnel(int shard) {
         ShardTunnel tunnel = tunnels[shard];
         if (tunnel == null) {
-            String rejectionReason = port.dialer().chargeConnection(TUNNEL_BYTES);
-            if (rejectionReason != null) {
-                throw new RejectedException(ErrorCode.BUSY, rejectionReason);
-            }
+            charge(TUNNEL_BYTES);
             tunnel = new ShardTunnel(this, port, client, shard);
             tunnels[shard] = tunnel;
             if (heartbeat != null) {
@@ -217,6 +222,19 @@ final class GatewaySession {
             }
         }
         return tunnel;
+    }
+
+    private void charge(int bytes) {
+        String rejectionReason = port.dialer().chargeConnection(bytes);
+        if (rejectionReason != null) {
+            throw new RejectedException(ErrorCode.BUSY, rejectionReason);
+        }
+    }
+
+    private void remove(int opaque) {
+        if (pending.remove(opaque) != null) {
+            port.dialer().releaseConnection(REQUEST_BYTES);
+        }
     }
 
     private void forgetHeartbeat() {
@@ -253,7 +271,7 @@ final class GatewaySession {
         }
         request.shards.clear(shard);
         if (request.shards.isEmpty()) {
-            pending.remove(opaque);
+remove(opaque);
         }
         List<GatewayFrame> responses = request.responses;
         if (responses != null) {
@@ -387,7 +405,7 @@ final class GatewaySession {
         if (ageMs - heartbeatMs > HEARTBEAT_REPEATED_MS_MAX) {
             forgetHeartbeat();
         }
-        pending.values().removeIf(request -> ageMs - request.sinceMs > PENDING_MS_MAX);
+        pending.values().stream().filter(request -> ageMs - request.sinceMs > PENDING_MS_MAX).toList().forEach(request -> remove(request.opaque));
         RemotingLimits limits = port.admission().limits();
         if (ageMs - activeMs >= limits.idleMs() || ageMs - writableMs >= outbound.stallTimeoutMs(limits.stalledMs())) {
             disconnect();
@@ -402,7 +420,7 @@ final class GatewaySession {
     void onClosed() {
         sweeper.cancel(false);
         forgetHeartbeat();
-        pending.clear();
+        List.copyOf(pending.keySet()).forEach(this::remove);
         outbound.close();
         for (int shard = 0; shard < tunnels.length; shard++) {
             ShardTunnel tunnel = tunnels[shard];

@@ -1,5 +1,7 @@
 package io.ternmq.remoting.gateway;
 
+import io.ternmq.remoting.body.LockBody;
+import java.util.List;
 import io.ternmq.node.gateway.ShardDialer;
 import io.ternmq.protocol.remoting.BadFieldException;
 import io.ternmq.protocol.remoting.RemotingFrame;
@@ -16,6 +18,9 @@ final class RequestRouter {
     static final int ALL_SHARDS = -1;
 
     private static final int NO_SHARD = -1;
+
+/** The client is not authenticated yet, and a parsed body takes many times its size. */
+private static final int PARSED_LOCK_BYTES_MAX = 64 * 1024;
 
     private final ShardDialer dialer;
     private final int onlyShard;
@@ -45,15 +50,26 @@ final class RequestRouter {
         }
         return switch (request.code()) {
             case RequestCode.HEART_BEAT,
-                    RequestCode.UNREGISTER_CLIENT,
-                    RequestCode.LOCK_BATCH_MQ,
-                    RequestCode.UNLOCK_BATCH_MQ -> ALL_SHARDS;
+                    RequestCode.UNREGISTER_CLIENT -> ALL_SHARDS;
+case RequestCode.LOCK_BATCH_MQ, RequestCode.UNLOCK_BATCH_MQ -> ofLock(request);
             // Requesters and repliers meet at the first shard, whatever the reply's route says.
             case RequestCode.SEND_REPLY_MESSAGE, RequestCode.SEND_REPLY_MESSAGE_V2 -> 0;
             case RequestCode.CHECK_CLIENT_CONFIG -> anyAvailable();
             case RequestCode.BATCH_ACK_MESSAGE -> named(BatchAcknowledgeBody.brokerName(request.body()));
             default -> byFields(request);
         };
+    }
+
+    /** Each shard picks its own queues from a request that has those of several. */
+    private int ofLock(RemotingFrame request) {
+if (request.body().readableBytes() > PARSED_LOCK_BYTES_MAX) {
+return ALL_SHARDS;
+}
+        List<Integer> shards = LockBody.parse(request.body()).queues().stream()
+                .map(queue -> isMerged(request) ? queue.queueId() % dialer.shardCount() : dialer.shardOf(queue.brokerName()))
+                .distinct()
+                .toList();
+        return shards.size() == 1 && shards.get(0) >= 0 ? shards.get(0) : ALL_SHARDS;
     }
 
     private int byFields(RemotingFrame request) {
@@ -81,17 +97,25 @@ final class RequestRouter {
             throw new BadFieldException(
                     "bname",
                     null,
-                    "a broker name, because all shards have this address; TernMQ's current client and RocketMQ's "
-                            + "Java client from 5.1 on send one");
+                    "a broker name, because all shards have this address; use a newer client, or a node's own address");
         }
-        return FanOut.isQueryOfAllShards(request.code()) ? ALL_SHARDS : 0;
+        return FanOut.isAdminOfAllShards(request.code()) ? ALL_SHARDS : 0;
     }
 
+    /** Returns whether the first shard's response would pass for the whole server's, and be wrong. */
     private static boolean needsBrokerName(int code) {
-        return code == RequestCode.POP_MESSAGE
-                || code == RequestCode.PEEK_MESSAGE
-                || code == RequestCode.NOTIFICATION
-                || code == RequestCode.RECALL_MESSAGE;
+        return switch (code) {
+            case RequestCode.POP_MESSAGE,
+                    RequestCode.PEEK_MESSAGE,
+                    RequestCode.NOTIFICATION,
+                    RequestCode.RECALL_MESSAGE,
+                    RequestCode.GET_ALL_CONSUMER_OFFSET,
+                    RequestCode.GET_BROKER_CONSUME_STATS,
+                    RequestCode.QUERY_CORRECTION_OFFSET,
+                    RequestCode.GET_TIMER_METRICS,
+                    RequestCode.TERN_LIST_TIMERS -> true;
+            default -> false;
+        };
     }
 
     /** Only the first shard creates topics, so it gets the sends that would create one. */

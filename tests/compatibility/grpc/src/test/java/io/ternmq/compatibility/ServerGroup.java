@@ -27,15 +27,8 @@ public final class ServerGroup implements AutoCloseable {
     /** A server whose remoting and gRPC clients reach only its external ports: it does not listen where it advertises. */
     public static ServerGroup behindOneAddress(Map<String, String> settings) throws IOException {
         int port = ReservedPorts.take();
-        var all = new HashMap<>(settings);
-        all.put("server.advertise", "127.0.0.2");
-        all.put("external.address", "127.0.0.1:" + port);
-        all.put("external.port", Integer.toString(port));
-        all.put("external.grpc-port", Integer.toString(port - 1));
-        ServerGroup group = standalone(all);
-        group.externalPort = port;
-        Waiting.soon()
-                .until(() -> Files.readString(group.servers.get(0).log()).contains("Serving external gRPC clients"));
+var group = new ServerGroup(List.of(ServerProcess.startBehind(port, withPorts(settings))));
+group.externalPort = port;
         return group;
     }
 

@@ -56,22 +56,7 @@ class OneAddressTest {
     static void start() throws IOException {
         int port = ReservedPorts.take();
         external = "127.0.0.1:" + port;
-        server = ServerProcess.start(Map.of(
-                "server.shards",
-                Integer.toString(SHARDS),
-                "server.advertise",
-                "127.0.0.2",
-                "external.address",
-                external,
-                "external.port",
-                Integer.toString(port),
-                "external.grpc-port",
-                Integer.toString(port - 1),
-                "transaction.timeout",
-                "1s",
-                "transaction.check-interval",
-                "1s"));
-        Waiting.soon().until(() -> Files.readString(server.log()).contains("Serving external gRPC clients"));
+server = ServerProcess.startBehind(port, Map.of("server.shards", Integer.toString(SHARDS), "transaction.timeout", "1s", "transaction.check-interval", "1s"));
     }
 
     @AfterAll

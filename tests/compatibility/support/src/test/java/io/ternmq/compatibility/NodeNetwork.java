@@ -45,8 +45,16 @@ final class NodeNetwork implements AutoCloseable {
 
     /** @return nothing where this machine does not allow it */
     static Optional<NodeNetwork> open(int count) {
+        return open(count, true);
+    }
+
+    /** @param cuts whether {@link #cut} is needed, and so {@code nft} */
+    static Optional<NodeNetwork> open(int count, boolean cuts) {
         var network = new NodeNetwork(count);
         try {
+            if (cuts) {
+                run("nft", "--version");
+            }
             network.make();
             return Optional.of(network);
         } catch (IOException e) {
@@ -57,7 +65,6 @@ final class NodeNetwork implements AutoCloseable {
     }
 
     private void make() throws IOException {
-        run("nft", "--version");
         run("ip", "link", "add", name, "type", "bridge");
         run("ip", "addr", "add", subnet + "1/24", "dev", name);
         run("ip", "link", "set", name, "up");
@@ -109,12 +116,10 @@ final class NodeNetwork implements AutoCloseable {
         }
     }
 
-    /** Drops all that this process sends to the node. Other namespaces still reach it. */
+    /** Drops all that the node sends to this process. Other namespaces still reach it. */
     void hideFromClients(int node) {
         try {
-            inside(node, "nft", "add", "table", "inet", "hidden");
-            inside(node, "nft", "add chain inet hidden in { type filter hook input priority 0; }");
-            inside(node, "nft", "add rule inet hidden in ip saddr " + subnet + "1 drop");
+            inside(node, "ip", "route", "add", "blackhole", subnet + "1/32");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -82,6 +82,21 @@ final class ServerProcess implements AutoCloseable {
         }
     }
 
+    /**
+     * A server with an external address at this loopback port, and its gRPC port just below. It does not listen where
+     * it advertises, so a client that leaves the external address fails.
+     */
+    static ServerProcess startBehind(int externalPort, Map<String, String> settings) {
+        var all = new HashMap<>(settings);
+        all.put("server.advertise", "127.0.0.2");
+        all.put("external.address", LOOPBACK + ":" + externalPort);
+        all.put("external.port", Integer.toString(externalPort));
+        all.put("external.grpc-port", Integer.toString(externalPort - 1));
+        ServerProcess server = start(all);
+        Waiting.soon().until(() -> server.accepts(externalPort - 1));
+        return server;
+    }
+
     /** So many servers that are one cluster, each ready to take connections. */
     static List<ServerProcess> startCluster(int count, Map<String, String> settings) {
         Assumptions.assumeFalse(SharedBroker.isOutside(), "needs servers of its own");
@@ -184,9 +199,7 @@ final class ServerProcess implements AutoCloseable {
         return port;
     }
 
-    boolean isAlive() {
-        return process.isAlive();
-    }
+    
 
     /** Reads a file of its data directory. */
     String text(String file) throws IOException {
