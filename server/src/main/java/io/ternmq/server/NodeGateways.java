@@ -56,7 +56,8 @@ final class NodeGateways implements AutoCloseable {
 
     /** Returns whether other machines can reach the remoting ports, if only through a proxy on this one. */
     static boolean isExposed(ServerConfig config) {
-        return !ListenAddress.of(config.get(ServerSetting.HOST)).isLoopbackAddress() || externalAddress(config).isPresent();
+        return !ListenAddress.of(config.get(ServerSetting.HOST)).isLoopbackAddress()
+                || externalAddress(config).isPresent();
     }
 
     static Optional<HostPort> externalAddress(ServerConfig config) {

@@ -177,8 +177,7 @@ final class ShardServer implements AutoCloseable {
         if (keyProblem != null) {
             LOG.error("No client that signs its requests can log in: {}", keyProblem);
         }
-        boolean isExposed =
-                NodeGateways.isExposed(serverConfig);
+        boolean isExposed = NodeGateways.isExposed(serverConfig);
         if (isExposed && !broker.authentication().isRequired()) {
             LOG.warn("Anyone who can reach a RocketMQ port of this server has full access, because it has no "
                     + "users. To require authentication, run: tern user create admin --role admin --save "

@@ -1,13 +1,13 @@
 package io.ternmq.log;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.ternmq.protocol.message.MessageRecordLayout;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import org.agrona.collections.LongArrayList;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import java.util.Random;
 
 /** One replica selects messages from its index, and another one reads them. */
 class LocatedReadTest {
@@ -20,7 +20,8 @@ class LocatedReadTest {
     private final ReadScratch scratch = new ReadScratch();
     private final LongArrayList locations = new LongArrayList();
     private final List<Long> numbers = new ArrayList<>();
-    private final RecordSink sink = (buffer, index, length, offset) -> numbers.add(TestRecords.number(buffer, index, length));
+    private final RecordSink sink =
+            (buffer, index, length, offset) -> numbers.add(TestRecords.number(buffer, index, length));
 
     private long sendToBoth(int queueNo, long number, int bodyBytes) {
         follower.send(queueNo, number, bodyBytes);
@@ -55,7 +56,8 @@ class LocatedReadTest {
             for (long offset = first; offset < leader.log.queues().maxOffset(QUEUE); ) {
                 ReadResult result = locate(offset, limits, filter, Long.MAX_VALUE);
                 assertThat(result.count()).isLessThanOrEqualTo(limits.countMax());
-                assertThat(result.count() <= 1 || result.bytes() <= limits.bytesMax()).isTrue();
+                assertThat(result.count() <= 1 || result.bytes() <= limits.bytesMax())
+                        .isTrue();
                 assertThat(result.nextOffset()).isGreaterThan(offset);
                 assertThat(readAtFollower()).isTrue();
                 offset = result.nextOffset();
@@ -69,7 +71,9 @@ class LocatedReadTest {
         sendToBoth(QUEUE, 0, 8);
         leader.send(QUEUE, 1);
 
-        assertThat(locate(0, ALL, TagFilter.ALL, follower.log.committedPosition()).nextOffset()).isEqualTo(1);
+        assertThat(locate(0, ALL, TagFilter.ALL, follower.log.committedPosition())
+                        .nextOffset())
+                .isEqualTo(1);
         assertThat(readAtFollower()).isTrue();
         assertThat(numbers).containsExactly(0L);
     }

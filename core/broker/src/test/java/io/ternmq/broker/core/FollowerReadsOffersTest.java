@@ -1,8 +1,9 @@
 package io.ternmq.broker.core;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 class FollowerReadsOffersTest {
 

@@ -17,8 +17,8 @@ final class FanOut {
     static boolean isAdminOfAllShards(int code) {
         return code == RequestCode.QUERY_MESSAGE
                 || code == RequestCode.CLONE_GROUP_OFFSET
-|| code == RequestCode.DELETE_TOPIC_IN_BROKER
-|| code == RequestCode.DELETE_SUBSCRIPTIONGROUP
+                || code == RequestCode.DELETE_TOPIC_IN_BROKER
+                || code == RequestCode.DELETE_SUBSCRIPTIONGROUP
                 || (table(code) != null && code != RequestCode.LOCK_BATCH_MQ);
     }
 

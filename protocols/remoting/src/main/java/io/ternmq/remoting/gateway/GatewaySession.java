@@ -183,7 +183,7 @@ final class GatewaySession {
         }
         if (request.shards.isEmpty()) {
             request.shards.set(first, end);
-}
+        }
         if (frame.code() == RequestCode.HEART_BEAT && port.dialer().chargeConnection(bytes) == null) {
             heartbeat = ByteBufUtil.getBytes(frame.bytes());
             heartbeatMs = ageMs;
@@ -271,7 +271,7 @@ final class GatewaySession {
         }
         request.shards.clear(shard);
         if (request.shards.isEmpty()) {
-remove(opaque);
+            remove(opaque);
         }
         List<GatewayFrame> responses = request.responses;
         if (responses != null) {
@@ -405,7 +405,10 @@ remove(opaque);
         if (ageMs - heartbeatMs > HEARTBEAT_REPEATED_MS_MAX) {
             forgetHeartbeat();
         }
-        pending.values().stream().filter(request -> ageMs - request.sinceMs > PENDING_MS_MAX).toList().forEach(request -> remove(request.opaque));
+        pending.values().stream()
+                .filter(request -> ageMs - request.sinceMs > PENDING_MS_MAX)
+                .toList()
+                .forEach(request -> remove(request.opaque));
         RemotingLimits limits = port.admission().limits();
         if (ageMs - activeMs >= limits.idleMs() || ageMs - writableMs >= outbound.stallTimeoutMs(limits.stalledMs())) {
             disconnect();

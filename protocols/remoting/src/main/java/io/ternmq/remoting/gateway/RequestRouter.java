@@ -1,14 +1,14 @@
 package io.ternmq.remoting.gateway;
 
-import io.ternmq.remoting.body.LockBody;
-import java.util.List;
 import io.ternmq.node.gateway.ShardDialer;
 import io.ternmq.protocol.remoting.BadFieldException;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.remoting.body.BatchAcknowledgeBody;
+import io.ternmq.remoting.body.LockBody;
 import io.ternmq.remoting.connection.ShardAddressing;
 import io.ternmq.remoting.route.RouteRequests;
+import java.util.List;
 import java.util.stream.IntStream;
 
 /** Picks the shard of each request, by the rules of {@link ShardAddressing}. Thread-safe. */
@@ -19,8 +19,8 @@ final class RequestRouter {
 
     private static final int NO_SHARD = -1;
 
-/** The client is not authenticated yet, and a parsed body takes many times its size. */
-private static final int PARSED_LOCK_BYTES_MAX = 64 * 1024;
+    /** The client is not authenticated yet, and a parsed body takes many times its size. */
+    private static final int PARSED_LOCK_BYTES_MAX = 64 * 1024;
 
     private final ShardDialer dialer;
     private final int onlyShard;
@@ -49,9 +49,8 @@ private static final int PARSED_LOCK_BYTES_MAX = 64 * 1024;
             return onlyShard;
         }
         return switch (request.code()) {
-            case RequestCode.HEART_BEAT,
-                    RequestCode.UNREGISTER_CLIENT -> ALL_SHARDS;
-case RequestCode.LOCK_BATCH_MQ, RequestCode.UNLOCK_BATCH_MQ -> ofLock(request);
+            case RequestCode.HEART_BEAT, RequestCode.UNREGISTER_CLIENT -> ALL_SHARDS;
+            case RequestCode.LOCK_BATCH_MQ, RequestCode.UNLOCK_BATCH_MQ -> ofLock(request);
             // Requesters and repliers meet at the first shard, whatever the reply's route says.
             case RequestCode.SEND_REPLY_MESSAGE, RequestCode.SEND_REPLY_MESSAGE_V2 -> 0;
             case RequestCode.CHECK_CLIENT_CONFIG -> anyAvailable();
@@ -62,11 +61,12 @@ case RequestCode.LOCK_BATCH_MQ, RequestCode.UNLOCK_BATCH_MQ -> ofLock(request);
 
     /** Each shard picks its own queues from a request that has those of several. */
     private int ofLock(RemotingFrame request) {
-if (request.body().readableBytes() > PARSED_LOCK_BYTES_MAX) {
-return ALL_SHARDS;
-}
+        if (request.body().readableBytes() > PARSED_LOCK_BYTES_MAX) {
+            return ALL_SHARDS;
+        }
         List<Integer> shards = LockBody.parse(request.body()).queues().stream()
-                .map(queue -> isMerged(request) ? queue.queueId() % dialer.shardCount() : dialer.shardOf(queue.brokerName()))
+                .map(queue ->
+                        isMerged(request) ? queue.queueId() % dialer.shardCount() : dialer.shardOf(queue.brokerName()))
                 .distinct()
                 .toList();
         return shards.size() == 1 && shards.get(0) >= 0 ? shards.get(0) : ALL_SHARDS;

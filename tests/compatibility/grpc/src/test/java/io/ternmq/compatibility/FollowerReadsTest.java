@@ -1,10 +1,22 @@
 package io.ternmq.compatibility;
 
+import static io.ternmq.compatibility.GrpcClients.unique;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.ternmq.Credentials;
 import io.ternmq.Partition;
+import io.ternmq.Reader;
 import io.ternmq.StartAt;
 import io.ternmq.TernMQ;
+import java.io.RandomAccessFile;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -19,8 +31,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.rocketmq.acl.common.AclClientRPCHook;
 import org.apache.rocketmq.acl.common.SessionCredentials;
+import org.apache.rocketmq.client.ClientConfig;
+import org.apache.rocketmq.client.consumer.DefaultMQPullConsumer;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 import org.apache.rocketmq.client.consumer.MessageSelector;
 import org.apache.rocketmq.client.consumer.PullResult;
@@ -30,30 +45,19 @@ import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.common.TopicConfig;
 import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.common.message.MessageQueue;
 import org.apache.rocketmq.remoting.RPCHook;
+import org.apache.rocketmq.remoting.protocol.subscription.SubscriptionGroupConfig;
 import org.apache.rocketmq.tools.admin.DefaultMQAdminExt;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
-import static io.ternmq.compatibility.GrpcClients.unique;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
-import io.ternmq.Reader;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import org.apache.rocketmq.client.ClientConfig;
-import org.apache.rocketmq.client.consumer.DefaultMQPullConsumer;
-import org.apache.rocketmq.common.message.MessageQueue;
-import org.apache.rocketmq.remoting.protocol.subscription.SubscriptionGroupConfig;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
  * Consumers with a backlog on three nodes with two shards. The tests share the cluster, and the last ones change it for
@@ -72,7 +76,8 @@ class FollowerReadsTest {
     private static final List<MessageQueue> QUEUES =
             List.of(new MessageQueue(TOPIC, "broker-a", 0), new MessageQueue(TOPIC, "broker-a-shard-1", 0));
     private static final Pattern SERVED = Pattern.compile("(?m)^ternmq_follower_read_messages_total\\{(.*)} (\\S+)$");
-    private static final HttpClient HTTP = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private static final HttpClient HTTP =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     private static List<ServerProcess> nodes = List.of();
     private static TernMQ mq;
@@ -82,14 +87,19 @@ class FollowerReadsTest {
 
     @BeforeAll
     static void start() throws Exception {
-        nodes = ServerProcess.startCluster(3, Map.of(
-                "cluster.shards", "2",
-                "cluster.follower-reads", "true",
-                "cluster.follower-read-lag", Integer.toString(LAG),
-                "cluster.election-timeout", "5s",
-                "cluster.balance-delay", "1h",
-                "http.port", ServerProcess.OWN_PORT));
-        mq = TernMQ.at("tern://" + addresses(",")).set("request.timeout", "15s").credentials(new Credentials("root", "secret-of-root")).open();
+        nodes = ServerProcess.startCluster(
+                3,
+                Map.of(
+                        "cluster.shards", "2",
+                        "cluster.follower-reads", "true",
+                        "cluster.follower-read-lag", Integer.toString(LAG),
+                        "cluster.election-timeout", "5s",
+                        "cluster.balance-delay", "1h",
+                        "http.port", ServerProcess.OWN_PORT));
+        mq = TernMQ.at("tern://" + addresses(","))
+                .set("request.timeout", "15s")
+                .credentials(new Credentials("root", "secret-of-root"))
+                .open();
         admin = configured(new DefaultMQAdminExt(signer("root"), TIMEOUT_MS));
         admin.start();
         Waiting.soon().ignoreExceptions().untilAsserted(() -> {
@@ -105,7 +115,9 @@ class FollowerReadsTest {
             producer.send(
                     IntStream.range(0, PER_QUEUE)
                             .mapToObj(i -> new org.apache.rocketmq.common.message.Message(
-                                    TOPIC, i % 2 == 0 ? "even" : "odd", Integer.toString(i).getBytes(StandardCharsets.UTF_8)))
+                                    TOPIC,
+                                    i % 2 == 0 ? "even" : "odd",
+                                    Integer.toString(i).getBytes(StandardCharsets.UTF_8)))
                             .toList(),
                     queue);
         }
@@ -138,11 +150,15 @@ class FollowerReadsTest {
 
             assertThat(all).extracting(FollowerReadsTest::number).isEqualTo(numbers(BATCH, 1));
             assertThat(brokerId(consumer, queue)).isZero();
-            expected += IntStream.iterate(BATCH, offset -> PER_QUEUE - offset >= LAG, offset -> offset + BATCH).count() * BATCH;
+            expected += IntStream.iterate(BATCH, offset -> PER_QUEUE - offset >= LAG, offset -> offset + BATCH)
+                            .count()
+                    * BATCH;
         }
 
         // Less if a follower misses an offer on a busy machine.
-        Waiting.soon().until(() -> served().values().stream().filter(count -> count > 0).count() >= QUEUES.size());
+        Waiting.soon()
+                .until(() ->
+                        served().values().stream().filter(count -> count > 0).count() >= QUEUES.size());
         assertThat(servedTotal()).isLessThanOrEqualTo(expected);
     }
 
@@ -163,11 +179,15 @@ class FollowerReadsTest {
         consumer.start();
         shutdowns.add(consumer::shutdown);
 
-        Waiting.soon().untilAsserted(() -> assertThat(byBroker.values()).hasSize(2).containsOnly(numbers(1, 2)));
+        Waiting.soon()
+                .untilAsserted(() -> assertThat(byBroker.values()).hasSize(2).containsOnly(numbers(1, 2)));
         consumer.shutdown();
-        Waiting.soon().untilAsserted(() -> assertThat(admin.examineConsumeStats(group, TOPIC).getOffsetTable().values())
-                .extracting(offsets -> offsets.getConsumerOffset())
-                .containsExactly((long) PER_QUEUE, (long) PER_QUEUE));
+        Waiting.soon()
+                .untilAsserted(() -> assertThat(admin.examineConsumeStats(group, TOPIC)
+                                .getOffsetTable()
+                                .values())
+                        .extracting(offsets -> offsets.getConsumerOffset())
+                        .containsExactly((long) PER_QUEUE, (long) PER_QUEUE));
         Waiting.soon().until(() -> servedTotal() > before + PER_QUEUE / 4);
     }
 
@@ -182,13 +202,13 @@ class FollowerReadsTest {
 
         long afterReader = servedTotal();
         var count = new AtomicInteger();
-        try (var unused = mq.consumer(unique("broadcast"))
+        var consumer = mq.consumer(unique("broadcast"))
                 .broadcast()
                 .startAt(StartAt.EARLIEST)
                 .on(TOPIC, message -> count.incrementAndGet())
-                .start()) {
-            Waiting.soon().until(() -> count.get() == 2 * PER_QUEUE && servedTotal() > afterReader + PER_QUEUE / 4);
-        }
+                .start();
+        shutdowns.add(consumer::close);
+        Waiting.soon().until(() -> count.get() == 2 * PER_QUEUE && servedTotal() > afterReader + PER_QUEUE / 4);
     }
 
     @Test
@@ -196,13 +216,29 @@ class FollowerReadsTest {
     void anSqlFilterHoldsAtAFollower() throws Exception {
         DefaultMQPullConsumer consumer = pullConsumer(unique("sql"), signer("root"));
         MessageQueue queue = QUEUES.get(1);
-        pullUntilRedirected(consumer, queue);
-        consumer.getDefaultMQPullConsumerImpl().getRebalanceImpl().getmQClientFactory().sendHeartbeatToAllBrokerWithLock();
 
-        PullResult result = consumer.pull(queue, MessageSelector.bySql("TAGS = 'odd'"), 0, 3, TIMEOUT_MS);
+        // The client sends an SQL filter only to a node that has answered its heartbeat.
+        PullResult result = Waiting.soon()
+                .pollInterval(Duration.ofMillis(200))
+                .pollInSameThread()
+                .ignoreExceptions()
+                .until(
+                        () -> {
+                            pullUntilRedirected(consumer, queue);
+                            consumer.getDefaultMQPullConsumerImpl()
+                                    .getRebalanceImpl()
+                                    .getmQClientFactory()
+                                    .sendHeartbeatToAllBrokerWithLock();
+                            return consumer.pull(queue, MessageSelector.bySql("TAGS = 'odd'"), 0, 3, TIMEOUT_MS);
+                        },
+                        Objects::nonNull);
 
-        assertThat(result.getMsgFoundList()).extracting(FollowerReadsTest::number).containsExactly(1, 3, 5);
-        assertThat(brokerId(consumer, queue)).as("the leader has to read the records anyway").isZero();
+        assertThat(result.getMsgFoundList())
+                .extracting(FollowerReadsTest::number)
+                .containsExactly(1, 3, 5);
+        assertThat(brokerId(consumer, queue))
+                .as("the leader has to read the records anyway")
+                .isZero();
     }
 
     @Test
@@ -226,9 +262,34 @@ class FollowerReadsTest {
 
     @Test
     @Order(6)
+    void theLeaderServesAMessageThatIsCorruptAtTheFollower() throws Exception {
+        DefaultMQPullConsumer consumer = pullConsumer(unique("pull"), signer("root"));
+        MessageQueue queue = QUEUES.get(0);
+        long position =
+                consumer.pull(queue, "*", BATCH + 1, 1).getMsgFoundList().get(0).getCommitLogOffset();
+        pullUntilRedirected(consumer, queue);
+        ServerProcess follower = follower(consumer, queue);
+        try (Stream<Path> segments = Files.list(follower.segments());
+                var first = new RandomAccessFile(
+                        segments.sorted().findFirst().orElseThrow().toFile(), "rw")) {
+            first.seek(position);
+            first.writeLong(-1);
+        }
+
+        assertThat(pullFrom(consumer, queue, BATCH))
+                .extracting(FollowerReadsTest::number)
+                .isEqualTo(numbers(BATCH, 1));
+        assertThat(Files.readString(follower.log())).contains("the leader serves the reads");
+    }
+
+    @Test
+    @Order(7)
     void aRevokedRightHoldsAtAFollower() throws Exception {
         String broker = nodes.get(0).address();
-        Waiting.soon().pollInterval(Duration.ofMillis(500)).ignoreExceptions().untilAsserted(() -> admin.createUser(broker, "root", "secret-of-root", "Super"));
+        Waiting.soon()
+                .pollInterval(Duration.ofMillis(500))
+                .ignoreExceptions()
+                .untilAsserted(() -> admin.createUser(broker, "root", "secret-of-root", "Super"));
         admin.createUser(broker, "reader", "secret-of-reader", "Normal");
         admin.createAcl(broker, "User:reader", List.of("Topic:*", "Group:*"), List.of("Sub"), List.of(), "Allow");
         DefaultMQPullConsumer consumer = pullConsumer(unique("rights"), signer("reader"));
@@ -243,33 +304,30 @@ class FollowerReadsTest {
     }
 
     @Test
-    @Order(7)
+    @Order(8)
     void readsGoOnWithoutAGapWhenTheFollowerDies() throws Exception {
         DefaultMQPullConsumer consumer = pullConsumer(unique("pull"), signer("root"));
         MessageQueue queue = QUEUES.get(0);
         pullUntilRedirected(consumer, queue);
-        String follower = admin.examineTopicRouteInfo(TOPIC).getBrokerDatas().stream()
-                .filter(broker -> broker.getBrokerName().equals(queue.getBrokerName()))
-                .map(broker -> broker.getBrokerAddrs().get(brokerId(consumer, queue)))
-                .findFirst()
-                .orElseThrow();
+        ServerProcess follower = follower(consumer, queue);
         try (Reader reader = mq.reader(TOPIC).startAt(StartAt.EARLIEST).open()) {
-            reader.partitions().stream().filter(partition -> !isFirstShard(partition)).forEach(reader::pause);
+            reader.partitions().stream()
+                    .filter(partition -> !isFirstShard(partition))
+                    .forEach(reader::pause);
             List<Integer> read = new ArrayList<>();
             reader.read(BATCH, Duration.ofSeconds(15)).forEach(message -> read.add(Integer.parseInt(message.text())));
 
-            nodes.stream()
-                    .filter(node -> follower.equals("127.0.0.1:" + (node.port() + 4)))
-                    .findFirst()
-                    .orElseThrow()
-                    .kill();
+            follower.kill();
 
             assertThat(readAll(reader, read)).isEqualTo(numbers(0, 1));
         }
         // RocketMQ's client turns to another node once its route no longer lists the follower.
-        Waiting.soon().pollInterval(Duration.ofMillis(500)).ignoreExceptions().untilAsserted(() -> assertThat(pullFrom(consumer, queue, BATCH))
-                .extracting(FollowerReadsTest::number)
-                .isEqualTo(numbers(BATCH, 1)));
+        Waiting.soon()
+                .pollInterval(Duration.ofMillis(500))
+                .ignoreExceptions()
+                .untilAsserted(() -> assertThat(pullFrom(consumer, queue, BATCH))
+                        .extracting(FollowerReadsTest::number)
+                        .isEqualTo(numbers(BATCH, 1)));
     }
 
     private static RPCHook signer(String user) {
@@ -294,11 +352,23 @@ class FollowerReadsTest {
         });
     }
 
+    /** Returns the node of the consumer's next pull. */
+    private static ServerProcess follower(DefaultMQPullConsumer consumer, MessageQueue queue) throws Exception {
+        List<String> addresses = admin.examineTopicRouteInfo(TOPIC).getBrokerDatas().stream()
+                .map(broker -> broker.getBrokerAddrs().get(brokerId(consumer, queue)))
+                .toList();
+        return nodes.stream()
+                .filter(node -> addresses.contains(node.host() + ":" + (node.port() + 4)))
+                .findFirst()
+                .orElseThrow();
+    }
+
     private static long brokerId(DefaultMQPullConsumer consumer, MessageQueue queue) {
         return consumer.getDefaultMQPullConsumerImpl().getPullAPIWrapper().recalculatePullFromWhichNode(queue);
     }
 
-    private static List<MessageExt> pullFrom(DefaultMQPullConsumer consumer, MessageQueue queue, long first) throws Exception {
+    private static List<MessageExt> pullFrom(DefaultMQPullConsumer consumer, MessageQueue queue, long first)
+            throws Exception {
         List<MessageExt> all = new ArrayList<>();
         for (long offset = first; offset < PER_QUEUE; ) {
             PullResult result = consumer.pull(queue, "*", offset, BATCH);
@@ -328,7 +398,9 @@ class FollowerReadsTest {
     }
 
     private static List<Integer> numbers(int first, int step) {
-        return IntStream.iterate(first, i -> i < PER_QUEUE, i -> i + step).boxed().toList();
+        return IntStream.iterate(first, i -> i < PER_QUEUE, i -> i + step)
+                .boxed()
+                .toList();
     }
 
     private static long servedTotal() throws Exception {
@@ -338,10 +410,13 @@ class FollowerReadsTest {
     /** Returns the metric's values by their labels, which name the shard and the follower. */
     private static Map<String, Long> served() throws Exception {
         Waiting.letPass(Duration.ofMillis(200)); // a scrape is too costly for the usual polling
-        var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + nodes.get(0).httpPort() + "/metrics"));
-        return SERVED.matcher(HTTP.send(request.build(), HttpResponse.BodyHandlers.ofString()).body())
+        var request = HttpRequest.newBuilder(
+                URI.create("http://127.0.0.1:" + nodes.get(0).httpPort() + "/metrics"));
+        return SERVED.matcher(HTTP.send(request.build(), HttpResponse.BodyHandlers.ofString())
+                        .body())
                 .results()
-                .collect(Collectors.toMap(series -> series.group(1), series -> (long) Double.parseDouble(series.group(2))));
+                .collect(Collectors.toMap(
+                        series -> series.group(1), series -> (long) Double.parseDouble(series.group(2))));
     }
 
     private static String addresses(String separator) {

@@ -2,7 +2,6 @@ package io.ternmq.compatibility;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -27,8 +26,8 @@ public final class ServerGroup implements AutoCloseable {
     /** A server whose remoting and gRPC clients reach only its external ports: it does not listen where it advertises. */
     public static ServerGroup behindOneAddress(Map<String, String> settings) throws IOException {
         int port = ReservedPorts.take();
-var group = new ServerGroup(List.of(ServerProcess.startBehind(port, withPorts(settings))));
-group.externalPort = port;
+        var group = new ServerGroup(List.of(ServerProcess.startBehind(port, withPorts(settings))));
+        group.externalPort = port;
         return group;
     }
 

@@ -1,5 +1,12 @@
 package io.ternmq.compatibility;
 
+import static io.ternmq.compatibility.RocketMqClients.bodies;
+import static io.ternmq.compatibility.RocketMqClients.message;
+import static io.ternmq.compatibility.RocketMqClients.newGroup;
+import static io.ternmq.compatibility.RocketMqClients.newTopic;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -8,24 +15,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.apache.rocketmq.client.producer.SendResult;
+import org.apache.rocketmq.common.MQVersion;
+import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageQueue;
 import org.apache.rocketmq.common.message.MessageRequestMode;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
+import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import static io.ternmq.compatibility.RocketMqClients.bodies;
-import static io.ternmq.compatibility.RocketMqClients.message;
-import static io.ternmq.compatibility.RocketMqClients.newGroup;
-import static io.ternmq.compatibility.RocketMqClients.newTopic;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import org.apache.rocketmq.common.MQVersion;
-import org.apache.rocketmq.remoting.protocol.RequestCode;
-
-import org.apache.rocketmq.common.message.Message;
 
 /** What {@link OneAddressTest} leaves out: the features of the newer client, its tools, and clients that misbehave. */
 class ExternalPortTest {
@@ -90,17 +90,23 @@ class ExternalPortTest {
     void mqadminWorksOnAllShards() throws Exception {
         String topic = newTopic();
         try (MqAdmin tool = MqAdmin.start(external)) {
-            assertThat(tool.run("updateTopic", "-c", "DefaultCluster", "-t", topic, "-r", "1", "-w", "1")).contains("success");
+            assertThat(tool.run("updateTopic", "-c", "DefaultCluster", "-t", topic, "-r", "1", "-w", "1"))
+                    .contains("success");
             List<SendResult> sent = RocketMqClients.send(mq.producer(), topic, "m", 2);
 
-            assertThat(tool.run("clusterList")).contains("broker-a-shard-1", external).doesNotContain("127.0.0.2");
-            assertThat(tool.run("topicStatus", "-t", topic).lines().filter(line -> line.startsWith("broker-a"))).hasSize(2);
+            assertThat(tool.run("clusterList"))
+                    .contains("broker-a-shard-1", external)
+                    .doesNotContain("127.0.0.2");
+            assertThat(tool.run("topicStatus", "-t", topic).lines().filter(line -> line.startsWith("broker-a")))
+                    .hasSize(2);
             for (SendResult result : sent) {
-                assertThat(tool.run("queryMsgById", "-t", topic, "-i", result.getOffsetMsgId())).contains(result.getMsgId());
+                assertThat(tool.run("queryMsgById", "-t", topic, "-i", result.getOffsetMsgId()))
+                        .contains(result.getMsgId());
             }
             assertThat(tool.run("printMsg", "-t", topic)).contains("BODY: m0", "BODY: m1");
             assertThat(tool.run("brokerConsumeStats", "-b", external)).contains("all shards have this address");
-            assertThat(tool.run("deleteTopic", "-c", "DefaultCluster", "-t", topic)).contains("success");
+            assertThat(tool.run("deleteTopic", "-c", "DefaultCluster", "-t", topic))
+                    .contains("success");
             assertThat(mq.admin().fetchAllTopicList().getTopicList()).doesNotContain(topic);
         }
     }
@@ -110,7 +116,8 @@ class ExternalPortTest {
         try (var connection = new RawConnection(external)) {
             connection.write(request(RequestCode.GET_MAX_OFFSET, Map.of("topic", "any", "queueId", "0")));
             assertThat(connection.read().getRemark()).contains("bname", "all shards have this address");
-            connection.write(request(RequestCode.GET_MAX_OFFSET, Map.of("topic", "any", "queueId", "0", "bname", "other")));
+            connection.write(
+                    request(RequestCode.GET_MAX_OFFSET, Map.of("topic", "any", "queueId", "0", "bname", "other")));
             assertThat(connection.read().getRemark()).contains("other", "routes");
             connection.write(request(RequestCode.VIEW_MESSAGE_BY_ID, Map.of("offset", Long.toString(5L << 56))));
             assertThat(connection.read().getRemark()).contains("a message id of this server");
@@ -130,8 +137,22 @@ class ExternalPortTest {
         new Random(1).nextBytes(body);
         MessageQueue queue = producer.send(new Message(topic, body)).getMessageQueue();
         Map<String, String> pull = new HashMap<>(Map.of(
-                "consumerGroup", newGroup(), "topic", topic, "queueId", "0", "bname", queue.getBrokerName(),
-                "queueOffset", "0", "maxMsgNums", "1", "sysFlag", "4", "subscription", "*"));
+                "consumerGroup",
+                newGroup(),
+                "topic",
+                topic,
+                "queueId",
+                "0",
+                "bname",
+                queue.getBrokerName(),
+                "queueOffset",
+                "0",
+                "maxMsgNums",
+                "1",
+                "sysFlag",
+                "4",
+                "subscription",
+                "*"));
         pull.putAll(Map.of("commitOffset", "0", "suspendTimeoutMillis", "0", "subVersion", "0"));
 
         try (var stalled = new RawConnection(external)) {
@@ -139,9 +160,11 @@ class ExternalPortTest {
                 stalled.write(request(RequestCode.PULL_MESSAGE, pull));
             }
             assertThat(stalled.read().getBody()).hasSizeGreaterThan(body.length);
-            Waiting.soon().pollInterval(Duration.ofMillis(200)).untilAsserted(() -> assertThatThrownBy(
-                            () -> stalled.write(request(RequestCode.PULL_MESSAGE, pull)))
-                    .isInstanceOf(IOException.class));
+            Waiting.soon()
+                    .pollInterval(Duration.ofMillis(200))
+                    .untilAsserted(() -> assertThatThrownBy(
+                                    () -> stalled.write(request(RequestCode.PULL_MESSAGE, pull)))
+                            .isInstanceOf(IOException.class));
         }
 
         assertThat(mq.messagesOf(topic, 1)).hasSize(1);

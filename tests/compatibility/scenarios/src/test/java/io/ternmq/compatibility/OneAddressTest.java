@@ -8,7 +8,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,7 +55,15 @@ class OneAddressTest {
     static void start() throws IOException {
         int port = ReservedPorts.take();
         external = "127.0.0.1:" + port;
-server = ServerProcess.startBehind(port, Map.of("server.shards", Integer.toString(SHARDS), "transaction.timeout", "1s", "transaction.check-interval", "1s"));
+        server = ServerProcess.startBehind(
+                port,
+                Map.of(
+                        "server.shards",
+                        Integer.toString(SHARDS),
+                        "transaction.timeout",
+                        "1s",
+                        "transaction.check-interval",
+                        "1s"));
     }
 
     @AfterAll

@@ -199,8 +199,6 @@ final class ServerProcess implements AutoCloseable {
         return port;
     }
 
-    
-
     /** Reads a file of its data directory. */
     String text(String file) throws IOException {
         return Files.readString(folder.resolve("data").resolve(file));
