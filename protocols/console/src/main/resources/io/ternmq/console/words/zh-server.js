@@ -4,6 +4,7 @@ export default {
   // problem titles
   'Invalid request': '请求无效',
   'Permission denied': '没有权限',
+  'Cross-site request rejected': '跨站请求被拒绝',
   'Not found': '不存在',
   'Path not found': '路径不存在',
   'Method not allowed': '不支持该请求方法',
