@@ -16,6 +16,7 @@ import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.function.LongUnaryOperator;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.EpochClock;
@@ -56,6 +57,9 @@ public final class CommitLog implements AutoCloseable {
 
     private static final long WAIT_NS = 200_000;
 
+    /** The checkpoint interval while the deletion of a segment waits for a checkpoint. */
+    private static final long URGENT_CHECKPOINT_MS = 5_000;
+
     private final LogSettings settings;
     private final CommandLimits limits;
     private final Closeable lock;
@@ -84,6 +88,8 @@ public final class CommitLog implements AutoCloseable {
      * True if checkpoint slices go next. Copying messages for compaction and producing checkpoint slices take turns.
      */
     private boolean checkpointsTurn;
+
+    private boolean isCheckpointRequested;
 
     private final PublishedBounds bounds = new PublishedBounds();
     private final LogState state;
@@ -663,7 +669,8 @@ public final class CommitLog implements AutoCloseable {
             trim(bounds.startPosition()); // deletion was waiting for a checkpoint
         }
         ChainLink next = entries.nextLink();
-        if (readOnlyReason == null && checkpointProducer.isDue(nowMs, next.position(), settings.checkpoint())) {
+        if (readOnlyReason == null && checkpointProducer.isDue(nowMs, next.position(), checkpointInterval())) {
+            isCheckpointRequested = false;
             checkpointProducer.start(nowMs, next, bounds.startPosition());
         }
         int sliceCount = checkpointProducer.work(next.position());
@@ -671,6 +678,20 @@ public final class CommitLog implements AutoCloseable {
             maintenance.wake();
         }
         return sliceCount + indexes.queues().sweep(SWEEP_ROWS);
+    }
+
+    private LogSettings.CheckpointInterval checkpointInterval() {
+        LogSettings.CheckpointInterval usual = settings.checkpoint();
+        Segment[] segments = files.all();
+        boolean isDeletionWaiting = segments.length > 1 && segments[0].end() <= bounds.startPosition();
+        return isCheckpointRequested || isDeletionWaiting
+                ? new LogSettings.CheckpointInterval(usual.bytes(), Math.min(usual.ms(), URGENT_CHECKPOINT_MS))
+                : usual;
+    }
+
+    /** Makes the next checkpoint due within seconds, provided that the log has grown since the last one. */
+    public void requestCheckpoint() {
+        isCheckpointRequested = true;
     }
 
     /** Returns whether a checkpoint is in progress that {@link #workOnCheckpoint} has yet to finish. */
@@ -694,11 +715,16 @@ public final class CommitLog implements AutoCloseable {
         return checkpoints.newestPosition() == next.position();
     }
 
-    private void finishCheckpoint() {
+    /** Points the index to all committed copies of moved messages, after an fsync if one is needed. */
+    public void settleMovesNow() {
         if (!settleMoves()) {
             fsync();
             settleMoves();
         }
+    }
+
+    private void finishCheckpoint() {
+        settleMovesNow();
         while (checkpointProducer.task() != null) {
             logFailureLatch.check();
             checkpointProducer.work(entries.nextLink().position());
@@ -739,6 +765,44 @@ public final class CommitLog implements AutoCloseable {
      */
     public long retentionPosition(LongUnaryOperator ageMs, long neededPosition) {
         return Math.max(bounds.startPosition(), retention.position(ageMs, neededPosition));
+    }
+
+    /**
+     * Returns the position after the oldest full segments, whatever the retention policy says, or
+     * {@link #startPosition} if there are none.
+     *
+     * @param countMax the most segments to include
+     * @param limit no segment ends after this position; at most {@link #checkpointedPosition} for a trim
+     * @param sealedBeforeMs segments that became full after this time are left out
+     */
+    public long sealedPosition(int countMax, long limit, long sealedBeforeMs) {
+        return retention.sealedPosition(bounds.startPosition(), countMax, limit, sealedBeforeMs);
+    }
+
+    /** Returns the position before which neither of the two checkpoints needs the log. */
+    public long checkpointedPosition() {
+        return retention.replayablePosition();
+    }
+
+    /**
+     * Returns the time before which deleting whole segments by age would delete messages, or {@link Long#MAX_VALUE} if
+     * no segment began at an expired time.
+     */
+    public long segmentExpiryMs(LongPredicate isExpired) {
+        return retention.newestExpiredBeginMs(isExpired);
+    }
+
+    /**
+     * Deletes a queue's messages before an offset for all readers; 0 for none. Their space returns with their segments.
+     * The log does not store this, so its owner repeats the call when it restores or replays its state.
+     */
+    public void setFirstOffset(int queueNo, long offset) {
+        bounds.firstOffset(queueNo, offset);
+    }
+
+    /** Rejects clients' writes that much earlier, so that retained messages can still be moved on a full disk. */
+    public void reserveForCopies(long bytes) {
+        diskSpaceGuard.reserveForCopies(bytes);
     }
 
     /**

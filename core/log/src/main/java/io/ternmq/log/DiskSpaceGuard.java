@@ -35,6 +35,7 @@ final class DiskSpaceGuard {
     private long refreshedMs = Long.MIN_VALUE;
     private long refreshedPosition;
     private long usableBytes;
+    private long copyReserveBytes;
     private boolean stalled;
     private boolean reportedFull;
     /** Set by the preallocation task, which rechecks periodically. */
@@ -63,6 +64,11 @@ final class DiskSpaceGuard {
 
     void full(boolean newFull) {
         full = newFull;
+    }
+
+    /** Keeps that much free in addition to the reserve. */
+    void reserveForCopies(long bytes) {
+        copyReserveBytes = bytes;
     }
 
     boolean full() {
@@ -99,7 +105,9 @@ final class DiskSpaceGuard {
 
     private boolean admits(long bytes, boolean mayUseReserve) {
         return !stalled
-                && (mayUseReserve ? isPreallocated(bytes) || isFree(bytes) : !full && isFree(bytes + reserveBytes))
+                && (mayUseReserve
+                        ? isPreallocated(bytes) || isFree(bytes)
+                        : !full && isFree(bytes + reserveBytes + copyReserveBytes))
                 && (isFree(bytes + Math.max(reserveBytes, LOW_SPACE_BYTES)) || reserveIndexSpace.getAsBoolean());
     }
 

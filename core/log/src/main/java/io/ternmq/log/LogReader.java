@@ -296,7 +296,9 @@ public final class LogReader {
         long limit = Math.min(segment.end(), bounds.committedPosition());
         switch (entryLocator.find(segment, position, limit, scratch)) {
             case MESSAGE -> {
-                return deliver(scratch.entry(), sink) ? ReadStatus.READ : ReadStatus.NONE;
+                return !isDeleted(scratch.entry()) && deliver(scratch.entry(), sink)
+                        ? ReadStatus.READ
+                        : ReadStatus.NONE;
             }
             case DAMAGED_MESSAGE ->
                 corruptionTracker.report(
@@ -309,6 +311,10 @@ public final class LogReader {
             }
         }
         return ReadStatus.DAMAGED;
+    }
+
+    private boolean isDeleted(EntryView entry) {
+        return entry.destinationCount() > 0 && entry.queueOffset(0) < bounds.firstOffset(entry.queueNo(0));
     }
 
     private static boolean deliver(EntryView entry, RecordSink sink) {

@@ -1,6 +1,8 @@
 package io.ternmq.log;
 
 import io.ternmq.log.index.LogBounds;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The range of positions visible to readers. Both bounds only increase. Written by the writer thread, read by any
@@ -9,6 +11,7 @@ import io.ternmq.log.index.LogBounds;
 final class PublishedBounds implements LogBounds {
     private volatile long committedPosition;
     private volatile long startPosition;
+    private final Map<Integer, Long> firstOffsets = new ConcurrentHashMap<>();
 
     @Override
     public long committedPosition() {
@@ -26,5 +29,18 @@ final class PublishedBounds implements LogBounds {
 
     void start(long position) {
         startPosition = position;
+    }
+
+    @Override
+    public long firstOffset(int queueNo) {
+        return firstOffsets.isEmpty() ? 0 : firstOffsets.getOrDefault(queueNo, 0L);
+    }
+
+    void firstOffset(int queueNo, long offset) {
+        if (offset == 0) {
+            firstOffsets.remove(queueNo);
+        } else {
+            firstOffsets.put(queueNo, offset);
+        }
     }
 }

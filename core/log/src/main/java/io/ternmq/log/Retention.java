@@ -2,6 +2,7 @@ package io.ternmq.log;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.function.LongPredicate;
 import java.util.function.LongUnaryOperator;
 
 /**
@@ -59,6 +60,40 @@ final class Retention {
             begin = segments[i].begin();
         }
         return begin;
+    }
+
+    /** Returns the timestamp of the newest segment that began at an expired time, or {@link Long#MAX_VALUE}. */
+    long newestExpiredBeginMs(LongPredicate isExpired) {
+        Segment[] segments = files.all();
+        long foundMs = Long.MAX_VALUE;
+        int low = 0;
+        int high = segments.length;
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            long firstMs = firstTimeMs(segments[middle]);
+            if (firstMs != UNREADABLE && isExpired.test(firstMs)) {
+                foundMs = firstMs;
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return foundMs;
+    }
+
+    /** See {@link CommitLog#sealedPosition}. */
+    long sealedPosition(long from, int countMax, long limit, long sealedBeforeMs) {
+        long position = from;
+        int count = 0;
+        for (Segment segment : files.all()) {
+            if (segment.begin() > from) {
+                if (count++ == countMax || segment.begin() > limit || firstTimeMs(segment) > sealedBeforeMs) {
+                    break;
+                }
+                position = segment.begin();
+            }
+        }
+        return position;
     }
 
     /**

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +33,7 @@ final class ClockJumps {
     private final LongSupplier retentionMs;
     private final List<Gap> gaps = new ArrayList<>();
     private boolean changed;
+    private boolean keepsOldGaps;
 
     /** @param persisted the persisted setting, or null if there is none */
     ClockJumps(LongSupplier retentionMs, @Nullable String persisted) {
@@ -52,7 +54,7 @@ final class ClockJumps {
         if (!isSignificant(ms)) {
             return false;
         }
-        gaps.removeIf(gap -> ageMs(gap.endMs, nowMs) > retentionMs.getAsLong()); // their data has expired anyway
+        gaps.removeIf(gap -> !keepsOldGaps && ageMs(gap.endMs, nowMs) > retentionMs.getAsLong());
         if (gaps.size() == GAPS_MAX) {
             Gap first = gaps.remove(0);
             gaps.set(0, new Gap(gaps.get(0).endMs, gaps.get(0).ms + first.ms));
@@ -64,6 +66,21 @@ final class ClockJumps {
 
     /** Returns the age, for retention, of data written at the given time. */
     long ageMs(long timeMs, long nowMs) {
+        return ageMs(gaps, timeMs, nowMs);
+    }
+
+    /** Returns {@link #ageMs} at a fixed time, as a function that any thread may call. */
+    LongUnaryOperator agesAt(long nowMs) {
+        List<Gap> known = List.copyOf(gaps);
+        return timeMs -> ageMs(known, timeMs, nowMs);
+    }
+
+    /** Sets whether gaps outlive the server's retention time, as the messages of some topics do. */
+    void keepOldGaps(boolean keeps) {
+        keepsOldGaps = keeps;
+    }
+
+    private static long ageMs(List<Gap> gaps, long timeMs, long nowMs) {
         long ageMs = nowMs - timeMs;
         for (Gap gap : gaps) {
             ageMs -= timeMs < gap.endMs ? gap.ms : 0;

@@ -74,12 +74,18 @@ final class ReplayedState implements LogState, StateEffects {
     public void dropQueues(int[] queueNos, long position) {
         for (int queueNo : queueNos) {
             attachedLog().queues().drop(queueNo, position);
+            attachedLog().setFirstOffset(queueNo, 0);
         }
     }
 
     @Override
     public void trim(long position) {
         attachedLog().trim(position);
+    }
+
+    @Override
+    public void trimQueue(int queueNo, long firstOffset) {
+        attachedLog().setFirstOffset(queueNo, firstOffset);
     }
 
     private CommitLog attachedLog() {

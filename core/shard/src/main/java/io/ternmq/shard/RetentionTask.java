@@ -1,6 +1,7 @@
 package io.ternmq.shard;
 
 import io.ternmq.log.CommitLog;
+import io.ternmq.log.LogSettings;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.InternalCommand;
@@ -8,9 +9,13 @@ import io.ternmq.shard.compaction.Compaction;
 import io.ternmq.shard.copy.Relocator;
 import io.ternmq.shard.delay.DelayedDelivery;
 import io.ternmq.shard.record.LogTrimmed;
+import io.ternmq.shard.retention.ExpiredCounts;
+import io.ternmq.shard.retention.Expiry;
+import io.ternmq.shard.retention.LogPace;
 import io.ternmq.shard.state.ShardState;
 import io.ternmq.shard.timer.TimedDelivery;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /**
@@ -18,13 +23,17 @@ import java.util.function.Consumer;
  *
  * <p>Messages waiting in a delay level keep their part of the log from being deleted until they are delivered, which
  * takes at most two hours. Timers, pending half messages and the latest message per key of compacted topics are first
- * copied to the end of the log, in small steps. Old data is deleted only after all copies are durable. Shard thread
+ * copied to the end of the log, in small steps. Old data is deleted only after all copies are durable.
+ *
+ * <p>With retention per topic, {@link Expiry} deletes messages and {@link LogPace} chooses the segments. Shard thread
  * only.
  */
 final class RetentionTask {
     private static final long INTERVAL_MS = 10_000;
     /** Pause between steps, and while waiting for the copies to become durable. */
     private static final long PAUSE_MS = 10;
+    /** Pause between the steps that copy whole topics. */
+    private static final long COPY_PAUSE_MS = 2;
 
     /**
      * The free space required to write the record that trims the log. It is small because trimming is what frees
@@ -42,6 +51,13 @@ final class RetentionTask {
     private final Compaction compaction;
     private final List<Relocator> relocators;
     private final ShardListener listener;
+    private final ExpiredCounts expired;
+    private final Expiry expiry;
+    private final LogPace pace;
+    private boolean isPerTopic;
+    private long plannedVersion;
+    private int commandCount;
+    private long copiedBytes;
     private boolean paused;
     private boolean failed;
     private long nextMs;
@@ -53,6 +69,7 @@ final class RetentionTask {
     private long clearedPosition = NONE;
 
     RetentionTask(
+            LogSettings settings,
             CommitLog log,
             ShardState state,
             ClockJumps clockJumps,
@@ -70,24 +87,81 @@ final class RetentionTask {
         this.compaction = compaction;
         this.relocators = relocators;
         this.listener = listener;
+        this.expired = new ExpiredCounts(log.queues());
+        this.expiry = new Expiry(log, state, settings.segmentBytes(), clockJumps::agesAt, expired);
+        this.pace = new LogPace(log, state, settings, expiry, compaction, delayed, timed);
+        log.addBackgroundWork(expiry::survey);
         this.nextMs = nowMs + INTERVAL_MS;
+    }
+
+    /** Call before the first message is appended. */
+    void begin(Consumer<Command> executor) {
+        log.settleMovesNow(); // a follower may have applied a trim before it fsynced the copies
+        expiry.repair(executor);
+    }
+
+    /** Thread-safe. */
+    Map<ExpiredCounts.Pair, Long> expired() {
+        return expired.snapshot();
     }
 
     /** Returns when the next step is due, in epoch milliseconds. */
     long nextMs() {
-        return nextMs;
+        return Math.min(nextMs, expiry.nextMs());
     }
 
     /** Submits commands for the steps that are due, and returns their count. */
     int decide(long nowMs, Consumer<Command> executor) {
-        if (nowMs < nextMs) {
+        if (nowMs < nextMs && !expiry.isDue(nowMs)) {
             return 0;
         }
-        if (target == NONE && (RetentionHold.isActive(state, log, nowMs) || !chooseTarget(nowMs))) {
+        if (target == NONE && RetentionHold.isActive(state, log, nowMs)) {
             nextMs = nowMs + INTERVAL_MS;
+            expiry.postpone(nextMs);
             return 0;
         }
-        return advance(nowMs, executor);
+        commandCount = 0;
+        Consumer<Command> counting = command -> {
+            commandCount++;
+            executor.accept(command);
+        };
+        restartIfChanged();
+        boolean isSurveyed = expiry.decide(nowMs, counting);
+        restartIfChanged();
+        if (target == NONE && (isSurveyed || nowMs >= nextMs)) {
+            choose(nowMs, counting);
+        }
+        return target != NONE && nowMs >= nextMs ? advance(nowMs, counting) + commandCount : commandCount;
+    }
+
+    /** Abandons a trim that was planned for other settings, because it might delete what must now stay. */
+    private void restartIfChanged() {
+        boolean isActive = expiry.isActive();
+        if (isActive != isPerTopic
+                || (isActive && plannedVersion != state.topics().retentionVersion())) {
+            isPerTopic = isActive;
+            plannedVersion = state.topics().retentionVersion();
+            target = NONE;
+            compaction.cancel();
+            pace.reset();
+            expiry.surveyNow();
+        }
+    }
+
+    private void choose(long nowMs, Consumer<Command> executor) {
+        if (!isPerTopic) {
+            nextMs = chooseTarget(nowMs) ? nowMs : nowMs + INTERVAL_MS;
+            return;
+        }
+        long position = pace.choose(nowMs, executor);
+        if (position < 0) {
+            nextMs = nowMs + (position == LogPace.PENDING ? PAUSE_MS : INTERVAL_MS);
+        } else {
+            nextMs = nowMs;
+            target = position;
+            clearedPosition = NONE;
+            copiedBytes = 0;
+        }
     }
 
     private boolean chooseTarget(long nowMs) {
@@ -115,9 +189,13 @@ final class RetentionTask {
     private int advance(long nowMs, Consumer<Command> executor) {
         if (clearedPosition == NONE) {
             failed = false;
+            long before = log.endPosition();
             for (Relocator relocator : relocators) {
                 if (!relocator.relocate(target, command -> executeCopy(command, executor))) {
-                    nextMs = nowMs + (failed ? Decision.RETRY_MS : PAUSE_MS);
+                    nextMs = nowMs
+                            + (failed
+                                    ? Decision.RETRY_MS
+                                    : isPerTopic && log.endPosition() > before ? COPY_PAUSE_MS : PAUSE_MS);
                     return 1;
                 }
             }
@@ -134,12 +212,22 @@ final class RetentionTask {
         long position = target;
         target = NONE;
         nextMs = nowMs + INTERVAL_MS;
-        executor.accept(new InternalCommand(decision -> decision.append(new LogTrimmed(position))));
+        executor.accept(new InternalCommand(decision -> {
+            if (!isPerTopic) {
+                expired.beforeTrim(position, decision);
+            }
+            decision.append(new LogTrimmed(position));
+        }));
+        if (isPerTopic) {
+            pace.trimmed(copiedBytes, nowMs);
+        }
         return 1;
     }
 
     private void executeCopy(Command command, Consumer<Command> executor) {
+        long before = log.endPosition();
         executor.accept(command);
+        copiedBytes += log.endPosition() - before;
         failed |= command.isRejected();
     }
 }

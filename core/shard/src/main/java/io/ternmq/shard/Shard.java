@@ -18,11 +18,13 @@ import io.ternmq.shard.command.Command;
 import io.ternmq.shard.dedup.RetriedSends;
 import io.ternmq.shard.lease.Leases;
 import io.ternmq.shard.memory.MemoryAccount;
+import io.ternmq.shard.retention.ExpiredCounts;
 import io.ternmq.shard.tail.LogTail;
 import io.ternmq.shard.tail.QueueWatch;
 import io.ternmq.shard.transaction.Transactions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
@@ -314,6 +316,11 @@ public final class Shard implements AutoCloseable {
     /** Returns the mailbox capacity, in commands. Thread-safe. */
     public int mailboxCountMax() {
         return mailbox.countMax();
+    }
+
+    /** Returns how many messages retention has deleted unconsumed since the shard was opened. Thread-safe. */
+    public Map<ExpiredCounts.Pair, Long> expired() {
+        return loop.expired();
     }
 
     /** Returns the usage of the log's disk. Thread-safe. */

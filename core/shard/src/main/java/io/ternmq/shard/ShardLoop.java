@@ -18,12 +18,14 @@ import io.ternmq.shard.delay.DelayedDelivery;
 import io.ternmq.shard.delivery.Deadlines;
 import io.ternmq.shard.delivery.Waiters;
 import io.ternmq.shard.lease.Leases;
+import io.ternmq.shard.retention.ExpiredCounts;
 import io.ternmq.shard.state.PendingProgress;
 import io.ternmq.shard.state.ShardState;
 import io.ternmq.shard.tail.QueueWatch;
 import io.ternmq.shard.timer.TimedDelivery;
 import io.ternmq.shard.transaction.Transactions;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -65,6 +67,7 @@ final class ShardLoop {
     private final Transactions transactions;
     private final TimedDelivery timed;
     private final Leases leases;
+    private final RetentionTask retentionTask;
     private final Housekeeping housekeeping;
     private final ClockSkewMonitor clockSkewMonitor;
     private final ClockJumps clockJumps;
@@ -123,8 +126,8 @@ final class ShardLoop {
         Compaction compaction = new Compaction(log, state);
         log.addBackgroundWork(compaction::scan);
         List<Relocator> carriers = List.of(timed, transactions.relocator(), compaction);
-        RetentionTask retentionTask =
-                new RetentionTask(log, state, clockJumps, delayed, timed, compaction, carriers, listener, nowMs);
+        this.retentionTask = new RetentionTask(
+                settings.log(), log, state, clockJumps, delayed, timed, compaction, carriers, listener, nowMs);
         this.housekeeping = new Housekeeping(settings, log, progress, leases, retentionTask);
         this.memory = new ShardMemory(opened, progress, claims, waiters, leases);
         this.batch = new Batch(log, state, progress, waiters, delayed, timed, leases, memory, listener::commandFailed);
@@ -137,6 +140,7 @@ final class ShardLoop {
         if (isReadOnly()) {
             commit();
         } else {
+            retentionTask.begin(batch::add);
             batch.add(new InternalCommand(ShardLoop::decideSystemTopics));
             recordClockJump();
             commit();
@@ -258,6 +262,11 @@ final class ShardLoop {
         watches.add(watch);
     }
 
+    /** Thread-safe. */
+    Map<ExpiredCounts.Pair, Long> expired() {
+        return retentionTask.expired();
+    }
+
     Leases leases() {
         return leases;
     }
@@ -350,6 +359,7 @@ final class ShardLoop {
     /** Returns 1 if a clock jump is being recorded, otherwise 0. */
     private int recordClockJump() {
         long jumpMs = clock.drainJumpMs();
+        clockJumps.keepOldGaps(state.topics().hasOwnRetention());
         if (jumpMs > 0 && clockJumps.add(nowMs, jumpMs)) {
             listener.clockJumped(jumpMs);
         }

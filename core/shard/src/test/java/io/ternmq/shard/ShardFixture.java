@@ -2,6 +2,7 @@ package io.ternmq.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.log.CommitLog;
 import io.ternmq.log.LogFailedException;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.ReadLimits;
@@ -32,6 +33,7 @@ import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.dedup.RecentSends;
 import io.ternmq.shard.record.HalfMessage;
+import io.ternmq.shard.retention.Purge;
 import io.ternmq.shard.timer.NextTimers;
 import io.ternmq.shard.timer.PlaceTimer;
 import io.ternmq.shard.timer.RecallTimer;
@@ -77,6 +79,7 @@ final class ShardFixture implements AutoCloseable {
     private int openMessagesMax = 100_000;
     private @Nullable RecentSends recentSends;
     private Shard shard;
+    private CommitLog commitLog;
 
     /** @param directory reopens the same directory for each start */
     ShardFixture(Folder directory) {
@@ -92,6 +95,39 @@ final class ShardFixture implements AutoCloseable {
 
     Shard shard() {
         return shard;
+    }
+
+    CommitLog log() {
+        return commitLog;
+    }
+
+    /** Returns the command that creates or replaces a topic with these attributes. */
+    static Function<Outcome<Topic>, Command> put(String name, int queues, Map<String, String> attributes) {
+        int permission = TopicConfig.of(name, queues).permission();
+        return outcome ->
+                StateCommands.putTopic(new TopicConfig(name, queues, queues, permission, false, attributes), outcome);
+    }
+
+    Answer<Long> purge(String topic) {
+        return tell(outcome -> Purge.of(topic, shard.queues(), outcome));
+    }
+
+    /** Lets time pass, waking the shard whenever a task is due, with its background work in between. */
+    void run(long millis) {
+        for (long end = clock.time() + millis; clock.time() < end; ) {
+            long position = commitLog.endPosition();
+            for (int quiet = 0; quiet < 4; quiet++) {
+                advance(10);
+                for (int i = 0; i == 0 || (i < 500 && commitLog.isCheckpointing()); i++) {
+                    maintain();
+                    work();
+                }
+                quiet = commitLog.endPosition() == position ? quiet : -1;
+                position = commitLog.endPosition();
+                assertThat(clock.time()).as("the time by which the log rests").isLessThan(end + 600_000);
+            }
+            advance(Math.max(0, Math.min(end - clock.time(), Math.max(10_000, millis / 20))));
+        }
     }
 
     ShardFixture flushing(Flush newFlush) {
@@ -126,6 +162,7 @@ final class ShardFixture implements AutoCloseable {
         try {
             Events listener = new Events();
             ShardLog log = ShardLog.open(shardSettings, directory.open(), clock, listener, recentSends);
+            commitLog = log.log();
             Shard opened = Shard.lead(shardSettings, log, clock, clock, listener);
             opened.transactions().setCheckHook(questions::add);
             return opened;

@@ -251,6 +251,12 @@ public final class QueueIndex implements AutoCloseable {
         return views.endBefore(queueNo, position);
     }
 
+    /** Returns an offset from which no message of the queue was moved; 0 if none was. Thread-safe. */
+    public long movedEnd(int queueNo) {
+        RowChunk chunk = rows.chunkOf(queueNo);
+        return chunk == null ? 0 : chunk.ascendingFrom(queueNo & RowChunk.ROW_MASK);
+    }
+
     /**
      * Deletes the queue, so that it is empty and restarts at offset 0. Shard thread only, live or during recovery.
      *

@@ -37,7 +37,8 @@ final class QueueViews {
         int row = queueNo & RowChunk.ROW_MASK;
         while (true) {
             int version = chunk.stableVersion(row);
-            long min = Math.min(minOffset(chunk, row, chunk.end(row)), maxOffset(chunk, row, chunk.end(row)));
+            long retained = Math.max(minOffset(chunk, row, chunk.end(row)), bounds.firstOffset(queueNo));
+            long min = Math.min(retained, maxOffset(chunk, row, chunk.end(row)));
             if (chunk.validate(row, version)) {
                 return min;
             }
@@ -67,9 +68,10 @@ final class QueueViews {
         }
         int row = queueNo & RowChunk.ROW_MASK;
         int limit = Math.min(countMax, dst.capacity());
+        long from = Math.max(fromOffset, bounds.firstOffset(queueNo));
         while (true) {
             int version = chunk.stableVersion(row);
-            copy(chunk, row, fromOffset, limit, dst);
+            copy(chunk, row, from, limit, dst);
             if (chunk.validate(row, version)) {
                 return dst.count();
             }

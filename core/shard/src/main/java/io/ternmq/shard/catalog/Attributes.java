@@ -3,6 +3,7 @@ package io.ternmq.shard.catalog;
 import io.ternmq.protocol.attribute.Deduplication;
 import io.ternmq.protocol.attribute.MessageType;
 import io.ternmq.protocol.attribute.Priority;
+import io.ternmq.protocol.attribute.TopicRetention;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -16,8 +17,12 @@ public final class Attributes {
     /** The value RocketMQ's tools write when no per-topic retention time is set. */
     private static final String RESERVE_TIME_DEFAULT = "-1";
 
-    private static final List<String> TOPIC_ATTRIBUTES =
-            List.of(CleanupPolicy.ATTRIBUTE, MessageType.ATTRIBUTE, Deduplication.WINDOW);
+    private static final List<String> TOPIC_ATTRIBUTES = List.of(
+            CleanupPolicy.ATTRIBUTE,
+            MessageType.ATTRIBUTE,
+            Deduplication.WINDOW,
+            TopicRetention.TIME,
+            TopicRetention.SIZE);
     private static final List<String> GROUP_ATTRIBUTES = List.of(
             GroupRates.MESSAGES,
             GroupRates.BYTES,
@@ -36,7 +41,22 @@ public final class Attributes {
      */
     public static @Nullable String problem(TopicConfig topic, Map<String, String> current) {
         String cleanup = CleanupPolicy.problem(topic);
-        return cleanup != null ? cleanup : firstProblem(topic.attributes(), current, Attributes::topicProblem);
+        String problem =
+                cleanup != null ? cleanup : firstProblem(topic.attributes(), current, Attributes::topicProblem);
+        return problem != null ? problem : retentionProblem(topic);
+    }
+
+    private static @Nullable String retentionProblem(TopicConfig topic) {
+        String name = topic.name();
+        if (!TopicRetention.of(topic.attributes()).isDeclared()) {
+            return null;
+        }
+        if (topic.isCompacted()) {
+            return "retention: set for the compacted topic " + name + " (expected: either retention or compaction)";
+        }
+        return Names.isInternalTopic(name) || Names.isRetryTopic(name)
+                ? "retention: set for " + name + " (expected: an application's topic or a dead-letter topic)"
+                : null;
     }
 
     /** Validates a group's attributes in the same way as a topic's. */
@@ -70,11 +90,12 @@ public final class Attributes {
                 QUEUE_TYPES.contains(value) ? null : name + ": " + value + " (expected: SimpleCQ or BatchCQ)";
             case MessageType.ATTRIBUTE -> MessageType.problem(value);
             case Deduplication.WINDOW -> Deduplication.problem(value);
+            case TopicRetention.TIME, TopicRetention.SIZE -> TopicRetention.problem(name, value);
             case RESERVE_TIME ->
                 value.equals(RESERVE_TIME_DEFAULT)
                         ? null
-                        : name + ": " + value + " (expected: " + RESERVE_TIME_DEFAULT
-                                + ", because all topics share one retention time)";
+                        : name + ": " + value + " (expected: " + RESERVE_TIME_DEFAULT + "; set " + TopicRetention.TIME
+                                + " instead)";
             default -> unknown(name, TOPIC_ATTRIBUTES);
         };
     }

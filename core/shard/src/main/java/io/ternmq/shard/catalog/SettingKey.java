@@ -28,6 +28,9 @@ public record SettingKey(String namespace, String key) {
     /** Server settings that were changed while the server ran. */
     public static final String SERVER = "TERN_SERVER";
 
+    /** The state of retention per topic. */
+    public static final String RETENTION = "TERN_RETENTION";
+
     /** Returns whether the value must never be exposed. */
     public boolean isSecret() {
         return namespace.startsWith(ALERTS) || namespace.startsWith(ACCOUNTS);
@@ -43,6 +46,7 @@ public record SettingKey(String namespace, String key) {
                 || namespace.startsWith(MQTT)
                 || namespace.equals(BACKUP)
                 || namespace.equals(SERVER)
+                || namespace.equals(RETENTION)
                 || namespace.equals(PARTITIONER);
     }
 }

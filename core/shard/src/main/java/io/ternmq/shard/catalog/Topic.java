@@ -1,6 +1,7 @@
 package io.ternmq.shard.catalog;
 
 import io.ternmq.protocol.attribute.Deduplication;
+import io.ternmq.protocol.attribute.TopicRetention;
 
 /** A topic's configuration and the shard-wide numbers of its queues. Immutable. */
 public final class Topic {
@@ -9,6 +10,7 @@ public final class Topic {
     private final boolean compacted;
     private final boolean prioritized;
     private final long deduplicationMs;
+    private final TopicRetention retention;
 
     /** Takes ownership of the array, which has at least {@link TopicConfig#queueCount()} elements. */
     public Topic(TopicConfig config, int[] queueNos) {
@@ -21,6 +23,7 @@ public final class Topic {
         this.compacted = config.isCompacted();
         this.prioritized = config.isPrioritized();
         this.deduplicationMs = Deduplication.windowMs(config.attributes());
+        this.retention = TopicRetention.of(config.attributes());
     }
 
     public String name() {
@@ -44,6 +47,11 @@ public final class Topic {
     /** Returns the deduplication window, or 0 if deduplication is off. */
     public long deduplicationMs() {
         return deduplicationMs;
+    }
+
+    /** Returns the topic's own retention, or {@link TopicRetention#NONE}. */
+    public TopicRetention retention() {
+        return retention;
     }
 
     /** Returns the number of queues, including those no longer in use, which keep their messages. */

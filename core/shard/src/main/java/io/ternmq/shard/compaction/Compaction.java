@@ -16,15 +16,19 @@ import io.ternmq.shard.copy.MessageCopier;
 import io.ternmq.shard.copy.Relocator;
 import io.ternmq.shard.state.ShardState;
 import java.util.function.Consumer;
+import java.util.function.IntToLongFunction;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Preserves the latest message per key when retention deletes part of the log. It scans that part and moves the
- * messages to keep, which means copying them to the end of the log with unchanged queue offsets. Shard thread only,
- * except {@link #scan}.
+ * messages to keep, which means copying them to the end of the log with unchanged queue offsets. With retention per topic, it moves the messages of all other queues that have not expired, too. Shard thread only, except
+ * {@link #scan}.
  */
 public final class Compaction implements Relocator {
+    /** The usual size of a moved message's row in its entry's table. */
+    public static final int ROW_BYTES = (int) CommandLimits.messageBytes(0, 1 + FormerPosition.KEYS_MAX);
+
     /** Compaction is skipped if more than this fraction of the range would have to be moved. */
     private static final double MOVED_SHARE_MAX = 0.75;
     /** The maximum size in bytes of the list of messages to move. Each message takes one or two bytes in the list. */
@@ -34,6 +38,9 @@ public final class Compaction implements Relocator {
      * byte limit.
      */
     private static final int COUNT_MAX = 64;
+
+    /** The count limit when all retained messages are moved, which mostly lie next to each other. */
+    private static final int RETAINED_COUNT_MAX = 512;
 
     private static final long BYTES_MAX = 256 * 1024;
     /** Retry interval and timeout for read errors; after the timeout the message counts as corrupt and is dropped. */
@@ -52,6 +59,8 @@ public final class Compaction implements Relocator {
     private final ReadScratch versionScratch = new ReadScratch();
     private volatile @Nullable CompactionScan scan;
     private boolean moving;
+    /** Whether the scan was begun by {@link #scanRetained}. */
+    private boolean movesAll;
     /** Whether the cursor is on a retained message that still has to be moved. */
     private boolean hasCurrent;
     /** The next retry time and the retry deadline after a read error; 0 if there was none. */
@@ -111,9 +120,47 @@ public final class Compaction implements Relocator {
     }
 
     private void begin(int[] queueNos, long before) {
-        scan = new CompactionScan(log, queueNos, before, retainedListBytesMax);
+        movesAll = false;
+        begin(new CompactionScan(log, queueNos, before, queueNo -> Long.MAX_VALUE, retainedListBytesMax));
+    }
+
+    private void begin(CompactionScan next) {
+        scan = next;
         moving = false;
         log.wakeBackground();
+    }
+
+    /**
+     * Begins a scan after which {@link #relocate} moves every readable message of the queues.
+     *
+     * @param keepFrom for a queue, the offset before which only the latest message per key is moved; called on the
+     *     log's background thread
+     */
+    public void scanRetained(int[] queueNos, long before, IntToLongFunction keepFrom) {
+        movesAll = true;
+        begin(new CompactionScan(log, queueNos, before, keepFrom, retainedListBytesMax));
+    }
+
+    /**
+     * What a scan has found.
+     *
+     * @param bytes the size of the messages to move
+     * @param keptBytes the part of them that is not subject to compaction
+     * @param cost the work that the scan took, as a number of index entries
+     */
+    public record Found(long bytes, long keptBytes, long cost) {}
+
+    /** Returns the result of the scan, or null while it is running. */
+    public @Nullable Found found() {
+        CompactionScan current = scan;
+        return current == null || !current.isDone()
+                ? null
+                : new Found(current.liveBytes(), current.keptBytes(), current.cost());
+    }
+
+    /** Discards the scan. The log must not be trimmed without a new one. */
+    public void cancel() {
+        scan = null;
     }
 
     @Override
@@ -135,7 +182,7 @@ public final class Compaction implements Relocator {
             Command moves = new InternalCommand(decision -> move(decision, current));
             executor.accept(moves);
             if (moves.isRejected()) {
-                begin(current.queueNos(), before); // nothing was written, but the cursor has advanced
+                begin(current.again()); // nothing was written, but the cursor has advanced
             }
             return false;
         }
@@ -143,7 +190,7 @@ public final class Compaction implements Relocator {
             return false;
         }
         if (!current.isComplete()) {
-            begin(current.queueNos(), before);
+            begin(current.again());
             return false;
         }
         scan = null;
@@ -156,7 +203,8 @@ public final class Compaction implements Relocator {
         }
         RetainedOffsets retained = current.retained();
         long bytes = 0;
-        for (int i = 0; i < COUNT_MAX && hasCurrent && bytes < BYTES_MAX; i++) {
+        int countMax = movesAll ? RETAINED_COUNT_MAX : COUNT_MAX;
+        for (int i = 0; i < countMax && hasCurrent && bytes < BYTES_MAX; i++) {
             long movedBytes = move(decision, retained.queueNo(), retained.offset(), current.before());
             if (movedBytes < 0) {
                 return;
@@ -171,17 +219,19 @@ public final class Compaction implements Relocator {
      * error).
      */
     private long move(Decision decision, int queueNo, long offset, long before) {
-        boolean exists = decision.state().topics().isCompacted(queueNo)
-                && log.queues().copy(queueNo, offset, 1, entry) == 1
-                && entry.firstOffset() == offset
-                && !entry.isHole(0)
-                && entry.position(0) < before;
+        boolean exists =
+                (movesAll ? state.topics().isLive(queueNo) : state.topics().isCompacted(queueNo))
+                        && log.queues().copy(queueNo, offset, 1, entry) == 1
+                        && entry.firstOffset() == offset
+                        && !entry.isHole(0)
+                        && entry.position(0) < before;
         if (!exists) {
             return 0;
         }
         int size = entry.size(0);
-        if (!log.hasSpace(
-                CommandLimits.messageBytes(size, MessageCopier.KEYS_MAX + 1 + FormerPosition.KEYS_MAX), true)) {
+        long copyBytes = CommandLimits.messageBytes(size, MessageCopier.KEYS_MAX + 1 + FormerPosition.KEYS_MAX);
+        // leaves space for a purge, which is how an operator frees a full disk
+        if (!log.hasSpace(copyBytes + (movesAll ? 2 * Decision.RECORDS_BYTES : 0), true)) {
             return -1;
         }
         ReadStatus readStatus = log.reader()
@@ -193,7 +243,9 @@ public final class Compaction implements Relocator {
                             return true;
                         },
                         scratch);
-        if (readStatus == ReadStatus.UNREADABLE && shouldRetry(decision.nowMs())) {
+        // a cluster repairs a corrupt message from a replica within seconds
+        boolean mayRecover = readStatus == ReadStatus.UNREADABLE || (movesAll && readStatus == ReadStatus.DAMAGED);
+        if (mayRecover && shouldRetry(decision.nowMs())) {
             return -1;
         }
         if (readStatus == ReadStatus.READ) {
@@ -214,7 +266,7 @@ public final class Compaction implements Relocator {
     private EncodedMessage message(DirectBuffer buffer, int index, int length, int queueNo) {
         record.wrap(buffer, index, length);
         long[] keyHashes = FormerPosition.with(copier.keyHashes(record), record);
-        String key = CompactionKey.of(record);
+        String key = state.topics().isCompacted(queueNo) ? CompactionKey.of(record) : null;
         if (key != null) {
             keyHashes = CompactionKey.with(keyHashes, CompactionKey.hash(queueNo, key));
         }

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.IntToLongFunction;
 import org.agrona.collections.LongArrayList;
 import org.jspecify.annotations.Nullable;
 
@@ -38,12 +39,17 @@ final class CompactionScan {
     /** Versions examined per key, newest first; more than one is rare. */
     private static final int VERSIONS_MAX = 64;
 
+    /** Reading a message costs about as much as examining this many index entries. */
+    private static final int READ_COST = 100;
+
     private static final long NO_VERSION = -1;
     private static final long UNREADABLE = -2;
 
     private final CommitLog log;
     private final int[] queueNos;
     private final long before;
+    private final IntToLongFunction keepFrom;
+    private final int retainedListBytesMax;
     private final RetainedOffsets retained;
     private final IndexEntries entries = new IndexEntries(STEP_COUNT);
     private final IndexEntries entry = new IndexEntries(1);
@@ -58,13 +64,15 @@ final class CompactionScan {
     private long nextOffset;
     private long endOffset;
     private long liveBytes;
+    private long keptBytes;
+    private long cost;
     private boolean complete = true;
     private volatile boolean done;
 
     /**
      * A message in the scanned range.
      *
-     * @param key null if the message is unreadable
+     * @param key null if the message is retained whatever its key, for example because it is unreadable
      */
     private record Candidate(
             int queueNo,
@@ -79,12 +87,15 @@ final class CompactionScan {
     }
 
     /**
-     * @param queueNos the compacted queues
+     * @param queueNos the queues to scan
      * @param before the future start of the log
+     * @param keepFrom for a queue, the offset from which all messages are retained; earlier ones are compacted
      * @param retainedListBytesMax the size limit of the list of retained messages. If the list overflows, the listed
      *     messages are copied to the end of the log first, and another scan then finds the rest
      */
-    CompactionScan(CommitLog log, int[] queueNos, long before, int retainedListBytesMax) {
+    CompactionScan(CommitLog log, int[] queueNos, long before, IntToLongFunction keepFrom, int retainedListBytesMax) {
+        this.keepFrom = keepFrom;
+        this.retainedListBytesMax = retainedListBytesMax;
         this.log = log;
         this.queueNos = queueNos;
         this.before = before;
@@ -97,8 +108,9 @@ final class CompactionScan {
         endOffset = nextQueue < queueNos.length ? log.queues().endBefore(queueNos[nextQueue], before) : 0;
     }
 
-    int[] queueNos() {
-        return queueNos;
+    /** Returns a new scan of the same range. */
+    CompactionScan again() {
+        return new CompactionScan(log, queueNos, before, keepFrom, retainedListBytesMax);
     }
 
     /** Returns whether this scan is for the same queues and ends within the given range. */
@@ -119,6 +131,16 @@ final class CompactionScan {
         return liveBytes;
     }
 
+    /** Returns the part of {@link #liveBytes} that was retained whatever its key. */
+    long keptBytes() {
+        return keptBytes;
+    }
+
+    /** Returns the work done, as a number of index entries. */
+    long cost() {
+        return cost;
+    }
+
     /** Returns whether all retained messages fit the list. */
     boolean isComplete() {
         return complete;
@@ -130,13 +152,17 @@ final class CompactionScan {
 
     /** Runs one step. The caller owns the scratch buffers and reuses them across scans. */
     void work(ReadScratch scratch, ReadScratch versionScratch) {
+        for (int i = 0; i < STEP_COUNT && isQueueOutOfRange(); i++) {
+            nextQueue++;
+            beginQueue();
+        }
         if (nextQueue == queueNos.length) {
             retained.rewind();
             done = true;
             return;
         }
         collect(queueNos[nextQueue], scratch);
-        boolean known = findNewest();
+        boolean known = candidates.stream().anyMatch(candidate -> candidate.key() != null) && findNewest();
         for (Candidate candidate : candidates) {
             if (candidate.key() == null
                     || (known
@@ -148,12 +174,28 @@ final class CompactionScan {
         }
     }
 
+    private boolean isQueueOutOfRange() {
+        return nextQueue < queueNos.length && endOffset <= log.queues().minOffset(queueNos[nextQueue]);
+    }
+
     private void collect(int queueNo, ReadScratch scratch) {
         candidates.clear();
         newest.clear();
         int count = log.queues().copy(queueNo, nextOffset, STEP_COUNT, entries);
+        long keptOffset = keepFrom.applyAsLong(queueNo);
+        cost += count;
         for (int i = 0; i < count && entries.offset(i) < endOffset; i++) {
-            Candidate candidate = entries.isHole(i) || entries.position(i) >= before ? null : read(queueNo, i, scratch);
+            if (entries.isHole(i) || entries.position(i) >= before) {
+                continue;
+            }
+            if (entries.offset(i) >= keptOffset) {
+                int size = entries.size(i) + Compaction.ROW_BYTES;
+                candidates.add(new Candidate(queueNo, entries.offset(i), entries.position(i), size, null, false));
+                keptBytes += size;
+                continue;
+            }
+            cost += READ_COST;
+            Candidate candidate = read(queueNo, i, scratch);
             if (candidate != null) {
                 add(candidate);
             }

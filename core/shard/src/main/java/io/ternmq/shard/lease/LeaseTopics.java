@@ -15,6 +15,7 @@ import io.ternmq.shard.record.LeasesForgotten;
 import io.ternmq.shard.record.OffsetsCommitted;
 import io.ternmq.shard.record.OffsetsDeleted;
 import io.ternmq.shard.record.QueueLeaseState;
+import io.ternmq.shard.record.QueuesTrimmed;
 import io.ternmq.shard.record.TopicDeleted;
 import io.ternmq.shard.record.TopicPut;
 import io.ternmq.shard.state.PendingProgress;
@@ -197,6 +198,17 @@ final class LeaseTopics {
             dropIfIdle(queue, nowMs);
         }
         claims.sweep(nowMs);
+    }
+
+    /** Ends the leases of deleted messages at once, because they may block ordering keys or fill the queue's limit. */
+    void trimmed(QueuesTrimmed trimmed, ShardState state) {
+        Topic topic = Objects.requireNonNull(state.topics().get(trimmed.topic()));
+        for (QueuesTrimmed.First first : trimmed.queues()) {
+            for (TopicLeases ofGroup : ofQueue(topic.queueNo(first.queueId()))) {
+                Objects.requireNonNull(ofGroup.queue(first.queueId()))
+                        .sweep(log.queues(), name -> state.topics().get(name) != null);
+            }
+        }
     }
 
     /**

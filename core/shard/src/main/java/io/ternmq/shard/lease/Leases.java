@@ -14,6 +14,7 @@ import io.ternmq.shard.delivery.Deadlines;
 import io.ternmq.shard.record.CommittedOffset;
 import io.ternmq.shard.record.ControlRecord;
 import io.ternmq.shard.record.LeasesChanged;
+import io.ternmq.shard.record.QueuesTrimmed;
 import io.ternmq.shard.state.PendingProgress;
 import io.ternmq.shard.state.ShardState;
 import java.util.ArrayList;
@@ -314,6 +315,9 @@ public final class Leases {
     /** Updates the leases and waiting requests that depend on an applied record. */
     public void applied(ControlRecord record) {
         topics.applied(record).forEach(waits::expire);
+        if (record instanceof QueuesTrimmed trimmed) {
+            topics.trimmed(trimmed, state);
+        }
     }
 
     /** Handles expired deadlines and serves waiting requests. Returns the amount of work done. */

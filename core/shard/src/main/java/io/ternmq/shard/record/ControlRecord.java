@@ -15,6 +15,7 @@ public sealed interface ControlRecord
                 OffsetsDeleted,
                 DelayCursorMoved,
                 LogTrimmed,
+                QueuesTrimmed,
                 SettingPut,
                 SettingDeleted,
                 HalfMessageChange,
@@ -44,6 +45,7 @@ public sealed interface ControlRecord
             case OffsetsDeleted.KIND -> new OffsetsDeleted(in.string(), in.string());
             case DelayCursorMoved.KIND -> new DelayCursorMoved(in.intValue(), in.longValue());
             case LogTrimmed.KIND -> new LogTrimmed(in.longValue());
+            case QueuesTrimmed.KIND -> QueuesTrimmed.decode(in);
             case SettingPut.KIND -> new SettingPut(SettingPut.decodeKey(in), in.string());
             case SettingDeleted.KIND -> new SettingDeleted(SettingPut.decodeKey(in));
             case LeasesNoted.KIND -> LeasesNoted.decode(in);

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
 /**
@@ -103,6 +104,16 @@ public final class PendingProgress {
         Set<String> topics = new HashSet<>(committed.topics(group));
         pending.keySet().stream().filter(key -> key.group.equals(group)).forEach(key -> topics.add(key.topic));
         return topics;
+    }
+
+    /** Passes each group with each topic on which it has offsets, once. */
+    public void forEach(BiConsumer<String, String> action) {
+        committed.forEach(action);
+        pending.keySet().stream()
+                .map(key -> new Key(key.group, key.topic, 0))
+                .distinct()
+                .filter(key -> !committed.contains(key.group, key.topic))
+                .forEach(key -> action.accept(key.group, key.topic));
     }
 
     /** Returns the groups with offsets on the topic, sorted. */

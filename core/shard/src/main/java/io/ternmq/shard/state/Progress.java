@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,10 @@ public final class Progress {
         return queueId < offsets.length ? offsets[queueId] : NONE;
     }
 
+    boolean contains(String group, String topic) {
+        return ofGroup(group).containsKey(topic);
+    }
+
     public Set<String> topics(String group) {
         return Set.copyOf(ofGroup(group).keySet());
     }
@@ -46,6 +51,12 @@ public final class Progress {
             copy.put(group, offsets);
         });
         return copy;
+    }
+
+    /** Passes each group with each topic on which it has offsets. */
+    public void forEach(BiConsumer<String, String> action) {
+        partitions.forEach(groups ->
+                groups.forEach((group, topics) -> topics.keySet().forEach(topic -> action.accept(group, topic))));
     }
 
     /** Returns the groups with offsets on the topic, sorted. */

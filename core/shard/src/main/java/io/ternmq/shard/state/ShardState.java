@@ -16,6 +16,7 @@ import io.ternmq.shard.record.LeaseRecord;
 import io.ternmq.shard.record.LogTrimmed;
 import io.ternmq.shard.record.OffsetsCommitted;
 import io.ternmq.shard.record.OffsetsDeleted;
+import io.ternmq.shard.record.QueuesTrimmed;
 import io.ternmq.shard.record.RecordInput;
 import io.ternmq.shard.record.RecordOutput;
 import io.ternmq.shard.record.SettingDeleted;
@@ -59,6 +60,7 @@ public final class ShardState {
     private final LeaseTable leases = new LeaseTable();
     private final Timers timers = new Timers();
     private final DeduplicationTable deduplication = new DeduplicationTable();
+    private final FirstOffsets firstOffsets = new FirstOffsets();
     private final long[] stamps = new long[SLICE_COUNT];
     private final Set<String> changedTopics = new HashSet<>();
     private final Set<String> changedGroups = new HashSet<>();
@@ -105,6 +107,10 @@ public final class ShardState {
         return timers;
     }
 
+    public FirstOffsets firstOffsets() {
+        return firstOffsets;
+    }
+
     public DeduplicationTable deduplication() {
         return deduplication;
     }
@@ -121,7 +127,11 @@ public final class ShardState {
 
     /** Returns the estimated heap size of topics, groups, offsets and settings. */
     public long metadataBytes() {
-        return topics.heapBytes() + groups.heapBytes() + progress.heapBytes() + settings.heapBytes();
+        return topics.heapBytes()
+                + firstOffsets.heapBytes()
+                + groups.heapBytes()
+                + progress.heapBytes()
+                + settings.heapBytes();
     }
 
     /** Returns the estimated heap size of pending transactions and deduplication ids. */
@@ -179,12 +189,25 @@ public final class ShardState {
             halfMessages.apply(change, id -> position >= stamps[HALF_SLICES + Partitions.of(id)]);
         } else if (record instanceof TimerRecord timer) {
             timers.apply(timer, position);
+        } else if (record instanceof QueuesTrimmed trimmed) {
+            if (isUnapplied(TOPIC_SLICES, trimmed.topic(), position)) {
+                apply(trimmed);
+            }
         } else if (record instanceof FirstSendChange change) {
             if (isUnapplied(TOPIC_SLICES, change.topic(), position)) {
                 apply(change);
             }
         } else {
             applySingleSlice(record, position);
+        }
+    }
+
+    private void apply(QueuesTrimmed trimmed) {
+        Topic topic = topics.get(trimmed.topic());
+        // Accepted corruption may hide the record that created the topic or a queue.
+        if (topic != null && trimmed.queues().stream().allMatch(queue -> topic.hasQueue(queue.queueId()))) {
+            firstOffsets.apply(trimmed);
+            trimmed.queues().forEach(queue -> effects.trimQueue(topic.queueNo(queue.queueId()), queue.offset()));
         }
     }
 
@@ -235,6 +258,7 @@ public final class ShardState {
         if (slice < GROUP_SLICES) {
             topics.write(slice - TOPIC_SLICES, out);
             deduplication.write(slice - TOPIC_SLICES, out);
+            firstOffsets.write(slice - TOPIC_SLICES, out);
         } else if (slice < PROGRESS_SLICES) {
             groups.write(slice - GROUP_SLICES, out);
         } else if (slice < CURSOR_SLICE) {
@@ -259,6 +283,9 @@ public final class ShardState {
             topics.restore(in);
             if (!in.isAtEnd()) { // an older version wrote only topics
                 deduplication.restore(in, this::deduplicationMs);
+            }
+            while (!in.isAtEnd()) {
+                apply(QueuesTrimmed.decode(in));
             }
         } else if (slice < PROGRESS_SLICES) {
             groups.restore(in);
@@ -299,6 +326,7 @@ public final class ShardState {
         if (isUnapplied(TOPIC_SLICES, deleted.topic(), position)) {
             topics.apply(deleted);
             deduplication.remove(deleted.topic());
+            firstOffsets.remove(deleted.topic());
             changedTopics.add(deleted.topic());
             deletedTopics.put(deleted.topic(), position);
         }

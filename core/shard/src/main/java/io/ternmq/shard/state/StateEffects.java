@@ -7,4 +7,7 @@ public interface StateEffects {
 
     /** Advances the start of the log. */
     void trim(long position);
+
+    /** Deletes the messages of a queue before an offset. */
+    default void trimQueue(int queueNo, long firstOffset) {}
 }

@@ -1,6 +1,7 @@
 package io.ternmq.shard.state;
 
 import io.ternmq.log.index.QueueIndex;
+import io.ternmq.protocol.attribute.TopicRetention;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.record.RecordInput;
@@ -26,6 +27,8 @@ public final class TopicTable {
     private final QueueNumberSet liveQueues = new QueueNumberSet();
     private final QueueNumberSet compactedQueues = new QueueNumberSet();
     private int nextQueueNo;
+    private int ownRetentionCount;
+    private long retentionVersion;
     private long heapBytes;
 
     public @Nullable Topic get(String name) {
@@ -44,6 +47,21 @@ public final class TopicTable {
     /** Returns the queue numbers of all compacted topics, ascending, in a new array. */
     public int[] compactedQueues() {
         return compactedQueues.toArray();
+    }
+
+    /** Returns the numbers of all queues, ascending, in a new array. */
+    public int[] liveQueues() {
+        return liveQueues.toArray();
+    }
+
+    /** Returns whether any topic declares a retention of its own. */
+    public boolean hasOwnRetention() {
+        return ownRetentionCount > 0;
+    }
+
+    /** Returns a counter that changes whenever a topic gains, changes or loses its own retention or its compaction. */
+    public long retentionVersion() {
+        return retentionVersion;
     }
 
     /** Returns how many queues were ever created, including those of deleted topics. */
@@ -93,7 +111,7 @@ public final class TopicTable {
 
     void apply(TopicPut put) {
         Topic topic = new Topic(put.config(), put.queueNos());
-        heapBytes += HeapBytes.of(topic) - HeapBytes.of(partition(topic.name()).put(topic.name(), topic));
+        replaced(partition(topic.name()).put(topic.name(), topic), topic);
         reserveQueueNumbers(put.queueNos());
         for (int queueNo : put.queueNos()) {
             liveQueues.set(queueNo, true);
@@ -113,10 +131,20 @@ public final class TopicTable {
     }
 
     void apply(TopicDeleted deleted) {
-        heapBytes -= HeapBytes.of(partition(deleted.topic()).remove(deleted.topic()));
+        replaced(partition(deleted.topic()).remove(deleted.topic()), null);
         for (int queueNo : deleted.queueNos()) {
             liveQueues.set(queueNo, false);
             compactedQueues.set(queueNo, false);
+        }
+    }
+
+    private void replaced(@Nullable Topic before, @Nullable Topic after) {
+        heapBytes += HeapBytes.of(after) - HeapBytes.of(before);
+        TopicRetention was = before == null ? TopicRetention.NONE : before.retention();
+        TopicRetention is = after == null ? TopicRetention.NONE : after.retention();
+        ownRetentionCount += (is.isDeclared() ? 1 : 0) - (was.isDeclared() ? 1 : 0);
+        if (!is.equals(was) || (before != null && before.isCompacted()) != (after != null && after.isCompacted())) {
+            retentionVersion++;
         }
     }
 
@@ -137,7 +165,7 @@ public final class TopicTable {
         partitions.get(partition).values().forEach(action);
     }
 
-    void forEach(Consumer<Topic> action) {
+    public void forEach(Consumer<Topic> action) {
         partitions.forEach(topics -> topics.values().forEach(action));
     }
 

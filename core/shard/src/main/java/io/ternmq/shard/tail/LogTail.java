@@ -27,6 +27,8 @@ public final class LogTail {
 
     private static final int COUNT_MAX = 4_096;
 
+    private static final ReadLimits ONE = new ReadLimits(1, 1, COUNT_MAX);
+
     private final TopicSelection selection;
     private final IndexEntries entry = new IndexEntries(1);
     private final MessageRecord record = new MessageRecord();
@@ -40,11 +42,18 @@ public final class LogTail {
     /** A queue and its first unread offset. */
     private static final class Queue {
         private final int number;
+        /** Whether moved messages count at their original positions; compaction's are old state, not traffic. */
+        private final boolean followsMoves;
+
         private long next;
 
-        Queue(int number, long next) {
+        Queue(int number, boolean followsMoves) {
             this.number = number;
-            this.next = next;
+            this.followsMoves = followsMoves;
+        }
+
+        long movedEnd(CommitLog log) {
+            return followsMoves ? log.queues().movedEnd(number) : 0;
         }
     }
 
@@ -71,9 +80,9 @@ public final class LogTail {
     public long read(CommitLog log, Catalog catalog, long from, Consumer<MessageRecord> consumer, ReadScratch scratch) {
         long committed =
                 log.committedPosition(); // read before the catalog, so that every committed message's topic is known
-        findQueues(log, catalog, from);
+        findQueues(log, catalog, from, scratch);
         seenTo = -1; // if a read throws, the next one starts with new cursors
-        long first = Math.max(from, firstPosition(log.queues()));
+        long first = Math.max(from, firstPosition(log, scratch));
         long end = first >= committed ? committed : Math.min(committed, first + CHUNK_BYTES);
         if (first < committed) {
             for (Queue queue : queues) {
@@ -88,7 +97,7 @@ public final class LogTail {
      * Updates the cached list of queues to read. The list is rebuilt after any topic change, because a topic may have
      * been recreated with the same queue ids.
      */
-    private void findQueues(CommitLog log, Catalog catalog, long from) {
+    private void findQueues(CommitLog log, Catalog catalog, long from, ReadScratch scratch) {
         long topicsNow = catalog.version();
         long selectionNow = selection.version();
         if (log == seenLog
@@ -103,7 +112,9 @@ public final class LogTail {
             if (selection.include(topic.name())
                     && Permission.isReadable(topic.config().permission())) {
                 for (int number : topic.queueNos()) {
-                    queues.add(new Queue(number, log.queues().endBefore(number, from)));
+                    Queue queue = new Queue(number, !topic.isCompacted());
+                    queue.next = endBefore(log, queue, from, scratch);
+                    queues.add(queue);
                 }
             }
         }
@@ -114,11 +125,13 @@ public final class LogTail {
     }
 
     /** Returns the position of the first unread message, or {@link Long#MAX_VALUE} if there is none. */
-    private long firstPosition(QueueIndex index) {
+    private long firstPosition(CommitLog log, ReadScratch scratch) {
+        QueueIndex index = log.queues();
         long first = Long.MAX_VALUE;
         for (Queue queue : queues) {
             if (index.maxOffset(queue.number) > queue.next && index.copy(queue.number, queue.next, 1, entry) > 0) {
-                first = Math.min(first, entry.position(0));
+                boolean isMoved = entry.firstOffset() < queue.movedEnd(log);
+                first = Math.min(first, isMoved ? origin(log, queue, entry.firstOffset(), scratch) : entry.position(0));
             }
         }
         return first;
@@ -126,13 +139,13 @@ public final class LogTail {
 
     private void read(CommitLog log, Queue queue, long end, Consumer<MessageRecord> consumer, ReadScratch scratch) {
         RecordSink sink = (buffer, index, length, offset) -> {
-            boolean isBefore = record.wrap(buffer, index, length).position() < end;
+            boolean isBefore = origin(log, queue, record.wrap(buffer, index, length)) < end;
             if (isBefore) {
                 consumer.accept(record);
             }
             return isBefore;
         };
-        long until = log.queues().endBefore(queue.number, end);
+        long until = endBefore(log, queue, end, scratch);
         boolean advanced = true;
         while (advanced && queue.next < until) {
             int count = (int) Math.min(COUNT_MAX, until - queue.next);
@@ -144,5 +157,38 @@ public final class LogTail {
             advanced = next > queue.next;
             queue.next = next;
         }
+    }
+
+    /** Returns the offset after the messages that were first stored before the position. */
+    private long endBefore(CommitLog log, Queue queue, long position, ReadScratch scratch) {
+        long high = log.queues().endBefore(queue.number, position);
+        if (high > queue.movedEnd(log) || high <= queue.next) {
+            return high;
+        }
+        long low = Math.max(queue.next, log.queues().minOffset(queue.number));
+        for (long probe = high - 1; low < high; probe = (low + high) >>> 1) {
+            if (origin(log, queue, probe, scratch) < position) {
+                low = probe + 1;
+            } else {
+                high = probe;
+            }
+        }
+        return high;
+    }
+
+    /** Returns the original position of the first message from the offset on, or 0 if there is none. */
+    private long origin(CommitLog log, Queue queue, long offset, ReadScratch scratch) {
+        long[] position = {0};
+        RecordSink sink = (buffer, index, length, at) -> {
+            position[0] = origin(log, queue, record.wrap(buffer, index, length));
+            return true;
+        };
+        ReadResult unused = log.reader().read(queue.number, offset, ONE, TagFilter.ALL, sink, scratch);
+        return position[0];
+    }
+
+    private static long origin(CommitLog log, Queue queue, MessageRecord message) {
+        long first = message.preparedTransactionOffset();
+        return first > 0 && message.queueOffset() < queue.movedEnd(log) ? first : message.position();
     }
 }

@@ -253,6 +253,13 @@ public final class TimedDelivery implements Relocator {
         return bytes <= bytesMax;
     }
 
+    /** Returns the size of the pending timers that are stored before the position. */
+    public long bytesBefore(long position) {
+        return occupied.stream()
+                .mapToLong(slot -> bytesBefore(slot, position, Double.MAX_VALUE))
+                .sum();
+    }
+
     private long bytesBefore(int slot, long position, double bytesMax) {
         long bytes = 0;
         long offset = timers().cursor(slot);

@@ -1,0 +1,64 @@
+package io.ternmq.shard.retention;
+
+import io.ternmq.log.index.QueueIndex;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.command.Decision;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Counts the messages that retention deleted before a group had consumed them, since the shard was opened. Shard thread
+ * only, except {@link #snapshot}.
+ */
+public final class ExpiredCounts {
+    /** Further pairs are counted under {@link #REST}. */
+    private static final int PAIRS_MAX = 10_000;
+
+    private static final Pair REST = new Pair("_rest", "_rest");
+
+    private final QueueIndex queues;
+    private final Map<Pair, Long> counts = new ConcurrentHashMap<>();
+
+    /** A group and a topic that it consumes. */
+    public record Pair(String group, String topic) {}
+
+    /** Returns the offset at which a queue is about to begin; 0 if it does not change. */
+    interface NextFirst {
+        long of(Topic topic, int queueId);
+    }
+
+    public ExpiredCounts(QueueIndex queues) {
+        this.queues = queues;
+    }
+
+    /** Thread-safe. */
+    public Map<Pair, Long> snapshot() {
+        return Map.copyOf(counts);
+    }
+
+    /** Counts what is lost if the segments before the position are deleted as they are. */
+    public void beforeTrim(long position, Decision decision) {
+        count(decision, (topic, queueId) -> {
+            int queueNo = topic.queueNo(queueId);
+            return topic.isCompacted() || queues.movedEnd(queueNo) > 0 ? 0 : queues.endBefore(queueNo, position);
+        });
+    }
+
+    void count(Decision decision, NextFirst next) {
+        decision.progress().forEach((group, name) -> {
+            Topic topic = decision.state().topics().get(name);
+            long lost = 0;
+            for (int queueId = 0; topic != null && queueId < topic.queueCount(); queueId++) {
+                long first = next.of(topic, queueId);
+                long committed = first == 0 ? 0 : decision.progress().get(group, name, queueId);
+                if (committed < first) {
+                    lost += Math.max(0, first - Math.max(committed, queues.minOffset(topic.queueNo(queueId))));
+                }
+            }
+            if (lost > 0) {
+                Pair pair = new Pair(group, name);
+                counts.merge(counts.size() < PAIRS_MAX || counts.containsKey(pair) ? pair : REST, lost, Long::sum);
+            }
+        });
+    }
+}

@@ -1,0 +1,348 @@
+package io.ternmq.shard.retention;
+
+import io.ternmq.log.CommitLog;
+import io.ternmq.log.LogSettings;
+import io.ternmq.log.ReadScratch;
+import io.ternmq.log.index.IndexEntries;
+import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.shard.catalog.Names;
+import io.ternmq.shard.catalog.SettingKey;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.command.Command;
+import io.ternmq.shard.command.Decision;
+import io.ternmq.shard.command.InternalCommand;
+import io.ternmq.shard.record.QueuesTrimmed;
+import io.ternmq.shard.record.SettingDeleted;
+import io.ternmq.shard.record.SettingPut;
+import io.ternmq.shard.retention.TopicTally.Kind;
+import io.ternmq.shard.state.ShardState;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+import java.util.function.LongPredicate;
+import java.util.function.LongUnaryOperator;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Deletes expired messages by advancing the first offsets of their queues. While it is active it does so for all
+ * topics, because segments are then no longer deleted by their age. Shard thread only, except {@link #survey}.
+ */
+public final class Expiry {
+    /** What a record of this class leaves free, so that the log can still be trimmed. */
+    static final long SPARE_BYTES = 4_096;
+
+    /** Exists while this class is active: {@value #OPEN}, or the position that the log's start must reach first. */
+    private static final SettingKey UNTIL = new SettingKey(SettingKey.RETENTION, "until");
+
+    private static final String OPEN = "open";
+    private static final long INTERVAL_MS = 10_000;
+    private static final long PAUSE_MS = 10;
+
+    /** The server's retention time is enforced in steps of this fraction of it, so that it takes few records. */
+    private static final int SERVER_TIME_STEPS = 64;
+
+    private static final int ENTRIES_PER_COPY = 1_024;
+
+    private final CommitLog log;
+    private final ShardState state;
+    private final long segmentBytes;
+    private final LongFunction<LongUnaryOperator> agesAt;
+    private final ExpiredCounts expired;
+    private QueueTally.@Nullable Source source;
+    private Map<String, TopicTally> tallies = new HashMap<>();
+    private volatile @Nullable Survey survey;
+    private LogSettings.@Nullable RetentionPolicy surveyedPolicy;
+    private long surveyedStart;
+    private long surveyedEnd;
+    private @Nullable Totals totals;
+    private long seenVersion = -1;
+    private long nextMs = Long.MAX_VALUE;
+
+    /**
+     * The result of a survey.
+     *
+     * @param startPosition the start of the log when the survey began
+     * @param logBytes the size of the log then
+     * @param retainedBytes the size of the retained and waiting messages, without half messages and without the latest
+     *     messages per key that only compaction keeps
+     * @param ownBytes the part of them that belongs to topics with their own retention
+     * @param compactBefore by queue number, the offset before which a compacted queue's messages have expired
+     */
+    record Totals(
+            long startPosition, long logBytes, long retainedBytes, long ownBytes, Map<Integer, Long> compactBefore) {}
+
+    /** @param agesAt returns, for a time, a thread-safe function from store times to ages */
+    public Expiry(
+            CommitLog log,
+            ShardState state,
+            long segmentBytes,
+            LongFunction<LongUnaryOperator> agesAt,
+            ExpiredCounts expired) {
+        this.log = log;
+        this.state = state;
+        this.segmentBytes = segmentBytes;
+        this.agesAt = agesAt;
+        this.expired = expired;
+    }
+
+    /** Returns whether segments may hold messages that must outlive them, or that were purged. */
+    public boolean isActive() {
+        return state.topics().hasOwnRetention() || state.settings().get(UNTIL) != null;
+    }
+
+    static void activate(Decision decision) {
+        decision.state().settings().decidePut(UNTIL, OPEN).ifPresent(decision::append);
+    }
+
+    /** Runs one step of the pending survey on the log's background thread, and returns whether there was one. */
+    public boolean survey() {
+        Survey current = survey;
+        if (current == null || current.isDone()) {
+            return false;
+        }
+        current.work();
+        return true;
+    }
+
+    /** Returns when the next step is due, in epoch milliseconds. */
+    public long nextMs() {
+        return nextMs;
+    }
+
+    /** Returns the result of the latest survey, or null if there is none. */
+    @Nullable
+    Totals totals() {
+        return totals;
+    }
+
+    /** Returns whether {@link #decide} has something to do. */
+    public boolean isDue(long nowMs) {
+        return nowMs >= nextMs || (seenVersion != state.topics().retentionVersion() && survey == null);
+    }
+
+    /** Makes the next survey due at once. */
+    public void surveyNow() {
+        nextMs = 0;
+    }
+
+    /** Lets nothing expire before the time. */
+    public void postpone(long untilMs) {
+        seenVersion = state.topics().retentionVersion();
+        nextMs = untilMs;
+    }
+
+    /**
+     * Lowers first offsets that lie beyond the ends of their queues, where they would hide new messages. That happens
+     * only if corruption has cost a queue its last messages. Call before any message is appended.
+     */
+    public void repair(Consumer<Command> executor) {
+        List<QueuesTrimmed> repairs = new ArrayList<>();
+        state.firstOffsets().forEach((name, offsets) -> {
+            Topic topic = Objects.requireNonNull(state.topics().get(name));
+            List<QueuesTrimmed.First> firsts = IntStream.range(0, offsets.length)
+                    .mapToObj(queueId -> new QueuesTrimmed.First(queueId, log.nextOffset(topic.queueNo(queueId))))
+                    .filter(end -> end.offset() < offsets[end.queueId()])
+                    .toList();
+            if (!firsts.isEmpty()) {
+                repairs.add(new QueuesTrimmed(name, firsts));
+            }
+        });
+        repairs.forEach(repair -> executor.accept(new InternalCommand(decision -> decision.append(repair))));
+    }
+
+    /** Submits the commands that are due, and returns whether a survey has just ended. */
+    public boolean decide(long nowMs, Consumer<Command> executor) {
+        if (!isDue(nowMs)) {
+            return false;
+        }
+        Survey current = survey;
+        if (current == null) {
+            seenVersion = state.topics().retentionVersion();
+        }
+        if (current == null && !isActive()) {
+            tallies.clear();
+            totals = null;
+            nextMs = Long.MAX_VALUE;
+            return false;
+        }
+        if (current == null || !current.isDone()) {
+            if (current == null) {
+                executor.accept(new InternalCommand(this::begin));
+            }
+            nextMs = nowMs + PAUSE_MS;
+            return false;
+        }
+        survey = null;
+        nextMs = seenVersion == state.topics().retentionVersion() ? nowMs + INTERVAL_MS : nowMs;
+        finish(current, executor);
+        return true;
+    }
+
+    private void begin(Decision decision) {
+        LogSettings.RetentionPolicy server = log.retention();
+        if (!server.equals(surveyedPolicy)) {
+            tallies.clear();
+            surveyedPolicy = server;
+        }
+        Map<String, long[]> consumed = consumed(decision);
+        Map<String, TopicTally> current = new HashMap<>();
+        state.topics().forEach(topic -> {
+            TopicTally known = tallies.get(topic.name());
+            TopicTally tally = known != null && isCurrent(known) ? known : new TopicTally(topic);
+            tally.setConsumed(tally.kind() == Kind.WAITING ? delivered(topic) : consumed.get(topic.name()));
+            current.put(topic.name(), tally);
+        });
+        current.remove(Names.HALF_TOPIC);
+        tallies = current;
+        if (source == null) {
+            source = new QueueTally.Source(
+                    log, new IndexEntries(ENTRIES_PER_COPY), new ReadScratch(), new MessageRecord());
+        }
+        surveyedStart = log.startPosition();
+        surveyedEnd = log.committedPosition();
+        survey = new Survey(List.copyOf(current.values()), rules(decision.nowMs(), server), source);
+        log.wakeBackground();
+    }
+
+    @SuppressWarnings("ReferenceEquality") // each change of a topic creates a new object
+    private boolean isCurrent(TopicTally tally) {
+        return tally.topic() == state.topics().get(tally.topic().name());
+    }
+
+    /** A topic without a time of its own loses no message that deleting whole segments by age would have kept. */
+    private Survey.Rules rules(long nowMs, LogSettings.RetentionPolicy server) {
+        LongUnaryOperator ageMs = agesAt.apply(nowMs);
+        long segmentMs = log.segmentExpiryMs(timeMs -> ageMs.applyAsLong(timeMs) > server.ageMs());
+        long stepMs = Math.max(1, server.ageMs() / SERVER_TIME_STEPS);
+        LongPredicate isExpired = storedMs -> storedMs < segmentMs
+                && ageMs.applyAsLong(storedMs) > server.ageMs()
+                && ageMs.applyAsLong(storedMs - storedMs % stepMs + stepMs - 1) > server.ageMs();
+        return new Survey.Rules(nowMs, ageMs, isExpired, server, segmentBytes / 4);
+    }
+
+    private long[] delivered(Topic topic) {
+        boolean isTimer = topic.name().equals(Names.TIMER_TOPIC);
+        return IntStream.range(0, topic.queueCount())
+                .mapToLong(queueId -> isTimer
+                        ? state.timers().cursor(queueId)
+                        : state.delayCursors().next(queueId + 1))
+                .toArray();
+    }
+
+    /**
+     * Returns the lowest committed offsets of the topics that keep messages until they are consumed. A topic without
+     * a group is left out, and a group without a valid offset in a queue needs all of that queue.
+     */
+    private Map<String, long[]> consumed(Decision decision) {
+        Map<String, long[]> lowest = new HashMap<>();
+        decision.progress().forEach((group, name) -> {
+            Topic topic = state.topics().get(name);
+            if (topic != null && topic.retention().untilConsumed()) {
+                long[] known = lowest.get(name);
+                long[] offsets = new long[topic.queueCount()];
+                Arrays.setAll(offsets, queueId -> {
+                    long stored = decision.progress().get(group, name, queueId);
+                    long committed = stored < 0 || stored > log.nextOffset(topic.queueNo(queueId)) ? 0 : stored;
+                    return known == null ? committed : Math.min(committed, known[queueId]);
+                });
+                lowest.put(name, offsets);
+            }
+        });
+        return lowest;
+    }
+
+    private void finish(Survey done, Consumer<Command> executor) {
+        if (!done.rules().server().equals(log.retention())) {
+            tallies.clear();
+            totals = null;
+            return;
+        }
+        List<QueuesTrimmed> records = new ArrayList<>();
+        Map<Integer, Long> compactBefore = new HashMap<>();
+        executor.accept(new InternalCommand(decision -> {
+            plan(decision, records, compactBefore);
+            updateActivity(decision);
+        }));
+        records.forEach(record -> executor.accept(new InternalCommand(decision -> decision.append(record))));
+        totals = new Totals(
+                surveyedStart,
+                surveyedEnd - surveyedStart,
+                done.ownBytes() + done.otherBytes(),
+                done.ownBytes(),
+                Map.copyOf(compactBefore));
+    }
+
+    /** Discards the tallies of topics that were changed, or whose groups went back, while the survey was running. */
+    private void plan(Decision decision, List<QueuesTrimmed> records, Map<Integer, Long> compactBefore) {
+        Map<String, long[]> consumed = consumed(decision);
+        tallies.values().removeIf(tally -> !isCurrent(tally) || hasGoneBack(tally, consumed));
+        Map<String, TopicTally> trimmed = new HashMap<>();
+        long bytes = SPARE_BYTES;
+        for (TopicTally tally : List.copyOf(tallies.values())) {
+            List<QueuesTrimmed.First> firsts = tally.kind() == Kind.WAITING ? List.of() : advanced(tally);
+            if (tally.kind() == Kind.COMPACTED) {
+                firsts.forEach(first -> compactBefore.put(tally.topic().queueNo(first.queueId()), first.offset()));
+            } else if (!firsts.isEmpty()) {
+                QueuesTrimmed record = new QueuesTrimmed(tally.topic().name(), firsts);
+                if (decision.hasSpace(bytes + record.bytes())) {
+                    bytes += record.bytes();
+                    records.add(record);
+                    trimmed.put(record.topic(), tally);
+                } else {
+                    tallies.remove(record.topic()); // the next survey must decide afresh
+                }
+            }
+        }
+        if (!trimmed.isEmpty()) {
+            expired.count(decision, (topic, queueId) -> {
+                TopicTally tally = trimmed.get(topic.name());
+                QueueTally queue = tally == null ? null : tally.find(queueId);
+                return queue == null ? 0 : queue.first();
+            });
+        }
+    }
+
+    private boolean hasGoneBack(TopicTally tally, Map<String, long[]> consumed) {
+        if (!tally.topic().retention().untilConsumed()) {
+            return false;
+        }
+        long[] now = consumed.get(tally.topic().name());
+        return IntStream.range(0, tally.topic().queueCount()).anyMatch(queueId -> {
+            long needed = now == null ? 0 : now[queueId];
+            return Math.max(needed, log.queues().minOffset(tally.topic().queueNo(queueId))) < tally.consumed(queueId);
+        });
+    }
+
+    private List<QueuesTrimmed.First> advanced(TopicTally tally) {
+        List<QueuesTrimmed.First> firsts = new ArrayList<>();
+        for (int queueId = 0; queueId < tally.topic().queueCount(); queueId++) {
+            QueueTally queue = tally.find(queueId);
+            if (queue != null
+                    && queue.first() > log.queues().minOffset(tally.topic().queueNo(queueId))) {
+                firsts.add(new QueuesTrimmed.First(queueId, queue.first()));
+            }
+        }
+        return firsts;
+    }
+
+    /** Without own retention, this class stays active until the log has lost all that was written so far. */
+    private void updateActivity(Decision decision) {
+        String until = state.settings().get(UNTIL);
+        if (!decision.hasSpace(Decision.RECORDS_BYTES)) {
+            return;
+        }
+        if (state.topics().hasOwnRetention()) {
+            activate(decision);
+        } else if (OPEN.equals(until)) {
+            decision.append(new SettingPut(UNTIL, Long.toString(log.endPosition())));
+        } else if (until != null && log.startPosition() >= Long.parseLong(until)) {
+            decision.append(new SettingDeleted(UNTIL));
+        }
+    }
+}

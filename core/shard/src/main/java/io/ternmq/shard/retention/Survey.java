@@ -1,0 +1,187 @@
+package io.ternmq.shard.retention;
+
+import io.ternmq.log.LogSettings;
+import io.ternmq.protocol.attribute.TopicRetention;
+import io.ternmq.shard.retention.TopicTally.Kind;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongPredicate;
+import java.util.function.LongUnaryOperator;
+
+/**
+ * One pass over all queues that brings their tallies up to date and drops from them what has expired. It changes
+ * nothing else. {@link #work} runs on the log's background thread; the shard thread may read the tallies once
+ * {@link #isDone}.
+ */
+final class Survey {
+    /** Queues or blocks of index entries per step, so that the thread's fsyncs and checkpoints need not wait. */
+    private static final int STEP_COUNT = 64;
+
+    private static final long NOT_YET = -1;
+
+    private final List<TopicTally> topics;
+    private final Rules rules;
+    private final QueueTally.Source source;
+    private final List<QueueTally> ofServer = new ArrayList<>();
+
+    private int nextTopic;
+    private int nextQueueId;
+    private long countEnd = NOT_YET;
+    private long dropEnd = NOT_YET;
+    private long ownBytes;
+    private long otherBytes;
+
+    /** The search for the time before which the server's size limit deletes messages. */
+    private long excessBytes;
+
+    private long cutMs = Long.MAX_VALUE;
+    private long stepMs = 1_000;
+    private boolean hasOvershot;
+    private long[] cutEnds = new long[0];
+    private int nextOfServer;
+    private long cutBytes;
+    private boolean isDropping;
+
+    private volatile boolean done;
+
+    /**
+     * The limits at the start of the survey.
+     *
+     * @param ageMs maps a store time to its age
+     * @param isExpiredByServer tests a store time of a topic without a retention time of its own
+     * @param slackBytes by how much the server's size limit may be exceeded, so that it is enforced in large steps
+     */
+    record Rules(
+            long nowMs,
+            LongUnaryOperator ageMs,
+            LongPredicate isExpiredByServer,
+            LogSettings.RetentionPolicy server,
+            long slackBytes) {}
+
+    Survey(List<TopicTally> topics, Rules rules, QueueTally.Source source) {
+        this.topics = topics;
+        this.rules = rules;
+        this.source = source;
+    }
+
+    boolean isDone() {
+        return done;
+    }
+
+    Rules rules() {
+        return rules;
+    }
+
+    /** Returns the size in the log of the retained messages of topics with their own retention. */
+    long ownBytes() {
+        return ownBytes;
+    }
+
+    /** Returns the size in the log of all other retained and waiting messages. */
+    long otherBytes() {
+        return otherBytes;
+    }
+
+    /** Runs one step. */
+    void work() {
+        for (int i = 0; i < STEP_COUNT && !done; i++) {
+            if (nextTopic < topics.size()) {
+                workOn(topics.get(nextTopic));
+            } else if (cutEnds.length == 0) {
+                beginCut();
+            } else if (isDropping) {
+                dropCut();
+            } else {
+                measureCut();
+            }
+        }
+    }
+
+    private void workOn(TopicTally topic) {
+        if (countEnd == NOT_YET) {
+            countEnd = source.log().queues().maxOffset(topic.topic().queueNo(nextQueueId));
+        }
+        if (countEnd > 0) {
+            QueueTally queue = topic.getOrAdd(nextQueueId);
+            if (!update(topic, queue)) {
+                return;
+            }
+            ownBytes += topic.kind() == Kind.OWN ? queue.logBytes() : 0;
+            otherBytes += topic.kind() == Kind.OWN ? 0 : queue.logBytes();
+            if ((topic.kind() == Kind.DEFAULT || topic.kind() == Kind.COMPACTED) && queue.logBytes() > 0) {
+                ofServer.add(queue);
+            }
+        }
+        countEnd = NOT_YET;
+        dropEnd = NOT_YET;
+        if (++nextQueueId == topic.topic().queueCount()) {
+            nextQueueId = 0;
+            nextTopic++;
+        }
+    }
+
+    private boolean update(TopicTally topic, QueueTally queue) {
+        TopicRetention retention = topic.topic().retention();
+        if (dropEnd == NOT_YET) {
+            if (!queue.countTo(countEnd, source)) {
+                return false;
+            }
+            boolean hasTimeLimit = topic.kind() != Kind.WAITING && retention.timeMs() != TopicRetention.UNLIMITED;
+            dropEnd = hasTimeLimit ? queue.expiredEnd(isExpired(retention), source) : topic.consumed(nextQueueId);
+        }
+        return queue.drop(dropEnd, retention.bytes(), source);
+    }
+
+    private LongPredicate isExpired(TopicRetention retention) {
+        return retention.timeMs() == TopicRetention.DEFAULT
+                ? rules.isExpiredByServer()
+                : storedMs -> rules.ageMs().applyAsLong(storedMs) > retention.timeMs();
+    }
+
+    /**
+     * The server's size limit deletes the oldest messages of all topics without limits of their own. Moves have put
+     * them out of order in the log, so the time to cut at is searched: in growing steps, then in shrinking ones.
+     */
+    private void beginCut() {
+        excessBytes = ofServer.stream().mapToLong(QueueTally::logBytes).sum()
+                - rules.server().bytesMax();
+        cutMs = ofServer.stream()
+                .mapToLong(QueueTally::oldestMs)
+                .filter(oldestMs -> oldestMs >= 0)
+                .min()
+                .orElse(Long.MAX_VALUE);
+        cutEnds = new long[ofServer.size()];
+        done = excessBytes <= rules.slackBytes() || cutMs > rules.nowMs();
+    }
+
+    private void measureCut() {
+        long beforeMs = cutMs + stepMs;
+        QueueTally queue = ofServer.get(nextOfServer);
+        cutEnds[nextOfServer] = queue.expiredEnd(storedMs -> storedMs < beforeMs, source);
+        cutBytes += queue.logBytesBefore(cutEnds[nextOfServer], excessBytes, source);
+        if (cutBytes > excessBytes) {
+            hasOvershot = true;
+            stepMs /= 2;
+            nextOfServer = 0;
+            cutBytes = 0;
+            done = stepMs == 0;
+        } else if (++nextOfServer == cutEnds.length) {
+            nextOfServer = 0;
+            isDropping = true;
+        }
+    }
+
+    private void dropCut() {
+        if (ofServer.get(nextOfServer).drop(cutEnds[nextOfServer], TopicRetention.UNLIMITED, source)
+                && ++nextOfServer == cutEnds.length) {
+            excessBytes -= cutBytes;
+            otherBytes -= cutBytes;
+            cutMs += stepMs;
+            stepMs *= hasOvershot ? 1 : 2;
+            nextOfServer = 0;
+            cutBytes = 0;
+            isDropping = false;
+            done = excessBytes <= rules.slackBytes() / 2 || cutMs > rules.nowMs();
+        }
+    }
+}

@@ -1,0 +1,69 @@
+package io.ternmq.shard.retention;
+
+import io.ternmq.shard.catalog.Names;
+import io.ternmq.shard.catalog.Topic;
+import org.jspecify.annotations.Nullable;
+
+/** The tallies of one version of a topic. Belongs to the running {@link Survey}, and otherwise to the shard thread. */
+final class TopicTally {
+    /** What ends the retention of a topic's messages. */
+    enum Kind {
+        /** The topic's own limits. */
+        OWN,
+        /** The server's limits. */
+        DEFAULT,
+        /** The server's limits, after which the latest message of each key stays. */
+        COMPACTED,
+        /** Their delivery; these are delayed and timed messages. */
+        WAITING
+    }
+
+    private final Topic topic;
+    private final Kind kind;
+    private final @Nullable QueueTally[] queues;
+    private long @Nullable [] consumed;
+
+    TopicTally(Topic topic) {
+        this.topic = topic;
+        this.queues = new QueueTally[topic.queueCount()];
+        if (topic.name().equals(Names.TIMER_TOPIC) || topic.name().equals(Names.SCHEDULE_TOPIC)) {
+            kind = Kind.WAITING;
+        } else if (topic.isCompacted()) {
+            kind = Kind.COMPACTED;
+        } else {
+            kind = topic.retention().isDeclared() ? Kind.OWN : Kind.DEFAULT;
+        }
+    }
+
+    Topic topic() {
+        return topic;
+    }
+
+    Kind kind() {
+        return kind;
+    }
+
+    /** Returns null if the queue has had no message so far. */
+    @Nullable
+    QueueTally find(int queueId) {
+        return queues[queueId];
+    }
+
+    QueueTally getOrAdd(int queueId) {
+        QueueTally queue = queues[queueId];
+        if (queue == null) {
+            queue = new QueueTally(topic.queueNo(queueId));
+            queues[queueId] = queue;
+        }
+        return queue;
+    }
+
+    /** Returns the offset before which a queue's messages are deleted because they were consumed or delivered. */
+    long consumed(int queueId) {
+        return consumed == null ? 0 : consumed[queueId];
+    }
+
+    void setConsumed(long @Nullable [] offsets) {
+        consumed = offsets;
+    }
+}

@@ -1,0 +1,59 @@
+package io.ternmq.shard.state;
+
+import io.ternmq.shard.record.QueuesTrimmed;
+import io.ternmq.shard.record.RecordOutput;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
+
+/** The offsets before which retention or a purge has deleted the messages of queues. Shard thread only. */
+public final class FirstOffsets {
+    private static final long[] NONE = new long[0];
+
+    private final List<Map<String, long[]>> partitions = Partitions.maps();
+    private long heapBytes;
+
+    /** Passes each topic with its first offsets by queue id, which the action must not change. */
+    public void forEach(BiConsumer<String, long[]> action) {
+        partitions.forEach(topics -> topics.forEach(action));
+    }
+
+    long heapBytes() {
+        return heapBytes;
+    }
+
+    void apply(QueuesTrimmed trimmed) {
+        long[] known = partitions.get(Partitions.of(trimmed.topic())).getOrDefault(trimmed.topic(), NONE);
+        int count =
+                trimmed.queues().stream().mapToInt(queue -> queue.queueId() + 1).reduce(known.length, Math::max);
+        long[] offsets = Arrays.copyOf(known, count);
+        trimmed.queues().forEach(queue -> offsets[queue.queueId()] = queue.offset());
+        remove(trimmed.topic());
+        partitions.get(Partitions.of(trimmed.topic())).put(trimmed.topic(), offsets);
+        heapBytes += heapBytes(trimmed.topic(), offsets);
+    }
+
+    void remove(String topic) {
+        long[] offsets = partitions.get(Partitions.of(topic)).remove(topic);
+        heapBytes -= offsets == null ? 0 : heapBytes(topic, offsets);
+    }
+
+    /** Includes the copy that the log keeps for its readers. */
+    private static long heapBytes(String topic, long[] offsets) {
+        return HeapBytes.ofOffsets(topic, 5 * offsets.length);
+    }
+
+    /** Writes nothing if the partition is empty, so that the slice stays as older versions wrote it. */
+    void write(int partition, RecordOutput out) {
+        partitions
+                .get(partition)
+                .forEach((topic, offsets) -> new QueuesTrimmed(
+                                topic,
+                                IntStream.range(0, offsets.length)
+                                        .mapToObj(queueId -> new QueuesTrimmed.First(queueId, offsets[queueId]))
+                                        .toList())
+                        .encode(out));
+    }
+}

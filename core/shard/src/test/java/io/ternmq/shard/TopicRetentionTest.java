@@ -1,0 +1,371 @@
+package io.ternmq.shard;
+
+import static io.ternmq.shard.RetentionSimulation.SEGMENT_BYTES;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+import io.ternmq.log.LogSettings;
+import io.ternmq.log.ReadScratch;
+import io.ternmq.log.storage.FaultyDisk;
+import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.shard.catalog.GroupConfig;
+import io.ternmq.shard.catalog.Names;
+import io.ternmq.shard.catalog.SettingKey;
+import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.StateCommands;
+import io.ternmq.shard.lease.LeaseStatus;
+import io.ternmq.shard.record.CommittedOffset;
+import io.ternmq.shard.retention.ExpiredCounts;
+import io.ternmq.shard.tail.LogTail;
+import io.ternmq.shard.tail.TopicSelection;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class TopicRetentionTest {
+    private static final long MINUTE_MS = 60_000;
+    private static final long HOUR_MS = 60 * MINUTE_MS;
+    private static final Map<String, String> FOREVER = Map.of("retention.time", "forever");
+
+    private final FaultyDisk disk = new FaultyDisk(1);
+    private final ShardFixture shard = new ShardFixture(disk::root, RetentionSimulation.SETTINGS);
+
+    @AfterEach
+    void close() {
+        shard.close();
+        assertThat(shard.events).noneMatch(event -> event.startsWith("failed"));
+    }
+
+    @Test
+    void keepsWhatTheModelRequiresThroughFaultsAndStaysWithinTheDiskBound() throws IOException {
+        simulate(0, 4);
+    }
+
+    @Test
+    @Tag("soak")
+    void survivesManyMoreSeeds() throws IOException {
+        simulate(Long.getLong("ternmq.seed", 100), Integer.getInteger("ternmq.seeds", 500));
+    }
+
+    private static void simulate(long firstSeed, int count) throws IOException {
+        int moved = 0;
+        int gone = 0;
+        int copies = 0;
+        for (long seed : LongStream.range(firstSeed, firstSeed + count).toArray()) {
+            RetentionSimulation simulation = new RetentionSimulation(seed);
+            try {
+                simulation.run();
+            } catch (AssertionError | RuntimeException e) {
+                throw new AssertionError("seed " + seed + ": " + e, e);
+            }
+            moved += simulation.movedCount();
+            gone += simulation.goneCount();
+            copies += simulation.followerCopies();
+        }
+        assertThat(List.of(moved, gone, copies))
+                .as("moved, deleted, copied whole")
+                .allMatch(seen -> seen > 0);
+    }
+
+    @Test
+    void aLogWithoutTheAttributesGetsNoNewRecordsAndKeepsItsLastSegment() {
+        shard.topic("plain", 1);
+        fill("plain", 3);
+        long end = shard.log().endPosition();
+
+        shard.run(10 * HOUR_MS);
+
+        assertThat(shard.log().endPosition()).isEqualTo(end);
+        assertThat(shard.read("plain")).hasSize(3);
+    }
+
+    @Test
+    void aQuietTopicExpiresOnTimeAndItsNeighbourKeepsWhatItWouldHaveKept() {
+        shard.topic("plain", 1);
+        shard.ask(ShardFixture.put("short", 1, Map.of("retention.time", "5m")));
+        fill("plain", 3);
+        fill("short", 3);
+        commit("billing", "short", 1);
+
+        shard.run(4 * MINUTE_MS);
+        assertThat(shard.read("short")).hasSize(3);
+        shard.run(2 * MINUTE_MS);
+        assertThat(shard.read("short")).isEmpty();
+        assertThat(shard.shard().expired()).isEqualTo(Map.of(new ExpiredCounts.Pair("billing", "short"), 2L));
+
+        shard.run(10 * HOUR_MS);
+        assertThat(shard.read("plain")).hasSize(3);
+    }
+
+    @Test
+    void countsWhatTheServersRetentionDeletesUnconsumed() {
+        shard.topic("plain", 1);
+        commit("billing", "plain", 0);
+        for (int i = 0; i < 6; i++) {
+            fill("plain", 60);
+            shard.run(HOUR_MS / 2);
+        }
+
+        assertThat(shard.shard().expired())
+                .isEqualTo(Map.of(
+                        new ExpiredCounts.Pair("billing", "plain"),
+                        360L - shard.read("plain").size()));
+    }
+
+    @Test
+    void aTopicKeptForeverIsNotCopiedWhileNothingElseIsDeleted() {
+        shard.ask(ShardFixture.put("archive", 1, FOREVER));
+        fill("archive", 300);
+
+        shard.run(50 * HOUR_MS);
+
+        assertThat(shard.log().startPosition()).isLessThanOrEqualTo(SEGMENT_BYTES);
+        assertThat(shard.read("archive")).hasSize(300);
+    }
+
+    @Test
+    void copiesNoMoreThanIsWrittenWhileAShortTopicStreamsPastALongOne() {
+        shard.ask(ShardFixture.put("archive", 1, FOREVER));
+        shard.ask(ShardFixture.put("short", 1, Map.of("retention.time", "1m")));
+        fill("archive", 200);
+        long archiveBytes = shard.log().endPosition();
+        long sentBytes = archiveBytes;
+        for (int i = 0; i < 40; i++) {
+            long before = shard.log().endPosition();
+            fill("short", 40);
+            sentBytes += shard.log().endPosition() - before;
+            shard.run(3 * MINUTE_MS);
+            assertThat(logFileBytes()).isLessThanOrEqualTo(2 * archiveBytes + SEGMENT_BYTES);
+        }
+
+        assertThat(shard.log().endPosition()).isBetween(sentBytes + archiveBytes, 2 * sentBytes);
+        assertThat(shard.read("archive")).hasSize(200);
+    }
+
+    @Test
+    void stopsCopyingALogFullOfWhatTheSurveyDoesNotCount() {
+        shard.ask(ShardFixture.put("archive", 1, FOREVER));
+        shard.topic("state", 1, "COMPACTION");
+        for (int i = 0; i < 200; i++) {
+            shard.send("state", 0, "x".repeat(1_000), Map.of(PropertyNames.KEYS, "key" + i));
+            shard.work();
+        }
+        shard.run(3 * HOUR_MS);
+        long end = shard.log().endPosition();
+
+        shard.run(3 * HOUR_MS);
+
+        assertThat(shard.log().endPosition() - end).isZero();
+        assertThat(shard.read("state")).hasSize(200);
+    }
+
+    @Test
+    void keepsMessagesUntilEveryGroupHasConsumedThemAndAllWhileThereIsNone() {
+        shard.ask(ShardFixture.put("jobs", 1, Map.of("retention.time", "consumed")));
+        fill("jobs", 100);
+        shard.run(5 * HOUR_MS);
+        assertThat(shard.read("jobs")).hasSize(100);
+
+        commit("shipping", "jobs", 30);
+        commit("billing", "jobs", 100);
+        shard.run(5 * HOUR_MS);
+        assertThat(shard.read("jobs")).hasSize(70);
+
+        shard.<Boolean>ask(outcome -> StateCommands.deleteGroup("shipping", true, outcome));
+        shard.run(MINUTE_MS);
+        assertThat(shard.read("jobs")).isEmpty();
+        assertThat(shard.shard().expired()).isEmpty();
+    }
+
+    @Test
+    void aChangeThatArrivesDuringASurveyWins() {
+        shard.ask(ShardFixture.put("orders", 1, FOREVER));
+        fill("orders", 5);
+        shard.run(HOUR_MS);
+        shard.ask(ShardFixture.put("orders", 1, Map.of("retention.time", "1s")));
+        shard.maintain();
+
+        shard.ask(ShardFixture.put("orders", 1, FOREVER));
+        shard.run(MINUTE_MS);
+
+        assertThat(shard.read("orders")).hasSize(5);
+    }
+
+    @Test
+    void aJumpOfTheClockExpiresNothingEvenAfterTheServersRetentionTime() {
+        shard.ask(ShardFixture.put("orders", 1, Map.of("retention.time", "30d")));
+        fill("orders", 5);
+        for (int i = 0; i < 2; i++) {
+            shard.clock.step(1_000 * 24 * HOUR_MS);
+            shard.run(5 * HOUR_MS);
+        }
+
+        assertThat(shard.read("orders")).hasSize(5);
+    }
+
+    @Test
+    void theServersSizeLimitDeletesTheOldestOfOtherTopicsAndIgnoresThoseWithTheirOwn() {
+        long limit = 200_000;
+        shard.log().setRetention(new LogSettings.RetentionPolicy(1_000 * HOUR_MS, limit));
+        shard.ask(ShardFixture.put("archive", 1, FOREVER));
+        shard.topic("first", 1);
+        shard.topic("second", 1);
+        fill("archive", 400);
+        for (int i = 0; i < 60; i++) {
+            fill(i < 30 ? "first" : "second", 4);
+            shard.run(MINUTE_MS);
+        }
+
+        assertThat(shard.read("archive")).hasSize(400);
+        assertThat(shard.read("second")).hasSize(120);
+        long kept = 1_150L * (120 + shard.read("first").size());
+        assertThat(kept).isBetween(limit - 2_000, limit + SEGMENT_BYTES / 2);
+    }
+
+    @Test
+    void aPurgeEndsLeasesAndLeavesDelayedMessagesAndDeadLetters() {
+        shard.topic("orders", 1);
+        Consuming billing = Consuming.of(shard, GroupConfig.of("billing"), "orders");
+        List.of("buried", "held", "failed", "waiting").forEach(body -> shard.send("orders", body));
+        long position = shard.send("orders", "last").message(0).position();
+        shard.sendTimed("orders", 0, "delayed", shard.clock.time() + 5 * MINUTE_MS);
+        List<Consuming.Held> held = billing.take(3);
+        billing.bury(held.get(0));
+        billing.tryAgain(held.get(2), 1_000, 16);
+
+        assertThat(shard.purge("orders").result).isEqualTo(5);
+
+        assertThat(billing.acknowledge(held.get(1))).isEqualTo(LeaseStatus.DONE);
+        shard.run(MINUTE_MS);
+        assertThat(billing.take(10)).isEmpty();
+        try (ReadScratch scratch = new ReadScratch()) {
+            assertThat(shard.shard().reader().readAt(position, (buffer, index, length, offset) -> true, scratch))
+                    .isFalse();
+        }
+        disk.crash();
+        shard.reopenAfterCrash();
+        shard.run(10 * MINUTE_MS);
+        assertThat(billing.take(10))
+                .extracting(Consuming.Held::body, Consuming.Held::offset)
+                .containsExactly(tuple("delayed", 5L));
+        assertThat(shard.read(Names.deadLetterTopic("billing"))).containsExactly("buried");
+        assertThat(shard.shard().expired()).isEmpty();
+    }
+
+    @Test
+    void aPurgeFreesAFullDiskAndTheLogThenReturnsToTheServersRetention() {
+        shard.topic("plain", 1);
+        shard.topic("flood", 1);
+        fill("plain", 20);
+        fill("flood", 1);
+        shard.run(HOUR_MS / 2);
+        disk.capacity(disk.usedBytes() + (12 << 20));
+        while (shard.send("flood", "x".repeat(20_000)).stored) {
+            shard.maintain();
+        }
+
+        assertThat(shard.purge("flood").result).isPositive();
+        shard.run(5 * MINUTE_MS);
+
+        assertThat(logFileBytes()).isLessThan(2 * 24_000 + SEGMENT_BYTES);
+        assertThat(shard.send("flood", "again").stored).isTrue();
+        assertThat(shard.read("plain")).hasSize(20);
+        for (int i = 0; i < 4; i++) {
+            fill("plain", 100);
+            shard.run(HOUR_MS);
+        }
+        assertThat(shard.shard().catalog().setting(new SettingKey(SettingKey.RETENTION, "until")))
+                .isNull();
+    }
+
+    @Test
+    void aTailThatFellBehindStillGetsMessagesThatWereMovedMeanwhile() {
+        shard.ask(ShardFixture.put("events", 1, FOREVER));
+        shard.topic("flood", 1);
+        fill("events", 3);
+        long from = shard.log().endPosition();
+        fill("events", 4);
+        fill("flood", 200);
+        shard.purge("flood");
+        shard.run(5 * MINUTE_MS);
+        fill("events", 1);
+        assertThat(shard.log().startPosition()).isGreaterThan(from);
+
+        List<Long> offsets = new ArrayList<>();
+        LogTail tail = new LogTail(new TopicSelection() {
+            @Override
+            public boolean include(String topic) {
+                return topic.equals("events");
+            }
+
+            @Override
+            public Set<String> names() {
+                return Set.of("events");
+            }
+
+            @Override
+            public long version() {
+                return 0;
+            }
+        });
+        try (ReadScratch scratch = new ReadScratch()) {
+            while (from < shard.log().committedPosition()) {
+                from = shard.shard().readTail(tail, from, record -> offsets.add(record.queueOffset()), scratch);
+            }
+        }
+
+        assertThat(offsets).containsExactly(3L, 4L, 5L, 6L, 7L);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "orders | retention.time | 0s | retention.time: 0s (expected: a time",
+                "orders | retention.time | 7 | retention.time: 7 (expected: a time",
+                "orders | retention.time | 9999999999999999d | retention.time: 9999999999999999d (expected",
+                "orders | retention.size | -1 | retention.size: -1 (expected: a size",
+                "orders | retention.size | 10 | retention.size: 10 (expected: a size",
+                "%RETRY%billing | retention.time | 1h | expected: an application's topic",
+                "TERN_AUDIT | retention.time | 1s | expected: an application's topic"
+            })
+    void rejectsAnInvalidRetention(String topic, String name, String value, String problem) {
+        var answer = shard.tell(ShardFixture.put(topic, 1, Map.of(name, value)));
+
+        assertThat(answer.errorCode).isEqualTo(ErrorCode.ILLEGAL);
+        assertThat(answer.detail).contains(problem);
+    }
+
+    @Test
+    void rejectsRetentionWithCompactionAndThePurgeOfInternalTopics() {
+        var both = Map.of("retention.time", "1h", "cleanup.policy", "COMPACTION");
+
+        assertThat(shard.tell(ShardFixture.put("state", 1, both)).detail).contains("either retention or compaction");
+        assertThat(shard.purge(Names.TIMER_TOPIC).errorCode).isEqualTo(ErrorCode.ILLEGAL);
+        assertThat(shard.purge("missing").errorCode).isEqualTo(ErrorCode.UNKNOWN_TOPIC);
+    }
+
+    private long logFileBytes() {
+        return RetentionSimulation.logFileBytes(disk, shard.log());
+    }
+
+    private void fill(String topic, int count) {
+        IntStream.range(0, count)
+                .forEach(i ->
+                        assertThat(shard.send(topic, "x".repeat(1_000)).stored).isTrue());
+    }
+
+    private void commit(String group, String topic, long offset) {
+        var offsets = List.of(new CommittedOffset(group, topic, 0, offset));
+        shard.<List<CommittedOffset>>ask(outcome -> StateCommands.resetOffsets(offsets, outcome));
+    }
+}
