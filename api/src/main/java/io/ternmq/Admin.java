@@ -90,6 +90,19 @@ public interface Admin {
     boolean deleteTopic(String name);
 
     /**
+     * Deletes a topic's stored messages. The topic stays, and its offsets go on. Delayed messages that are not due yet,
+     * retries that wait in a group's retry topic, and dead letters stay too. A message that a consumer holds can still
+     * be acknowledged, and is not delivered again.
+     *
+     * @param name the topic name
+     * @return the number of deleted messages
+     * @throws InvalidRequestException if the topic does not exist or is internal
+     */
+    default long purgeTopic(String name) {
+        throw unsupported("purgeTopic");
+    }
+
+    /**
      * Lists the consumer groups.
      *
      * @return the sorted names

@@ -1,5 +1,6 @@
 package io.ternmq;
 
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -12,6 +13,9 @@ import java.util.Map;
  * @param attributes further settings by name, such as {@code deduplication.window}
  */
 public record TopicSettings(int partitions, boolean readable, boolean writable, Map<String, String> attributes) {
+
+    private static final String RETENTION_TIME = "retention.time";
+    private static final String RETENTION_SIZE = "retention.size";
 
     /** Creates the settings with a copy of the map. */
     public TopicSettings {
@@ -46,6 +50,59 @@ public record TopicSettings(int partitions, boolean readable, boolean writable, 
      */
     public TopicSettings writable(boolean isWritable) {
         return new TopicSettings(partitions, readable, isWritable, attributes);
+    }
+
+    /**
+     * Keeps messages for a time, instead of that of the server or database. Sets {@code retention.time}.
+     *
+     * @param time 1 second to 36,500 days
+     * @return a modified copy
+     */
+    public TopicSettings retention(Duration time) {
+        boolean isWholeHours = time.equals(Duration.ofHours(time.toHours()));
+        return attribute(
+                RETENTION_TIME,
+                isWholeHours
+                        ? time.toHours() + "h"
+                        : time.getNano() == 0 ? time.toSeconds() + "s" : time.toMillis() + "ms");
+    }
+
+    /**
+     * Keeps messages until they are purged or exceed {@link #retentionSize}.
+     *
+     * @return a modified copy
+     */
+    public TopicSettings retainForever() {
+        return attribute(RETENTION_TIME, "forever");
+    }
+
+    /**
+     * Keeps each message until every group that has offsets in the topic has consumed it, and then deletes it. A topic
+     * without a group keeps everything. Broadcast consumers and readers without a group do not count.
+     *
+     * @return a modified copy
+     */
+    public TopicSettings retainUntilConsumed() {
+        return attribute(RETENTION_TIME, "consumed");
+    }
+
+    /**
+     * Deletes the oldest messages of each partition beyond a size, consumed or not. Sets {@code retention.size}.
+     *
+     * @param bytes 1,024 or more
+     * @return a modified copy
+     */
+    public TopicSettings retentionSize(long bytes) {
+        return attribute(RETENTION_SIZE, Long.toString(bytes));
+    }
+
+    /**
+     * Removes the topic's own retention, so that the limits of the server or database apply.
+     *
+     * @return a modified copy
+     */
+    public TopicSettings defaultRetention() {
+        return attribute(RETENTION_TIME, "").attribute(RETENTION_SIZE, "");
     }
 
     /**

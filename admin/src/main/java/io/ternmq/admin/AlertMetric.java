@@ -16,6 +16,8 @@ public enum AlertMetric {
     DAMAGE(0),
     /** How far a topic's send rate in the last minute is below its hourly average, in percent. */
     RATE_DROP(80),
+    /** How much of its retention time or size a group's oldest unconsumed message has used up, in percent. */
+    EXPIRING(80),
     /** 1 if a schedule failed to send its latest message. */
     FAILED_SCHEDULE(0),
     /** The age of the last backup in seconds, once there is one; a failed backup of the server exceeds any threshold. */

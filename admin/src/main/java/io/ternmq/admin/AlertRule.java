@@ -53,6 +53,7 @@ public record AlertRule(
         return List.of(
                 builtIn("far-behind", AlertMetric.LAG_SECONDS, 5),
                 builtIn("no-consumer", AlertMetric.NO_CONSUMER, 10),
+                builtIn("expiring", AlertMetric.EXPIRING, 0),
                 builtIn("dead-letters", AlertMetric.DEAD_LETTERS, 0),
                 builtIn("disk", AlertMetric.DISK, 1),
                 builtIn("backup", AlertMetric.BACKUP_AGE, 15),

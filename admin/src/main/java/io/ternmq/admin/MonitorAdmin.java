@@ -23,6 +23,9 @@ public interface MonitorAdmin {
 
     Stats stats();
 
+    /** Returns what uses the disk or the database. */
+    StorageUse storage();
+
     /**
      * Returns a metric over time, oldest first. There are no points for periods when the server was down.
      *

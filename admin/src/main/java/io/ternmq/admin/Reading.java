@@ -25,16 +25,30 @@ public record Reading(
      *
      * @param waitingMs the age of the oldest message
      * @param topic the topic of that message
+     * @param retentionPercent how much of its retention the message that will expire first has used up
+     * @param expiringTopic the topic of that message; null from an older version
      * @param members the number of connected consumers
      */
     public record GroupLag(
-            long messages, long waitingMs, @Name String topic, int members) {
+            long messages,
+            long waitingMs,
+            @Name String topic,
+            int members,
+            int retentionPercent,
+            @Name @Nullable String expiringTopic) {
+        /** Creates a lag of which nothing is about to expire. */
+        public GroupLag(long messages, long waitingMs, String topic, int members) {
+            this(messages, waitingMs, topic, members, 0, null);
+        }
+
         public GroupLag merge(GroupLag other) {
             return new GroupLag(
                     messages + other.messages,
                     Math.max(waitingMs, other.waitingMs),
                     waitingMs >= other.waitingMs ? topic : other.topic,
-                    Math.max(members, other.members));
+                    Math.max(members, other.members),
+                    Math.max(retentionPercent, other.retentionPercent),
+                    retentionPercent >= other.retentionPercent ? expiringTopic : other.expiringTopic);
         }
     }
 

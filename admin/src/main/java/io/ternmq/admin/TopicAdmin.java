@@ -43,6 +43,14 @@ public interface TopicAdmin {
     @Requires(Role.APPLICATION)
     boolean remove(@Name String name);
 
+    /**
+     * Deletes a topic's stored messages and returns their number. The topic, its offsets, its delayed messages and its
+     * groups' retries and dead letters stay.
+     */
+    @Audited("topic purge")
+    @Requires(Role.APPLICATION)
+    long purge(@Name String name);
+
     @Requires(Role.APPLICATION)
     Settings settings(@Name String name);
 

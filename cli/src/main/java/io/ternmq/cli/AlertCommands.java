@@ -122,7 +122,7 @@ final class AlertCommands {
             description = {
                 "Creates or replaces an alert rule.",
                 "Metrics: lag-messages, lag-seconds, no-consumer, dead-letters, disk (percent), damage, "
-                        + "rate-drop (percent), failed-schedule, backup-age (seconds).",
+                        + "rate-drop (percent), expiring (percent), failed-schedule, backup-age (seconds).",
                 "With --json it prints the rule as an object."
             },
             footer = {

@@ -97,6 +97,7 @@ final class CommandTree {
         commands.put("create", () -> new CommandLine(new TopicCreateCommand(context)));
         commands.put("set", () -> new CommandLine(new TopicSetCommand(context)));
         commands.put("describe", () -> new CommandLine(new TopicDescribeCommand(context)));
+        commands.put("purge", () -> new CommandLine(new TopicPurgeCommand(context)));
         commands.put("delete", () -> new CommandLine(new TopicDeleteCommand(context)));
         return commands;
     }

@@ -55,7 +55,7 @@ final class DlqPurgeCommand implements Callable<Integer> {
             long count = DeadLetterShard.all(admin, group).stream()
                     .mapToLong(DeadLetterShard::count)
                     .sum();
-            if (!yes && !isConfirmed(count)) {
+            if (!yes && !isConfirmed(context, count + " dead letters of group " + group)) {
                 context.console().err().println("nothing was purged");
                 return ExitStatus.FAILED;
             }
@@ -64,10 +64,8 @@ final class DlqPurgeCommand implements Callable<Integer> {
         });
     }
 
-    private boolean isConfirmed(long count) throws IOException {
-        context.console()
-                .err()
-                .print("Delete " + count + " dead letters of group " + group + " permanently? Type 'yes': ");
+    static boolean isConfirmed(CommandContext context, String what) throws IOException {
+        context.console().err().print("Delete " + what + " permanently? Type 'yes': ");
         context.console().err().flush();
         var reader = new BufferedReader(new InputStreamReader(context.console().in(), StandardCharsets.UTF_8));
         String answer = reader.readLine();

@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
             "Shows each queue's first retained offset, end offset and message count, and the topic's "
                     + "number of pending delayed messages.",
             "With --json it prints an object: topic, permission, waiting, type, cleanup, deduplicate,"
-                    + " queues (objects: broker, queue, first, end, messages)."
+                    + " retention, retentionSize, queues (objects: broker, queue, first, end, messages)."
         },
         footer = {"", "Example:", "  tern topic describe orders"})
 final class TopicDescribeCommand implements Callable<Integer> {
@@ -96,6 +96,7 @@ final class TopicDescribeCommand implements Callable<Integer> {
                         + (waiting > 0 ? ", " + waiting + " more are delayed" : "")
                         + (view.type().equals("any") ? "" : ", takes " + view.type() + " messages")
                         + (view.compacted() ? ", keeps the newest of each key" : "")
+                        + TopicOptions.retentionText(view)
                         + TopicOptions.deduplication(view)
                                 .map(window -> ", stores each id once within " + window)
                                 .orElse(""));

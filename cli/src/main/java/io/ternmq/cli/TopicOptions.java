@@ -31,6 +31,9 @@ final class TopicOptions {
     private static final String WRITE_ONLY = "write-only";
     private static final String DEDUPLICATION = "deduplication.window";
     private static final String OFF = "off";
+    private static final String RETENTION_TIME = "retention.time";
+    private static final String RETENTION_SIZE = "retention.size";
+    private static final String DEFAULT = "default";
 
     @Option(
             names = "--queues",
@@ -61,6 +64,20 @@ final class TopicOptions {
                     + "once; off disables it")
     private @Nullable String deduplicate;
 
+    @Option(
+            names = "--retention",
+            paramLabel = "TIME",
+            description = "how long messages are kept: a time such as 12h or 90d, forever, consumed (until every "
+                    + "group has consumed them), or default. Older messages are deleted at once")
+    private @Nullable String retention;
+
+    @Option(
+            names = "--retention-size",
+            paramLabel = "SIZE",
+            description = "size of each queue, such as 10g, beyond which its oldest messages are deleted; off "
+                    + "removes the limit")
+    private @Nullable String retentionSize;
+
     /** @throws UsageException if an option is invalid */
     TopicAdmin.Change change(ServerOptions server) {
         if (queueCount != null) {
@@ -75,9 +92,35 @@ final class TopicOptions {
                         .orElse(null),
                 access.map(text -> !text.equals(WRITE_ONLY)).orElse(null),
                 access.map(text -> !text.equals(READ_ONLY)).orElse(null),
-                Optional.ofNullable(deduplicate)
-                        .map(window -> Map.of(DEDUPLICATION, window.equalsIgnoreCase(OFF) ? "" : window))
-                        .orElse(null));
+                attributes());
+    }
+
+    private @Nullable Map<String, String> attributes() {
+        Map<String, String> attributes = new LinkedHashMap<>();
+        put(attributes, DEDUPLICATION, deduplicate, OFF);
+        put(attributes, RETENTION_TIME, retention, DEFAULT);
+        put(attributes, RETENTION_SIZE, retentionSize, OFF);
+        return attributes.isEmpty() ? null : attributes;
+    }
+
+    private static void put(Map<String, String> attributes, String name, @Nullable String value, String none) {
+        if (value != null) {
+            attributes.put(name, value.equalsIgnoreCase(none) ? "" : value);
+        }
+    }
+
+    /** Returns the topic's own retention as clauses, each after a comma; empty if it has none. */
+    static String retentionText(TopicView topic) {
+        String time = topic.attributes().get(RETENTION_TIME);
+        String size = topic.attributes().get(RETENTION_SIZE);
+        String kept = time == null
+                ? ""
+                : switch (time.toLowerCase(Locale.ROOT)) {
+                    case "forever" -> ", keeps messages forever";
+                    case "consumed" -> ", keeps messages until every group has consumed them";
+                    default -> ", keeps messages for " + time;
+                };
+        return size == null ? kept : kept + ", keeps " + size + " in each queue";
     }
 
     /** Returns the change, with the default number of queues filled in if the change does not specify a number. */
@@ -153,6 +196,8 @@ final class TopicOptions {
             fields.put("cleanup", topic.compacted() ? "compaction" : "delete");
         }
         fields.put("deduplicate", deduplication(topic).orElse(OFF));
+        fields.put("retention", topic.attributes().getOrDefault(RETENTION_TIME, DEFAULT));
+        fields.put("retentionSize", topic.attributes().getOrDefault(RETENTION_SIZE, OFF));
         return fields;
     }
 }

@@ -19,12 +19,14 @@ import picocli.CommandLine.Parameters;
         description = {
             "Updates an existing topic. Omitted options keep their values. If queues are removed, "
                     + "they get no new messages but can still be consumed.",
-            "With --json it prints an object: topic, queues, type, permission, cleanup, deduplicate."
+            "With --json it prints an object: topic, queues, type, permission, cleanup, deduplicate, "
+                    + "retention, retentionSize."
         },
         footer = {
             "",
             "Examples:",
             "  tern topic set orders --queues 16",
+            "  tern topic set orders --retention 90d --retention-size 10g",
             "  tern topic set orders --permission read-only"
         })
 final class TopicSetCommand implements Callable<Integer> {

@@ -108,6 +108,15 @@ public final class QueueSeries {
         deadLettered.forEach((group, count) -> metrics.value(count, "consumer_group", group));
     }
 
+    /** Begins the family of the messages that expired unconsumed, to which {@link #expired} adds series. */
+    public static void beginExpired(MetricFamilies metrics) {
+        metrics.counter("ternmq_expired_messages", "Messages that retention deleted before a group had consumed them");
+    }
+
+    public static void expired(MetricFamilies metrics, String group, String topic, long count) {
+        metrics.value(count, "consumer_group", group, "topic", topic);
+    }
+
     public static void catalog(MetricFamilies metrics, long topics, long groups) {
         metrics.gauge("rocketmq_topic_number", "Application topics").value(topics);
         metrics.gauge("rocketmq_consumer_group_number", "Consumer groups").value(groups);

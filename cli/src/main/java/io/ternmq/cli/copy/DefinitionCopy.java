@@ -98,6 +98,13 @@ final class DefinitionCopy {
         changes.forEach(change -> attempt("topic", topic, () -> put(topic, change)));
     }
 
+    /** Copies only the retention, which is all that can be set for a dead-letter topic on every engine. */
+    void setRetention(String topic, TopicAdmin.Change settings) {
+        Map<String, String> retention = new HashMap<>(attributes(settings.attributes()));
+        retention.keySet().removeIf(name -> !name.startsWith("retention."));
+        set(topic, new TopicAdmin.Change(null, null, null, null, null, retention));
+    }
+
     void set(String group, GroupAdmin.Change all) {
         try {
             put(group, all);

@@ -185,6 +185,9 @@ public final class QueueCopy {
         topics.keySet().stream()
                 .filter(name -> !GroupTopics.contains(name))
                 .forEach(name -> definitions.set(name, sourceTopics.getOrDefault(name, NO_SETTINGS)));
+        topics.keySet().stream()
+                .filter(GroupTopics::isDeadLetters)
+                .forEach(name -> definitions.setRetention(name, sourceTopics.getOrDefault(name, NO_SETTINGS)));
         List<ScheduleAdmin.Schedule> schedules = sides.source().schedules().stream()
                 .filter(schedule -> selected.isEmpty() || selected.contains(schedule.topic()))
                 .toList();

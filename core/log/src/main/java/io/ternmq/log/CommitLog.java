@@ -253,6 +253,18 @@ public final class CommitLog implements AutoCloseable {
         return DiskSpace.of(directory);
     }
 
+    /** Returns the size of the index and checkpoint files. Thread-safe; may block on disk I/O. */
+    public long indexBytes() {
+        try {
+            List<String> kept =
+                    checkpoints.retained().stream().map(CheckpointSummary::name).toList();
+            LogDirectory index = directory.child(INDEX);
+            return DiskSpace.fileBytes(directory, kept) + DiskSpace.fileBytes(index, index.list());
+        } catch (IOException e) {
+            throw new UncheckedIOException("the size of the indexes cannot be read", e);
+        }
+    }
+
     /** Returns the timestamp given to records appended now, in epoch milliseconds. It never decreases. */
     public long lastTimeMs() {
         return entries.timeMs();

@@ -5,6 +5,7 @@ import io.ternmq.log.CommitLog;
 import io.ternmq.log.DiskSpace;
 import io.ternmq.log.LogPin;
 import io.ternmq.log.LogReader;
+import io.ternmq.log.LogSettings;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.log.RecoveryReport;
 import io.ternmq.log.index.KeyIndex;
@@ -321,6 +322,16 @@ public final class Shard implements AutoCloseable {
     /** Returns how many messages retention has deleted unconsumed since the shard was opened. Thread-safe. */
     public Map<ExpiredCounts.Pair, Long> expired() {
         return loop.expired();
+    }
+
+    /** Returns the size of the index and checkpoint files. May block on the disk. */
+    public long indexBytes() {
+        return log.indexBytes();
+    }
+
+    /** Returns the limits for topics without a retention of their own. Thread-safe. */
+    public LogSettings.RetentionPolicy retention() {
+        return log.retention();
     }
 
     /** Returns the usage of the log's disk. Thread-safe. */

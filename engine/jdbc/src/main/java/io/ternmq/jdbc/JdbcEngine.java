@@ -28,6 +28,7 @@ import io.ternmq.jdbc.message.MessageRows;
 import io.ternmq.jdbc.message.RowOrigin;
 import io.ternmq.jdbc.read.LogPoller;
 import io.ternmq.jdbc.read.LogTableReader;
+import io.ternmq.jdbc.retention.TopicExpiry;
 import io.ternmq.jdbc.schedule.DatabaseSchedules;
 import io.ternmq.jdbc.send.Appender;
 import io.ternmq.jdbc.send.DeduplicatedSends;
@@ -107,6 +108,7 @@ final class JdbcEngine implements Engine {
     private final DatabaseSchedules schedules;
     private final JdbcRecalls jdbcRecalls;
     private final DatabaseHealth health;
+    private final JdbcRetention jdbcRetention;
     private final AdminParts adminParts;
     private @Nullable ServerAdmin serverAdmin;
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -192,10 +194,11 @@ final class JdbcEngine implements Engine {
                 outboxRelay,
                 delayed,
                 schedules.service(),
+                new TopicExpiry(dialect, settings.retention(), nanoTime),
                 health::check);
+        this.jdbcRetention =
+                new JdbcRetention(dialect, process, settings.retention(), settings.truncates(dialect), nanoTime);
         if (settings.deletes()) {
-            JdbcRetention jdbcRetention =
-                    new JdbcRetention(dialect, process, settings.retention(), settings.truncates(dialect), nanoTime);
             every(
                     RETENTION_EVERY,
                     () -> background.execute(() -> {
@@ -223,6 +226,16 @@ final class JdbcEngine implements Engine {
 
     ServerAdmin serverAdmin(Duration timeout) {
         return new DatabaseAdmin(adminParts, timeout);
+    }
+
+    /** Makes a process that deletes no other messages apply the topics' own retention. */
+    void enforceTopicRetention() {
+        every(
+                RETENTION_EVERY,
+                () -> background.execute(() -> {
+                    jdbcRetention.enforceTopics(background);
+                    background.disconnect();
+                }));
     }
 
     DatabaseSchedules schedules() {

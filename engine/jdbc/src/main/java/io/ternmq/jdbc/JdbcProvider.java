@@ -42,12 +42,13 @@ public final class JdbcProvider implements EngineProvider {
     }
 
     /**
-     * Opens the queue for a server. It deletes expired messages only if {@code retention.time} is set, because it does
-     * not know the applications' retention time otherwise.
+     * Opens the queue for a server. It deletes the expired messages of topics without their own retention only if
+     * {@code retention.time} is set, because it does not know the applications' retention time otherwise.
      */
     public static Engine openForServer(String url, String instance, Map<String, String> settings) {
         JdbcSettings parsed = JdbcSettings.of(settings);
-        return engine(
+        boolean knowsRetention = settings.containsKey("retention.time");
+        JdbcEngine engine = engine(
                 Address.parse(url),
                 new OpenOptions(
                         instance,
@@ -58,7 +59,11 @@ public final class JdbcProvider implements EngineProvider {
                         List.of(),
                         Optional.empty(),
                         settings),
-                settings.containsKey("retention.time") ? parsed : parsed.withoutRetention());
+                knowsRetention ? parsed : parsed.withoutRetention());
+        if (!knowsRetention) {
+            engine.enforceTopicRetention();
+        }
+        return engine;
     }
 
     /** @param engine one that this provider has opened */

@@ -1,6 +1,7 @@
 package io.ternmq.jdbc;
 
 import io.ternmq.TernMQException;
+import io.ternmq.jdbc.retention.TopicExpiry;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.Session;
 import io.ternmq.jdbc.sql.Statements;
@@ -9,8 +10,11 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -18,8 +22,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Deletes old messages, one log table at a time. Whenever a sixth of the retention time has passed, all partitions
- * switch to the next log table. The oldest table is emptied once its last message has expired. Only one process does
- * this work at a time.
+ * switch to the next log table. The oldest table is emptied once its last message has expired. Topics with their own retention are left to
+ * {@link TopicExpiry}. Only one process does this work at a time.
  */
 final class JdbcRetention {
 
@@ -54,6 +58,7 @@ final class JdbcRetention {
     private final String process;
     private final long retentionMs;
     private final LogTable table;
+    private final TopicExpiry topics;
     private final LongSupplier nanoTime;
 
     /** The earliest time for the next cleanup. Confined to the thread that holds the connection. */
@@ -61,6 +66,9 @@ final class JdbcRetention {
 
     /** Whether the last pass left rows to delete. */
     private boolean isUnfinished;
+
+    /** The topics with their own retention that this round has not finished, in turn. */
+    private final Deque<Integer> pendingTopics = new ArrayDeque<>();
 
     private record LogRow(long number, long beganMs) {}
 
@@ -73,6 +81,7 @@ final class JdbcRetention {
         this.process = process;
         this.retentionMs = retention.toMillis();
         this.table = new LogTable(dialect, truncates, nanoTime);
+        this.topics = new TopicExpiry(dialect, retention, nanoTime);
         this.nanoTime = nanoTime;
         this.nextCleanupNanos = nanoTime.getAsLong();
     }
@@ -91,10 +100,33 @@ final class JdbcRetention {
                 long beganNanos = nanoTime.getAsLong();
                 do {
                     boolean unused = background.call("deleting old messages", this::enforce);
-                } while (isUnfinished && !background.isClosed() && nanoTime.getAsLong() - beganNanos < TURN_NANOS);
+                } while (isUnfinished && !background.isClosed() && nanoTime.getAsLong() - beganNanos < TURN_NANOS / 2);
+                enforceTopics(background, true, beganNanos);
             }
         } catch (TernMQException | CompletionException e) {
             LOG.info("Failed to delete old messages, retrying later: {}", e.getMessage());
+        }
+    }
+
+    /** Applies only the topics' own retention, for a process that does not know the time for the others. */
+    void enforceTopics(Session background) {
+        try {
+            enforceTopics(background, false, nanoTime.getAsLong());
+        } catch (TernMQException e) {
+            LOG.info("Failed to delete old messages, retrying later: {}", e.getMessage());
+        }
+    }
+
+    /** Continues the previous round if that ran out of time, so that every topic gets its turn. */
+    void enforceTopics(Session background, boolean hasLease, long beganNanos) {
+        Set<Integer> due = background.call("listing topics with a retention", topics::topics);
+        due.stream().filter(topic -> !pendingTopics.contains(topic)).toList().forEach(pendingTopics::add);
+        while (!pendingTopics.isEmpty() && !background.isClosed() && nanoTime.getAsLong() - beganNanos < TURN_NANOS) {
+            int topic = pendingTopics.remove();
+            if (!background.call(
+                    "deleting a topic's old messages", connection -> topics.enforce(connection, topic, hasLease))) {
+                pendingTopics.add(topic);
+            }
         }
     }
 
@@ -102,9 +134,10 @@ final class JdbcRetention {
         return update(
                         connection,
                         "UPDATE tern_chore SET owner = ?, until = $now + " + LEASE_MS
-                                + " WHERE name = 'keep' AND until <= $now",
-                        process)
-                == 1;
+                                + " WHERE name IN ('keep', ?) AND until <= $now",
+                        process,
+                        TopicExpiry.LEASE)
+                > 0;
     }
 
     boolean enforce(Connection connection) throws SQLException {
@@ -148,13 +181,14 @@ final class JdbcRetention {
     }
 
     private void empty(Connection connection, long number) throws SQLException {
+        Set<Integer> kept = topics.beforeEmptying(connection, number);
         String entry = number + ":[0-9]+ ?";
         update(
                 connection,
                 "UPDATE tern_part SET earlier = regexp_replace(earlier, ?, '') WHERE earlier LIKE ?",
                 "^" + entry,
                 number + ":%");
-        isUnfinished = !table.empty(connection, number);
+        isUnfinished = !table.empty(connection, number, kept);
         if (isUnfinished) {
             return;
         }

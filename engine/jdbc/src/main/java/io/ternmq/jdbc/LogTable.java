@@ -7,6 +7,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,17 +43,21 @@ final class LogTable {
         this.nanoTime = nanoTime;
     }
 
-    /** Returns false if rows remain for another call. */
-    boolean empty(Connection connection, long number) throws SQLException {
+    /**
+     * Returns false if rows remain for another call.
+     *
+     * @param kept the ids of the partitions whose rows stay
+     */
+    boolean empty(Connection connection, long number, Set<Integer> kept) throws SQLException {
         String table = "tern_log_" + number % Dialect.LOG_TABLES;
         if (number != deletingLog) {
-            if (truncates && truncate(connection, table)) {
+            if (truncates && kept.isEmpty() && truncate(connection, table)) {
                 return true;
             }
             deletingLog = number;
             resumeAt = START;
         }
-        return delete(connection, table);
+        return delete(connection, table, kept);
     }
 
     /** Returns false if the user lacks the privilege. */
@@ -79,10 +84,15 @@ final class LogTable {
     }
 
     /** Deletes in primary key order, so that dead rows are scanned only once. */
-    private boolean delete(Connection connection, String table) throws SQLException {
+    private boolean delete(Connection connection, String table, Set<Integer> kept) throws SQLException {
         long beganNanos = nanoTime.getAsLong();
         RowKey next = find(connection, table, resumeAt);
         while (next != null) {
+            if (kept.contains(next.part())) {
+                resumeAt = new RowKey(next.part(), Long.MAX_VALUE);
+                next = find(connection, table, resumeAt);
+                continue;
+            }
             String delete = dialect.sql("DELETE FROM " + table + " WHERE part = ? AND pos >= ? AND pos < ?");
             try (PreparedStatement statement = connection.prepareStatement(delete)) {
                 statement.setInt(1, next.part());

@@ -176,6 +176,9 @@ public final class Alerts implements AutoCloseable {
         long nowMs = clock.time();
         Set<AlertMetric> metrics = enabledRules.stream().map(AlertRule::watch).collect(Collectors.toSet());
         metrics.remove(AlertMetric.BACKUP_AGE); // no shard samples it, and an older leader could not decode it
+        if (metrics.remove(AlertMetric.EXPIRING)) { // it is sampled with the lag, which an older leader can decode
+            metrics.add(AlertMetric.LAG_SECONDS);
+        }
         ruleEvaluator.update(
                 nowMs,
                 admin.shards().stream()

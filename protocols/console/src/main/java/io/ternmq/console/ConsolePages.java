@@ -70,6 +70,7 @@ public final class ConsolePages implements Pages {
             "parts/login.js",
             "parts/search.js",
             "parts/send.js",
+            "parts/storage.js",
             "parts/table.js",
             "tern.svg",
             "theme.js",

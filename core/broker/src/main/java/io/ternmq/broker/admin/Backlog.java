@@ -1,5 +1,8 @@
 package io.ternmq.broker.admin;
 
+import io.ternmq.log.LogSettings;
+import io.ternmq.log.index.IndexEntries;
+import io.ternmq.protocol.attribute.TopicRetention;
 import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.StateCommand;
@@ -25,6 +28,7 @@ public final class Backlog {
 
     private final ShardAccess shard;
     private final StoreTimeCache storeTimeCache;
+    private final IndexEntries entry = new IndexEntries(1);
     private @Nullable Snapshot snapshot;
 
     Backlog(ShardAccess shard) {
@@ -38,8 +42,9 @@ public final class Backlog {
      * @param ready messages waiting for delivery
      * @param inFlight messages delivered but not acknowledged
      * @param waitingMs the age of the oldest of these messages; 0 if there is none
+     * @param retentionPercent how much of its retention the message that will expire first has used up
      */
-    public record Lag(String group, String topic, long ready, long inFlight, long waitingMs) {
+    public record Lag(String group, String topic, long ready, long inFlight, long waitingMs, int retentionPercent) {
         public boolean isRetry() {
             return Names.isRetryTopic(topic);
         }
@@ -132,6 +137,7 @@ public final class Backlog {
         long ready = 0;
         long inFlight = 0;
         long oldestMs = Long.MAX_VALUE;
+        int retentionPercent = 0;
         int count = shard.readableQueues(topic);
         for (int queueId = 0; queueId < count; queueId++) {
             int queueNo = topic.queueNo(queueId);
@@ -146,6 +152,7 @@ public final class Backlog {
             inFlight += leased == null ? 0 : leased.openCount;
             long storedMs = storeTimeCache.of(queueNo, offset, shard.scratch());
             oldestMs = storedMs < 0 ? oldestMs : Math.min(oldestMs, storedMs);
+            retentionPercent = Math.max(retentionPercent, retentionPercent(topic, queueNo, offset, end, storedMs));
         }
         boolean waits = ready + inFlight > 0 && oldestMs != Long.MAX_VALUE;
         return new Lag(
@@ -153,6 +160,22 @@ public final class Backlog {
                 topic.name(),
                 ready,
                 inFlight,
-                waits ? Math.max(0, shard.shard().timeMs() - oldestMs) : 0);
+                waits ? Math.max(0, shard.shard().timeMs() - oldestMs) : 0,
+                retentionPercent);
+    }
+
+    /** Sizes are estimated from the message at the offset. Compaction deletes only what is superseded. */
+    private int retentionPercent(Topic topic, int queueNo, long offset, long end, long storedMs) {
+        if (topic.isCompacted() || storedMs < 0 || shard.shard().queues().copy(queueNo, offset, 1, entry) == 0) {
+            return 0;
+        }
+        LogSettings.RetentionPolicy server = shard.shard().retention();
+        long ageMs = shard.shard().timeMs() - storedMs;
+        if (topic.retention().isDeclared()) {
+            return topic.retention().usedPercent(ageMs, (double) entry.size(0) * (end - offset), server.ageMs());
+        }
+        long laterBytes = shard.shard().reader().endPosition() - entry.position(0);
+        return new TopicRetention(server.ageMs(), false, server.bytesMax())
+                .usedPercent(ageMs, (double) laterBytes, server.ageMs());
     }
 }

@@ -4,6 +4,9 @@ import io.ternmq.admin.MessageKeyQuery;
 import io.ternmq.log.RecordSink;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.PropertyNames;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -15,10 +18,14 @@ final class MatchingRecords implements RecordSink {
     private final MessageKeyQuery query;
     private final RecordSink next;
     private final MessageRecord record = new MessageRecord();
+    private final boolean hasMoved;
+    private final Set<List<Long>> seen = new HashSet<>();
     private int found;
     private boolean full;
 
-    MatchingRecords(MessageKeyQuery query, RecordSink next) {
+    /** @param hasMoved whether the topic has moved messages, whose times the index lacks and which it may list twice */
+    MatchingRecords(MessageKeyQuery query, boolean hasMoved, RecordSink next) {
+        this.hasMoved = hasMoved;
         this.query = query;
         this.next = next;
     }
@@ -30,11 +37,17 @@ final class MatchingRecords implements RecordSink {
     @Override
     public boolean accept(DirectBuffer buffer, int index, int length, long offset) {
         record.wrap(buffer, index, length);
-        if (record.topic().equals(query.topic()) && hasKey()) {
+        if (record.topic().equals(query.topic()) && hasKey() && (!hasMoved || isNewAndInTime())) {
             full = !next.accept(buffer, index, length, offset);
             found++;
         }
         return true;
+    }
+
+    private boolean isNewAndInTime() {
+        return record.storeTimestamp() >= query.fromMs()
+                && record.storeTimestamp() <= query.toMs()
+                && seen.add(List.of((long) record.queueId(), record.queueOffset()));
     }
 
     private boolean hasKey() {

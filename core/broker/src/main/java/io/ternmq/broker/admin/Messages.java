@@ -244,7 +244,7 @@ public final class Messages implements MessageAdmin {
      */
     public void find(MessageKeyQuery query, RecordSink sink) {
         long[] positions = query.byTag() ? positionsByTag(query) : positionsByKey(query);
-        MatchingRecords matching = new MatchingRecords(query, sink);
+        MatchingRecords matching = new MatchingRecords(query, hasMoved(query.topic()), sink);
         for (int i = 0; i < positions.length && matching.wantsMore(); i++) {
             boolean unused = shard.shard().reader().readAt(positions[i], matching, shard.scratch());
         }
@@ -257,6 +257,14 @@ public final class Messages implements MessageAdmin {
                 : new TagSearch(shard.shard().queues(), shard.shard().reader(), shard.scratch()).find(topic, query);
     }
 
+    /** The key index has the time at which a message was moved, which is later than its store time. */
+    private boolean hasMoved(String name) {
+        Topic topic = shard.broker().catalog().topic(name);
+        return topic != null
+                && IntStream.of(topic.queueNos())
+                        .anyMatch(queueNo -> shard.shard().queues().movedEnd(queueNo) > 0);
+    }
+
     private long[] positionsByKey(MessageKeyQuery query) {
         LongArrayList positions = new LongArrayList();
         try {
@@ -265,7 +273,7 @@ public final class Messages implements MessageAdmin {
                     .find(
                             KeyHash.of(query.topic(), query.key()),
                             query.fromMs(),
-                            query.toMs(),
+                            hasMoved(query.topic()) ? Long.MAX_VALUE : query.toMs(),
                             query.countMax() * CANDIDATES_PER_MESSAGE,
                             positions);
         } catch (IOException e) {

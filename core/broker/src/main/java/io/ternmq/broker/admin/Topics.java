@@ -2,6 +2,7 @@ package io.ternmq.broker.admin;
 
 import io.ternmq.admin.Page;
 import io.ternmq.admin.PartitionView;
+import io.ternmq.admin.StorageUse;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.TopicView;
 import io.ternmq.broker.core.StoreTimes;
@@ -10,20 +11,26 @@ import io.ternmq.broker.traffic.Traffic;
 import io.ternmq.log.index.IndexEntries;
 import io.ternmq.log.index.QueueIndex;
 import io.ternmq.protocol.attribute.MessageType;
+import io.ternmq.shard.ShardStats;
 import io.ternmq.shard.catalog.CleanupPolicy;
 import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.catalog.Permission;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
+import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.command.StateCommands;
+import io.ternmq.shard.retention.Purge;
+import io.ternmq.shard.retention.WaitingTopics;
 import io.ternmq.shard.state.Settings;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.IntToLongFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -261,6 +268,34 @@ public final class Topics implements TopicAdmin {
         return shard.<Boolean>changeTopic(name, outcome -> StateCommands.deleteTopic(name, outcome));
     }
 
+    @Override
+    public long purge(String name) {
+        String known = shard.topic(name).name();
+        return shard.<Long>changeTopic(
+                known, outcome -> Purge.of(known, shard.shard().queues(), outcome));
+    }
+
+    /** Returns what uses the disk. Requires the reader role. */
+    public StorageUse storage() {
+        List<StorageUse.TopicBytes> all = new ArrayList<>();
+        long timerBytes = 0;
+        for (Topic topic : shard.catalog().topics()) {
+            if (WaitingTopics.contains(topic.name())) {
+                long[] delivered = shard.execute(outcome -> new StateCommand<>(
+                        false, decision -> WaitingTopics.delivered(topic, decision.state()), outcome));
+                timerBytes += bytes(topic, queueId -> delivered[queueId]);
+            } else {
+                all.add(new StorageUse.TopicBytes(topic.name(), purpose(topic.name()), bytes(topic, queueId -> 0)));
+            }
+        }
+        ShardStats stats = shard.shard().stats();
+        return StorageUse.of(
+                all,
+                timerBytes,
+                stats.committedPosition() - stats.startPosition(),
+                shard.shard().indexBytes());
+    }
+
     private TopicView view(Topic topic, Backlog.Snapshot waiting) {
         TopicConfig config = topic.config();
         Meter.Windows sent = sent(topic);
@@ -271,7 +306,7 @@ public final class Topics implements TopicAdmin {
                 purpose(topic.name()),
                 config.readQueues(),
                 messages(topic),
-                bytes(topic),
+                bytes(topic, queueId -> 0),
                 sent.minute().messagesPerSecond(),
                 sent.hour().messages(),
                 groups.size(),
@@ -295,13 +330,14 @@ public final class Topics implements TopicAdmin {
     }
 
     /** Estimates the size from a sample of each partition, because all topics share one log. */
-    private long bytes(Topic topic) {
+    private long bytes(Topic topic, IntToLongFunction fromOffset) {
         QueueIndex queues = shard.shard().queues();
         IndexEntries entries = new IndexEntries(1);
         double bytes = 0;
-        for (int queueNo : topic.queueNos()) {
-            long begin = queues.minOffset(queueNo);
-            long count = queues.maxOffset(queueNo) - begin;
+        for (int queueId = 0; queueId < topic.queueCount(); queueId++) {
+            int queueNo = topic.queueNo(queueId);
+            long begin = Math.max(queues.minOffset(queueNo), fromOffset.applyAsLong(queueId));
+            long count = Math.max(0, queues.maxOffset(queueNo) - begin);
             long sampled = 0;
             int samples = (int) Math.min(SAMPLES, count);
             for (int i = 0; i < samples; i++) {

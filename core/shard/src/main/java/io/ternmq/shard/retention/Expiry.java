@@ -195,7 +195,8 @@ public final class Expiry {
         state.topics().forEach(topic -> {
             TopicTally known = tallies.get(topic.name());
             TopicTally tally = known != null && isCurrent(known) ? known : new TopicTally(topic);
-            tally.setConsumed(tally.kind() == Kind.WAITING ? delivered(topic) : consumed.get(topic.name()));
+            tally.setConsumed(
+                    tally.kind() == Kind.WAITING ? WaitingTopics.delivered(topic, state) : consumed.get(topic.name()));
             current.put(topic.name(), tally);
         });
         current.remove(Names.HALF_TOPIC);
@@ -224,15 +225,6 @@ public final class Expiry {
                 && ageMs.applyAsLong(storedMs) > server.ageMs()
                 && ageMs.applyAsLong(storedMs - storedMs % stepMs + stepMs - 1) > server.ageMs();
         return new Survey.Rules(nowMs, ageMs, isExpired, server, segmentBytes / 4);
-    }
-
-    private long[] delivered(Topic topic) {
-        boolean isTimer = topic.name().equals(Names.TIMER_TOPIC);
-        return IntStream.range(0, topic.queueCount())
-                .mapToLong(queueId -> isTimer
-                        ? state.timers().cursor(queueId)
-                        : state.delayCursors().next(queueId + 1))
-                .toArray();
     }
 
     /**

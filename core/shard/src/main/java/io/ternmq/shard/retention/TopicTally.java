@@ -1,6 +1,5 @@
 package io.ternmq.shard.retention;
 
-import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.catalog.Topic;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +25,7 @@ final class TopicTally {
     TopicTally(Topic topic) {
         this.topic = topic;
         this.queues = new QueueTally[topic.queueCount()];
-        if (topic.name().equals(Names.TIMER_TOPIC) || topic.name().equals(Names.SCHEDULE_TOPIC)) {
+        if (WaitingTopics.contains(topic.name())) {
             kind = Kind.WAITING;
         } else if (topic.isCompacted()) {
             kind = Kind.COMPACTED;

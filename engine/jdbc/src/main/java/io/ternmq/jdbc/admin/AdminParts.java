@@ -3,6 +3,7 @@ package io.ternmq.jdbc.admin;
 import io.ternmq.Health;
 import io.ternmq.engine.Engine;
 import io.ternmq.jdbc.consume.JdbcConsumers;
+import io.ternmq.jdbc.retention.TopicExpiry;
 import io.ternmq.jdbc.send.Appender;
 import io.ternmq.jdbc.send.DelayedMessages;
 import io.ternmq.jdbc.send.OutboxRelay;
@@ -35,4 +36,5 @@ public record AdminParts(
         OutboxRelay relay,
         DelayedMessages delayed,
         ScheduleService schedules,
+        TopicExpiry expiry,
         Supplier<CompletableFuture<Health>> health) {}

@@ -7,6 +7,7 @@ import io.ternmq.admin.HistoryMetric;
 import io.ternmq.admin.MetricsSnapshot;
 import io.ternmq.admin.MonitorAdmin;
 import io.ternmq.admin.Reading;
+import io.ternmq.admin.StorageUse;
 import io.ternmq.admin.TopicAdmin.Purpose;
 import io.ternmq.admin.common.Issues;
 import io.ternmq.admin.common.MetricFamilies;
@@ -14,7 +15,9 @@ import io.ternmq.admin.common.QueueSeries;
 import io.ternmq.jdbc.admin.GroupProgress.PartitionLag;
 import io.ternmq.jdbc.admin.GroupProgress.TopicLag;
 import io.ternmq.jdbc.consume.LiveMember;
+import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.topic.JdbcTopics;
+import io.ternmq.protocol.attribute.TopicRetention;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
@@ -24,12 +27,14 @@ import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** Health, statistics and metrics of a queue in a database. They cover all processes that use its tables. */
 final class DatabaseMonitorAdmin implements MonitorAdmin {
     private static final Reading.State HEALTHY = new Reading.State(0, "");
     private static final Set<AlertMetric> LAGS =
-            Set.of(AlertMetric.LAG_MESSAGES, AlertMetric.LAG_SECONDS, AlertMetric.NO_CONSUMER);
+            Set.of(AlertMetric.LAG_MESSAGES, AlertMetric.LAG_SECONDS, AlertMetric.NO_CONSUMER, AlertMetric.EXPIRING);
 
     private final AdminContext context;
     private final AdminAreas admin;
@@ -62,16 +67,71 @@ final class DatabaseMonitorAdmin implements MonitorAdmin {
 
     private Map<String, Reading.GroupLag> lagsByGroup() {
         Map<String, List<LiveMember>> members = context.progress().members();
-        return context.progress().all().stream()
+        List<TopicLag> lags = context.progress().all().stream()
                 .filter(lag -> lag.messages() > 0 && TopicState.purpose(lag.topic()) != Purpose.RETRY)
+                .toList();
+        List<TopicState> own =
+                context.catalog().topics(lags.stream().map(TopicLag::topic).collect(Collectors.toSet())).stream()
+                        .filter(topic -> TopicRetention.of(topic.attributes()).isDeclared())
+                        .toList();
+        Map<String, TopicState> byName = own.stream().collect(Collectors.toMap(TopicState::name, topic -> topic));
+        Map<String, Long> bytes = context.rows().bytes(own);
+        return lags.stream()
                 .collect(Collectors.toMap(
                         TopicLag::group,
                         lag -> new Reading.GroupLag(
                                 lag.messages(),
                                 lag.waitingMs(),
                                 lag.topic(),
-                                members.getOrDefault(lag.group(), List.of()).size()),
+                                members.getOrDefault(lag.group(), List.of()).size(),
+                                retentionPercent(lag, byName.get(lag.topic()), bytes.getOrDefault(lag.topic(), 0L)),
+                                lag.topic()),
                         Reading.GroupLag::merge));
+    }
+
+    /** @param topic null if it has no retention of its own */
+    private int retentionPercent(TopicLag lag, @Nullable TopicState topic, long topicBytes) {
+        long behind = lag.partitions().stream()
+                .mapToLong(partition -> partition.range().end() - partition.oldest())
+                .max()
+                .orElse(0);
+        return TopicRetention.of(topic == null ? Map.of() : topic.attributes())
+                .usedPercent(
+                        lag.waitingMs(),
+                        topic == null ? 0 : (double) topicBytes * behind / Math.max(1, topic.messages()),
+                        context.parts().expiry().defaultMs());
+    }
+
+    /** The sizes of tables are the database's own statistics, which MySQL refreshes only from time to time. */
+    @Override
+    public StorageUse storage() {
+        List<StorageUse.TopicBytes> topics = context
+                .rows()
+                .bytes(context.catalog().topics())
+                .entrySet()
+                .stream()
+                .map(each ->
+                        new StorageUse.TopicBytes(each.getKey(), TopicState.purpose(each.getKey()), each.getValue()))
+                .toList();
+        String select = context.parts().dialect().family().equals("mysql")
+                ? "SELECT table_name, data_length, index_length FROM information_schema.tables"
+                        + " WHERE table_schema = DATABASE() AND table_name IN ("
+                : "SELECT relname, pg_table_size(oid), pg_indexes_size(oid) FROM pg_class"
+                        + " WHERE pg_table_is_visible(oid) AND relname IN (";
+        String tables = IntStream.range(0, Dialect.LOG_TABLES)
+                .mapToObj(number -> "'tern_log_" + number + "', ")
+                .collect(Collectors.joining("", "", "'tern_waiting')"));
+        record Table(String name, long dataBytes, long indexBytes) {}
+        List<Table> sizes = context.sql()
+                .list(select + tables, row -> new Table(row.getString(1), row.getLong(2), row.getLong(3)), List.of());
+        return StorageUse.of(
+                topics,
+                sizes.stream()
+                        .filter(table -> table.name().endsWith("waiting"))
+                        .mapToLong(Table::dataBytes)
+                        .sum(),
+                sizes.stream().mapToLong(Table::dataBytes).sum(),
+                sizes.stream().mapToLong(Table::indexBytes).sum());
     }
 
     /** Totals count since each topic was created. */
@@ -131,6 +191,10 @@ final class DatabaseMonitorAdmin implements MonitorAdmin {
                 .limit(QueueSeries.PAIRS_MAX)
                 .forEach(lag -> metrics.value(given(lag), pair(lag).labels()));
         QueueSeries.lags(metrics, lags.stream().map(DatabaseMonitorAdmin::pair).toList());
+        QueueSeries.beginExpired(metrics);
+        context.sql()
+                .call(context.parts().expiry().expired()::read)
+                .forEach(count -> QueueSeries.expired(metrics, count.group(), count.topic(), count.messages()));
         metrics.gauge("rocketmq_consumer_connections", "Connected consumers");
         context.progress()
                 .members()

@@ -10,6 +10,7 @@ import io.ternmq.jdbc.consume.LiveMember;
 import io.ternmq.jdbc.topic.JdbcNames;
 import io.ternmq.jdbc.topic.JdbcTopic;
 import io.ternmq.protocol.attribute.MessageType;
+import io.ternmq.protocol.attribute.TopicRetention;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -168,8 +169,11 @@ final class DatabaseTopicAdmin implements TopicAdmin {
                 () -> context.catalog()
                         .find(name)
                         .map(TopicState::writable)
-                        .orElse(context.parts().topics().defaultPartitions()));
-        JdbcTopic unused = context.await(context.parts().topics().put(name, partitions, attributes));
+                        .orElse(
+                                JdbcNames.isOfGroup(name)
+                                        ? 1
+                                        : context.parts().topics().defaultPartitions()));
+        store(name, partitions, attributes);
         TopicView view = get(name);
         // Surplus partitions stay readable, but the result has the number that now accepts sends.
         return new TopicView(
@@ -237,8 +241,40 @@ final class DatabaseTopicAdmin implements TopicAdmin {
         Rejections.requireDefault("ordered", settings.ordered(), false);
         Map<String, String> changes =
                 replacing(before.map(TopicState::attributes).orElse(Map.of()), settings.attributes());
-        JdbcTopic unused =
-                context.await(context.parts().topics().put(settings.name(), settings.writeQueues(), changes));
+        store(settings.name(), settings.writeQueues(), changes);
+    }
+
+    private void store(String name, int partitions, Map<String, String> changes) {
+        boolean changesRetention = changes.keySet().stream().anyMatch(TopicRetention::isAttribute);
+        TopicAdmin.Purpose purpose = TopicState.purpose(name);
+        if (changes.entrySet().stream()
+                        .anyMatch(each -> TopicRetention.isAttribute(each.getKey())
+                                && !each.getValue().isEmpty())
+                && (purpose == Purpose.RETRY || purpose == Purpose.SYSTEM)) {
+            throw AdminException.invalid(
+                    "retention: set for " + name + " (expected: an application's topic or a dead-letter topic)");
+        }
+        JdbcTopic topic = context.await(context.parts().topics().put(name, partitions, changes));
+        if (changesRetention && context.parts().dialect().version() >= 3) {
+            boolean unused = context.sql().call(connection -> {
+                context.parts().expiry().changed(connection, topic.id());
+                context.parts().topics().refresh(connection, name);
+                return true;
+            });
+        }
+    }
+
+    @Override
+    public long purge(String name) {
+        JdbcTopic topic = context.load(name);
+        if (TopicState.purpose(name) == Purpose.SYSTEM) {
+            throw AdminException.invalid("topic: " + name + " (expected: one that is not internal)");
+        }
+        return context.sql().call(connection -> {
+            long count = context.parts().expiry().purge(connection, topic.id());
+            context.parts().topics().refresh(connection, name);
+            return count;
+        });
     }
 
     /** Returns the changes that turn one set of attributes into another. */

@@ -394,6 +394,7 @@ final class GroupTopic {
             }
             int left = receive.request().countMax() - messages.size();
             JdbcPartition jdbcPartition = each.part();
+            each.partitionCursor.dropBefore(jdbcPartition.begin(), nowMs);
             for (PartitionCursor.Delivery delivery : each.partitionCursor.receive(
                     left, nowMs, invisible.toMillis(), receive.wanted(), receive.ordered())) {
                 StoredMessage message = delivery.row().message(jdbcPartition, delivery.attempt(), group.id());

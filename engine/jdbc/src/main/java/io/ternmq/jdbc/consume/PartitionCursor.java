@@ -168,6 +168,26 @@ final class PartitionCursor {
         isChanged = true;
     }
 
+    /** Forgets the messages that retention or a purge has deleted, except those that a consumer or a lane holds. */
+    void dropBefore(long begin, long nowMs) {
+        if (committed >= begin) {
+            return;
+        }
+        isChanged |= unacked.headMap(begin)
+                .values()
+                .removeIf(each -> each.route == UnackedMessage.Route.BASE && (each.isReleased || each.dueMs <= nowMs));
+        while (!prefetched.isEmpty() && prefetched.element().pos() < begin) {
+            prefetchedBytes -= prefetched.remove().heapBytes();
+        }
+        if (next < begin) {
+            rateSinceNext += begin - next;
+            next = begin;
+            limit = Math.max(limit, next);
+            isChanged = true;
+        }
+        updateCommitted();
+    }
+
     /** Returns whether the delivery limit blocks prefetched messages, so that a checkpoint is needed now. */
     boolean isAtLimit() {
         return next >= limit && !prefetched.isEmpty();

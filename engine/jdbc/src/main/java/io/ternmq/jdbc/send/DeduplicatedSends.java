@@ -98,7 +98,8 @@ public final class DeduplicatedSends {
     }
 
     private boolean store(Connection connection, List<Append> batch) throws SQLException {
-        for (int tries = 0; tries < TRIES_MAX; tries++) {
+        // partitions with a retention of their own may stay on any of the log tables
+        for (int tries = 0; tries < TRIES_MAX + Dialect.LOG_TABLES; tries++) {
             List<Append> left =
                     batch.stream().filter(each -> !each.result().isDone()).toList();
             if (left.isEmpty()) {

@@ -9,6 +9,7 @@ import io.ternmq.jdbc.state.ProcessIds;
 import io.ternmq.protocol.attribute.Deduplication;
 import io.ternmq.protocol.attribute.MessageType;
 import io.ternmq.protocol.attribute.Priority;
+import io.ternmq.protocol.attribute.TopicRetention;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -99,8 +100,10 @@ public final class StoredAttributes {
             return switch (name) {
                 case MessageType.ATTRIBUTE -> MessageType.problem(value);
                 case Deduplication.WINDOW -> Deduplication.problem(value);
+                case TopicRetention.TIME, TopicRetention.SIZE -> TopicRetention.problem(name, value);
                 default ->
-                    "attribute: " + name + " (expected: " + MessageType.ATTRIBUTE + ", " + Deduplication.WINDOW + ")";
+                    "attribute: " + name + " (expected: " + MessageType.ATTRIBUTE + ", " + Deduplication.WINDOW + ", "
+                            + TopicRetention.TIME + ", " + TopicRetention.SIZE + ")";
             };
         }
         return switch (name) {

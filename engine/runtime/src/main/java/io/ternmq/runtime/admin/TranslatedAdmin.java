@@ -140,6 +140,11 @@ public final class TranslatedAdmin implements Admin {
     }
 
     @Override
+    public long purgeTopic(String name) {
+        return calls.change(admin -> admin.topics().purge(name));
+    }
+
+    @Override
     public List<String> groups() {
         if (protocol != null) {
             return Awaiting.get(protocol.groups());

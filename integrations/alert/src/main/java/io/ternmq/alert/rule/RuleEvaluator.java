@@ -109,6 +109,7 @@ public final class RuleEvaluator {
     public List<RuleViolation> evaluate(AlertRule rule) {
         List<RuleViolation> found = switch (rule.watch()) {
             case LAG_MESSAGES, LAG_SECONDS -> lagging(rule);
+            case EXPIRING -> expiring();
             case NO_CONSUMER -> withoutConsumers(rule);
             case DEAD_LETTERS -> newDeadLetters(rule);
             case DISK -> worst(Reading::disk);
@@ -144,6 +145,18 @@ public final class RuleEvaluator {
                         lag.waitingMs() < ABANDONED_MS || lag.members() > 0));
             }
         });
+        return found;
+    }
+
+    /** Fires for an abandoned group too, because this is the last warning before it loses messages. */
+    private List<RuleViolation> expiring() {
+        List<RuleViolation> found = new ArrayList<>();
+        lags().forEach((group, lag) -> found.add(new RuleViolation(
+                group,
+                lag.retentionPercent(),
+                "messages in " + lag.expiringTopic() + " will expire before group " + group + " has consumed them: "
+                        + lag.retentionPercent() + " % of their retention is used",
+                true)));
         return found;
     }
 

@@ -15,6 +15,7 @@ const METRICS = {
   'lag-messages': [phrase('Consumer lag (messages)'), phrase('messages')],
   'lag-seconds': [phrase('Consumer lag (time)'), phrase('seconds')],
   'no-consumer': [phrase('Lag without consumers'), phrase('messages')],
+  expiring: [phrase('Unconsumed messages near expiry'), phrase('%')],
   'dead-letters': [phrase('New dead letters in 15 minutes'), phrase('messages')],
   disk: [phrase('Disk usage'), phrase('%')],
   damage: [phrase('Log corruption'), phrase('ranges')],

@@ -10,6 +10,7 @@ import { bytes, duration, number, percent, rate, rich, serverText, span, t } fro
 import { button, card, copy, head, link, segmented, tag } from '../parts/basics.js';
 import { Chart, legend, spark } from '../parts/chart.js';
 import { say } from '../parts/dialog.js';
+import { Storage } from '../parts/storage.js';
 import { table } from '../parts/table.js';
 
 const SPANS = { hour: 3600, day: 86400, month: 30 * 86400 };
@@ -50,6 +51,7 @@ export const Overview = defineComponent(() => {
           card(t('Busiest topics'), link(t('All topics'), to(['topics'])), ...busiest(topics, flows.data || {})),
           card(t('Groups with the most lag'), link(t('All groups'), to(['groups'])), ...furthest(groups)),
         ]),
+        h(Storage),
       ],
     ];
   };

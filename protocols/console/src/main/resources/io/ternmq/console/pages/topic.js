@@ -1,6 +1,6 @@
 // A topic: messages, partitions, groups and settings.
 import { defineComponent, h } from '../lib/vue.js';
-import { del, get, path, put } from '../core/api.js';
+import { del, get, path, post, put } from '../core/api.js';
 import { useLoaded } from '../core/load.js';
 import { withoutSystemGroups } from '../core/names.js';
 import { go, route, to } from '../core/route.js';
@@ -38,6 +38,8 @@ export const Topic = defineComponent(() => {
         ]),
         [
           may('manage', 'topic', name) && button(t('Edit'), () => changeTopic(data, topic.reload)),
+          may('manage', 'topic', name) && mayRetain(data) && button(t('Retention'), () => changeRetention(data, topic.reload)),
+          may('manage', 'topic', name) && data.purpose !== 'system' && button(t('Purge'), () => purgeTopic(data, topic.reload), { kind: 'danger', isDisabled: data.messages === 0 }),
           may('manage', 'topic', name) && button(t('Delete'), () => deleteTopic(data), { kind: 'danger' }),
           may('send', 'topic', name) && button(t('Send message'), () => sendTo(name), { kind: 'primary', isDisabled: !data.writable }),
         ]),
@@ -95,11 +97,61 @@ function settings(topic) {
     [t('Message type'), typeName(topic.type)],
     [t('Partitions'), number(topic.partitions)],
     [t('Size'), bytes(topic.bytes)],
-    [t('Retention'), topic.compacted ? t('Latest message per key (compacted)') : t('The server’s retention settings')],
+    [t('Retention'), topic.compacted ? t('Latest message per key (compacted)') : retention(topic)],
     [t('Readable'), topic.readable ? t('yes') : t('no')],
     [t('Writable'), topic.writable ? t('yes') : t('no')],
     ...Object.entries(topic.attributes).map(([key, value]) => [h('span', { class: 'mono' }, key), h('span', { class: 'mono' }, value)]),
   ])));
+}
+
+const TIME = 'retention.time';
+const SIZE = 'retention.size';
+const KEEPS = { default: phrase('The server’s retention settings'), time: phrase('For a time'), forever: phrase('Forever'), consumed: phrase('Until every group has consumed them') };
+
+const mayRetain = (topic) => !topic.compacted && (topic.purpose === 'normal' || topic.purpose === 'dead-letters');
+
+function keepOf(topic) {
+  const time = (topic.attributes[TIME] || 'default').toLowerCase();
+  return Object.hasOwn(KEEPS, time) ? time : 'time';
+}
+
+function retention(topic) {
+  const time = keepOf(topic) === 'time' ? topic.attributes[TIME] : t(KEEPS[keepOf(topic)]);
+  return topic.attributes[SIZE] ? t('{time}, and {size} per partition', { time, size: topic.attributes[SIZE] }) : time;
+}
+
+function changeRetention(topic, reload) {
+  ask({
+    title: t('Retention of {name}', { name: topic.name }),
+    text: t('Messages beyond a lower limit are deleted within seconds.'),
+    fields: [
+      { name: 'keep', label: t('Keep messages'), type: 'select', value: keepOf(topic), options: Object.entries(KEEPS).map(([value, name]) => [value, t(name)]) },
+      { name: TIME, label: t('Retention time'), value: keepOf(topic) === 'time' ? topic.attributes[TIME] : '', placeholder: '30d', isRequired: true, isShown: (values) => values.keep === 'time', hint: t('For example 30m, 12h or 90d.') },
+      { name: SIZE, label: t('Size limit per partition'), value: topic.attributes[SIZE], placeholder: '10g', hint: t('Beyond it, the oldest messages are deleted, consumed or not. Empty for no limit.') },
+    ],
+    action: t('Save'),
+    async submit(values) {
+      const time = { default: '', time: values[TIME].trim() }[values.keep] ?? values.keep;
+      await put(path`topics/${topic.name}`, { attributes: { [TIME]: time, [SIZE]: values[SIZE].trim() } });
+      say(t('Saved {name}', { name: topic.name }));
+      reload();
+    },
+  });
+}
+
+function purgeTopic(topic, reload) {
+  ask({
+    title: t('Purge {name}?', { name: topic.name }),
+    text: t('This deletes {n} message{n:s}. The topic, its delayed messages, retries and dead letters stay. It cannot be undone.', { n: topic.messages }),
+    typed: topic.name,
+    isDanger: true,
+    action: t('Delete {n} message{n:s}', { n: topic.messages }),
+    async submit() {
+      const { purged } = await post(path`topics/${topic.name}/purge`);
+      say(t('Purged {n} message{n:s}', { n: purged }));
+      reload();
+    },
+  });
 }
 
 function changeTopic(topic, reload) {

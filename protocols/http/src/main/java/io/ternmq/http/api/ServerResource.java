@@ -1,6 +1,7 @@
 package io.ternmq.http.api;
 
 import io.ternmq.admin.MonitorAdmin.Stats;
+import io.ternmq.admin.StorageUse;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.ResponseSchema;
@@ -36,6 +37,12 @@ public final class ServerResource {
         return List.of(
                 Operation.get(HttpCall.BASE + "/server", "Returns the server's identity.")
                         .responds(ResponseSchema.of(Identity.class), httpCall -> httpCall.json(identity)),
+                Operation.get(HttpCall.BASE + "/storage", "Returns what uses the disk or the database.")
+                        .responds(
+                                ResponseSchema.of(StorageUse.class),
+                                httpCall -> httpCall.respond(
+                                        admin -> admin.monitor().storage()))
+                        .perShard(),
                 Operation.get(HttpCall.BASE + "/stats", "Returns the server's throughput and backlog.")
                         .responds(
                                 ResponseSchema.of(Stats.class),

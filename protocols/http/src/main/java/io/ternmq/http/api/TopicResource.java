@@ -49,6 +49,9 @@ public final class TopicResource {
         }
     }
 
+    /** @param purged the number of deleted messages */
+    public record TopicPurge(long purged) {}
+
     public static List<Operation> operations() {
         return List.of(
                 Operation.get(TOPIC + "/groups", "Lists the groups that have consumed the topic.")
@@ -83,6 +86,14 @@ public final class TopicResource {
                                 ResponseSchema.of(TopicView.class),
                                 httpCall ->
                                         httpCall.respond(admin -> admin.topics().delete(httpCall.path("topic")))),
+                Operation.post(
+                                TOPIC + "/purge",
+                                "Deletes a topic's stored messages; the topic, its offsets and its delayed messages stay.")
+                        .requires(RequiredRole.LOGIN)
+                        .responds(
+                                ResponseSchema.of(TopicPurge.class),
+                                httpCall -> httpCall.respond(
+                                        admin -> new TopicPurge(admin.topics().purge(httpCall.path("topic"))))),
                 Operation.get(
                                 TOPIC + "/partitions",
                                 "Lists the partitions of a topic with their offset and time ranges.")

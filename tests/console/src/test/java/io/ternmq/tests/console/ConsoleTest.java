@@ -124,6 +124,27 @@ class ConsoleTest {
     }
 
     @Test
+    void aTopicGetsItsOwnRetentionAndIsPurged() {
+        shop.mq().send(Message.to("clicks").body("x".repeat(200_000)));
+        page.go(console.page(""));
+        page.sees("Indexes and checkpoints");
+        page.sees("Largest topics");
+        page.go(console.page("topics/clicks?tab=settings"));
+        page.click("Retention");
+        page.choose("Keep messages", "For a time");
+        page.fill("Retention time", "90d");
+        page.fill("Size limit per partition", "10g");
+        page.click("Save");
+        page.sees("90d, and 10g per partition");
+        page.click("Purge");
+        page.fill("Type clicks to confirm", "clicks");
+        page.click("Delete 1 message");
+        page.sees("Purged 1 message");
+        assertThat(shop.mq().admin().topic("clicks").orElseThrow().messages()).isZero();
+        shop.mq().admin().deleteTopic("clicks");
+    }
+
+    @Test
     void aMessageIsSentFoundAndShownAsText() {
         String trap = "<img src=x onerror=alert(1)> {{ 7*6 }}";
         page.go(console.page("topics/payments"));

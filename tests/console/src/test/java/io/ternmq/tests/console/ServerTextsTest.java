@@ -78,7 +78,7 @@ class ServerTextsTest {
         Reading.State healthy = new Reading.State(0, "");
         Reading failing = new Reading(
                 "broker-a",
-                Map.of("billing", new Reading.GroupLag(5, 60_000, "orders", 0)),
+                Map.of("billing", new Reading.GroupLag(5, 60_000, "orders", 0, 90, "orders")),
                 Map.of("billing", 3L),
                 Map.of("orders", new Reading.Sent(1, 6_000, 6_000)),
                 healthy,
@@ -97,7 +97,7 @@ class ServerTextsTest {
                         .map(Pattern::quote)
                         .collect(Collectors.joining(".+")))
                 .toList();
-        assertThat(texts).hasSize(6).allMatch(text -> patterns.stream().anyMatch(text::matches));
+        assertThat(texts).hasSize(7).allMatch(text -> patterns.stream().anyMatch(text::matches));
     }
 
     @Test

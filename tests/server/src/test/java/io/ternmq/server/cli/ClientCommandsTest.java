@@ -153,6 +153,17 @@ class ClientCommandsTest {
         assertThat(tern.out()).startsWith("[").contains("\"topic\":\"invoices\",\"queues\":5");
         tern.succeed("topic describe invoices");
         assertThat(tern.out()).contains("topic invoices: 5 queues, read-write, 0 messages", "BROKER");
+        tern.succeed("topic set invoices --retention 90d --retention-size 10g");
+        assertThat(tern.out()).contains("90d", "10g");
+        tern.succeed("topic describe invoices");
+        assertThat(tern.out()).contains("keeps messages for 90d, keeps 10g in each queue");
+        tern.fail("topic set invoices --retention soon");
+        assertThat(tern.err()).contains("retention.time: soon (expected: a time");
+        tern.succeed("topic set invoices --retention default --retention-size off --json");
+        assertThat(tern.out()).contains("\"retention\":\"default\"", "\"retentionSize\":\"off\"");
+        tern.succeed("pub invoices paid");
+        tern.succeed("topic purge invoices --yes");
+        assertThat(tern.out()).isEqualTo("purged 1 messages of topic invoices\n");
         tern.succeed("topic delete invoices");
         tern.fail("topic describe invoices");
         assertThat(tern.err())

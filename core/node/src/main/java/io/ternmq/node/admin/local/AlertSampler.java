@@ -53,6 +53,7 @@ final class AlertSampler {
     Reading read(AdminService adminService, Set<AlertMetric> metrics) {
         boolean wantsLags = metrics.contains(AlertMetric.LAG_MESSAGES)
                 || metrics.contains(AlertMetric.LAG_SECONDS)
+                || metrics.contains(AlertMetric.EXPIRING)
                 || metrics.contains(AlertMetric.NO_CONSUMER);
         return new Reading(
                 shard,
@@ -80,7 +81,13 @@ final class AlertSampler {
                 int members = adminService.members().consumerCount(lag.group());
                 lags.merge(
                         lag.group(),
-                        new GroupLag(lag.messages(), lag.waitingMs(), lag.topic(), members),
+                        new GroupLag(
+                                lag.messages(),
+                                lag.waitingMs(),
+                                lag.topic(),
+                                members,
+                                lag.retentionPercent(),
+                                lag.topic()),
                         GroupLag::merge);
             }
         }

@@ -49,6 +49,10 @@ final class BrokerSeries {
                 "Age of the oldest message in a response when it was delivered to a consumer",
                 broker.traffic().deliveryLatencies());
         lags(metrics, adminService.backlog().recent().lags());
+        QueueSeries.beginExpired(metrics);
+        broker.shard()
+                .expired()
+                .forEach((pair, count) -> QueueSeries.expired(metrics, pair.group(), pair.topic(), count));
         clients(metrics);
         waiting(metrics, adminService.serverStats().waiting());
         storage(metrics, adminService.serverStats().stats());

@@ -6,6 +6,7 @@ import io.ternmq.admin.Merges;
 import io.ternmq.admin.MetricsSnapshot;
 import io.ternmq.admin.MonitorAdmin;
 import io.ternmq.admin.Reading;
+import io.ternmq.admin.StorageUse;
 import io.ternmq.broker.admin.AdminService;
 import io.ternmq.broker.admin.Backlog;
 import io.ternmq.broker.admin.ServerStats;
@@ -46,6 +47,11 @@ final class ShardMonitor implements MonitorAdmin {
     @Override
     public List<Attention> attention() {
         return new AttentionList(health).list(service);
+    }
+
+    @Override
+    public StorageUse storage() {
+        return service.topics().storage();
     }
 
     @Override

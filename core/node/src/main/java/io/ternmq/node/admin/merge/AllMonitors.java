@@ -5,6 +5,7 @@ import io.ternmq.admin.HistoryMetric;
 import io.ternmq.admin.MetricsSnapshot;
 import io.ternmq.admin.MonitorAdmin;
 import io.ternmq.admin.Reading;
+import io.ternmq.admin.StorageUse;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -69,6 +70,11 @@ record AllMonitors(ShardCalls calls) implements MonitorAdmin {
                 .sorted(Attention.MOST_SEVERE_FIRST)
                 .limit(ISSUES_MAX)
                 .toList();
+    }
+
+    @Override
+    public StorageUse storage() {
+        return calls.merged(admin -> admin.monitor().storage(), StorageUse::merge);
     }
 
     @Override

@@ -7,8 +7,11 @@ import io.ternmq.admin.Page;
 import io.ternmq.admin.PartitionView;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.TopicView;
+import io.ternmq.protocol.attribute.TopicRetention;
+import io.ternmq.shard.catalog.Names;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.regex.Matcher;
@@ -78,17 +81,41 @@ final class AllTopics implements TopicAdmin {
 
     @Override
     public TopicView create(String name, Change change) {
-        return changed(calls.metadata().topics().create(name, change));
+        TopicView created = calls.metadata().topics().create(name, change);
+        return isDeadLetterRetention(name, change) ? putEverywhere(name, change) : changed(created);
     }
 
     @Override
     public TopicView put(String name, Change change) {
-        return changed(calls.metadata().topics().put(name, change));
+        return isDeadLetterRetention(name, change)
+                ? putEverywhere(name, change)
+                : changed(calls.metadata().topics().put(name, change));
     }
 
     @Override
     public TopicView update(String name, Change change) {
-        return changed(calls.metadata().topics().update(name, change));
+        return isDeadLetterRetention(name, change)
+                ? putEverywhere(get(name).name(), change)
+                : changed(calls.metadata().topics().update(name, change));
+    }
+
+    private static boolean isDeadLetterRetention(String name, Change change) {
+        Map<String, String> attributes = change.attributes();
+        return Names.isDeadLetterTopic(name)
+                && attributes != null
+                && attributes.keySet().stream().anyMatch(TopicRetention::isAttribute);
+    }
+
+    /** Each shard defines its dead-letter topics itself, and must have the retention before its first dead letter. */
+    private TopicView putEverywhere(String name, Change change) {
+        Change whole = new Change(
+                Objects.requireNonNullElse(change.partitions(), 1),
+                change.type(),
+                change.compacted(),
+                change.readable(),
+                change.writable(),
+                change.attributes());
+        return calls.broadcast(admin -> admin.topics().put(name, whole), TopicView::merge);
     }
 
     @Override
@@ -103,6 +130,11 @@ final class AllTopics implements TopicAdmin {
         boolean existed = calls.broadcast(admin -> admin.topics().remove(name), Boolean::logicalOr);
         awaitReplication(name);
         return existed;
+    }
+
+    @Override
+    public long purge(String name) {
+        return calls.broadcast(admin -> admin.topics().purge(name), Long::sum);
     }
 
     @Override

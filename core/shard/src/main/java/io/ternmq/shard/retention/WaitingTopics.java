@@ -1,0 +1,25 @@
+package io.ternmq.shard.retention;
+
+import io.ternmq.shard.catalog.Names;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.state.ShardState;
+import java.util.stream.IntStream;
+
+/** The system topics in which delayed and timed messages wait. Their messages are needed until they are delivered. */
+public final class WaitingTopics {
+    private WaitingTopics() {}
+
+    public static boolean contains(String topic) {
+        return topic.equals(Names.TIMER_TOPIC) || topic.equals(Names.SCHEDULE_TOPIC);
+    }
+
+    /** Returns, by queue id, the offset before which nothing waits any more. Shard thread only. */
+    public static long[] delivered(Topic topic, ShardState state) {
+        boolean isTimer = topic.name().equals(Names.TIMER_TOPIC);
+        return IntStream.range(0, topic.queueCount())
+                .mapToLong(queueId -> isTimer
+                        ? state.timers().cursor(queueId)
+                        : state.delayCursors().next(queueId + 1))
+                .toArray();
+    }
+}

@@ -1,0 +1,70 @@
+package io.ternmq.jdbc.retention;
+
+import io.ternmq.admin.common.QueueSeries;
+import io.ternmq.jdbc.sql.Dialect;
+import io.ternmq.jdbc.state.Entry;
+import io.ternmq.jdbc.state.EntryRows;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * Counts, for all processes, the messages that retention deleted before a group had consumed them. Immutable; runs on
+ * the thread that holds the connection.
+ */
+public final class ExpiredRows {
+    private static final String SPACE = "retention";
+    private static final String NAME = "expired";
+
+    /** Further pairs are counted together, so that the entry stays within its size limit. */
+    private static final int PAIRS_MAX = 5_000;
+
+    private final Dialect dialect;
+    private final EntryRows entries;
+
+    /** The number of a topic's messages that a group has lost. */
+    public record Count(String group, String topic, long messages) {}
+
+    ExpiredRows(Dialect dialect) {
+        this.dialect = dialect;
+        this.entries = new EntryRows(dialect);
+    }
+
+    public List<Count> read(Connection connection) throws SQLException {
+        if (dialect.version() < 3) {
+            return List.of();
+        }
+        return parse(entries.get(connection, SPACE, NAME).map(Entry::value).orElse(""));
+    }
+
+    /** Stored names contain no spaces. */
+    private static List<Count> parse(String text) {
+        return text.lines()
+                .map(line -> line.split(" ", -1))
+                .map(fields -> new Count(fields[0], fields[1], Long.parseLong(fields[2])))
+                .toList();
+    }
+
+    void add(Connection connection, List<Count> lost) throws SQLException {
+        if (dialect.version() < 3 || lost.isEmpty()) {
+            return;
+        }
+        Optional<String> unused = entries.update(connection, SPACE, NAME, stored -> {
+            Map<String, Long> counts = new TreeMap<>();
+            parse(stored.orElse(""))
+                    .forEach(count -> counts.put(count.group() + ' ' + count.topic(), count.messages()));
+            for (Count count : lost) {
+                String pair = count.group() + ' ' + count.topic();
+                boolean fits = counts.size() < PAIRS_MAX || counts.containsKey(pair);
+                counts.merge(fits ? pair : QueueSeries.REST + ' ' + QueueSeries.REST, count.messages(), Long::sum);
+            }
+            return Optional.of(counts.entrySet().stream()
+                    .map(each -> each.getKey() + ' ' + each.getValue())
+                    .collect(Collectors.joining("\n")));
+        });
+    }
+}

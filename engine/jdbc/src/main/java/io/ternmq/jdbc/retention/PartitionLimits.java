@@ -1,0 +1,108 @@
+package io.ternmq.jdbc.retention;
+
+import io.ternmq.jdbc.sql.Dialect;
+import io.ternmq.jdbc.sql.Statements;
+import io.ternmq.jdbc.state.Entry;
+import io.ternmq.jdbc.state.EntryRows;
+import io.ternmq.jdbc.topic.JdbcPartition;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Finds the offsets before which a partition's messages exceed a time or a size. It deletes no message. Immutable; runs
+ * on the thread that holds the connection.
+ */
+final class PartitionLimits {
+    /** The space of the entries that hold, by partition id, a range of offsets and the size of its messages. */
+    static final String SIZES = "retention-size";
+
+    private static final int ROWS = 5_000;
+    private static final String BYTES = "octet_length(body) + octet_length(props) + octet_length(id)";
+
+    private final Dialect dialect;
+    private final EntryRows entries;
+
+    /** The messages from {@code first} to {@code end}, exclusive, have this size. */
+    record Tally(long first, long end, long bytes) {}
+
+    private record Value(long offset, long value) {}
+
+    PartitionLimits(Dialect dialect) {
+        this.dialect = dialect;
+        this.entries = new EntryRows(dialect);
+    }
+
+    /** Returns the offset after the last message that was stored before the time. A missing row proves nothing. */
+    long storedBefore(Connection connection, JdbcPartition part, long end, long timeMs) throws SQLException {
+        long low = part.begin();
+        long high = end;
+        for (long probe = low; low < high; probe = (low + high) >>> 1) {
+            List<Value> found = read(connection, part, "stored_at", probe, high, 1);
+            if (!found.isEmpty() && found.get(0).value() < timeMs) {
+                low = found.get(0).offset() + 1;
+            } else {
+                high = probe;
+            }
+        }
+        return low;
+    }
+
+    /**
+     * Counts the new messages, and drops those before an offset and those without which the rest still has the given
+     * size. When time runs out, the result covers less and so deletes less.
+     */
+    Tally within(Connection connection, JdbcPartition part, long end, long from, long bytesMax, BooleanSupplier hasTime)
+            throws SQLException {
+        Tally tally = entries.get(connection, SIZES, Integer.toString(part.id()))
+                .map(Entry::value)
+                .map(text -> text.split(" ", -1))
+                .map(fields ->
+                        new Tally(Long.parseLong(fields[0]), Long.parseLong(fields[1]), Long.parseLong(fields[2])))
+                .filter(stored -> stored.first() == part.begin() && stored.end() > from && stored.end() <= end)
+                .orElse(new Tally(from, from, 0));
+        long first = tally.first();
+        long counted = tally.end();
+        long bytes = tally.bytes();
+        for (boolean mayGoOn = true; counted < end && mayGoOn; mayGoOn = hasTime.getAsBoolean()) {
+            long to = Math.min(Math.min(end, counted + ROWS), part.endOf(part.spanOf(counted)));
+            String sum = "SELECT coalesce(sum(" + BYTES + "), 0)" + from(part, counted);
+            bytes += Statements.query(connection, dialect.sql(sum), row -> row.getLong(1), part.id(), counted, to)
+                    .get(0);
+            counted = to;
+        }
+        for (boolean mayGoOn = true; mayGoOn && (first < from || bytes > bytesMax); mayGoOn &= hasTime.getAsBoolean()) {
+            List<Value> sizes = read(connection, part, BYTES, first, counted, ROWS);
+            mayGoOn = !sizes.isEmpty();
+            for (Value size : sizes) {
+                mayGoOn &= size.offset() < from || bytes - size.value() >= bytesMax;
+                if (mayGoOn) {
+                    bytes -= size.value();
+                    first = size.offset() + 1;
+                }
+            }
+        }
+        return new Tally(first, counted, bytes);
+    }
+
+    /** Stores a tally whose first offset is now the partition's. */
+    void store(Connection connection, JdbcPartition part, Tally tally) throws SQLException {
+        String text = tally.first() + " " + tally.end() + " " + tally.bytes();
+        Optional<String> unused =
+                entries.update(connection, SIZES, Integer.toString(part.id()), old -> Optional.of(text));
+    }
+
+    /** Reads from one log table only. */
+    private List<Value> read(Connection connection, JdbcPartition part, String column, long from, long to, int countMax)
+            throws SQLException {
+        String select = "SELECT pos, " + column + from(part, from) + " ORDER BY pos LIMIT " + countMax;
+        return Statements.query(
+                connection, dialect.sql(select), row -> new Value(row.getLong(1), row.getLong(2)), part.id(), from, to);
+    }
+
+    private static String from(JdbcPartition part, long offset) {
+        return " FROM " + PartitionSpans.table(part.spanOf(offset).log()) + " WHERE part = ? AND pos >= ? AND pos < ?";
+    }
+}

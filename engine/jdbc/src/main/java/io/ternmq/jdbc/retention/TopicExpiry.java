@@ -1,0 +1,345 @@
+package io.ternmq.jdbc.retention;
+
+import io.ternmq.BusyException;
+import io.ternmq.jdbc.read.LogTableReader;
+import io.ternmq.jdbc.retention.PartitionSpans.Row;
+import io.ternmq.jdbc.sql.Dialect;
+import io.ternmq.jdbc.sql.Statements;
+import io.ternmq.jdbc.state.Entry;
+import io.ternmq.jdbc.state.EntryRows;
+import io.ternmq.jdbc.topic.JdbcPartition;
+import io.ternmq.jdbc.topic.StoredAttributes;
+import io.ternmq.protocol.attribute.TopicRetention;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+
+/**
+ * Applies the topics' own retention, and purges. Any number of processes may do so at once, but only the holder of the
+ * retention lease may pin. Immutable; runs on the thread that holds the connection.
+ */
+public final class TopicExpiry {
+    /** The retention lease of this version. Once it exists, that of earlier versions is never free again. */
+    public static final String LEASE = "retain";
+
+    /** The space of the entries that mark, by partition id, rows that are still to be deleted. */
+    private static final String TRIMMED = "retention-trimmed";
+
+    private static final long SLICE_NANOS = Duration.ofMillis(250).toNanos();
+    private static final long LEASE_MS = 60_000;
+    private static final int ROWS = 1_000;
+    private static final int TRIES_MAX = 10;
+
+    private final Dialect dialect;
+    private final long defaultMs;
+    private final LongSupplier nanoTime;
+    private final PartitionSpans spans;
+    private final PartitionLimits limits;
+    private final ExpiredRows expired;
+    private final EntryRows entries;
+    private final LogTableReader log;
+
+    /** @param retention this process's time for topics without their own */
+    public TopicExpiry(Dialect dialect, Duration retention, LongSupplier nanoTime) {
+        this.dialect = dialect;
+        this.defaultMs = retention.toMillis();
+        this.nanoTime = nanoTime;
+        this.spans = new PartitionSpans(dialect);
+        this.limits = new PartitionLimits(dialect);
+        this.expired = new ExpiredRows(dialect);
+        this.entries = new EntryRows(dialect);
+        this.log = new LogTableReader(dialect);
+    }
+
+    /** Returns this process's retention time for topics without their own. */
+    public long defaultMs() {
+        return defaultMs;
+    }
+
+    public ExpiredRows expired() {
+        return expired;
+    }
+
+    /** Returns the ids of the topics that {@link #enforce} has work for, and forgets deleted partitions. */
+    public Set<Integer> topics(Connection connection) throws SQLException {
+        if (dialect.version() < 3) {
+            return Set.of();
+        }
+        Set<Integer> ids = declaring(connection);
+        ids.addAll(numbers(connection, "SELECT DISTINCT topic FROM tern_part WHERE log >= " + PartitionSpans.PINNED));
+        for (String space : List.of(TRIMMED, PartitionLimits.SIZES)) {
+            for (Map.Entry<String, Long> entry :
+                    entries.versions(connection, space).entrySet()) {
+                List<Integer> topic = numbers(
+                        connection, "SELECT topic FROM tern_part WHERE id = ?", Integer.parseInt(entry.getKey()));
+                if (topic.isEmpty()) {
+                    boolean unused = entries.delete(connection, space, entry.getKey(), entry.getValue());
+                } else if (space.equals(TRIMMED)) {
+                    ids.addAll(topic);
+                }
+            }
+        }
+        return ids;
+    }
+
+    private Set<Integer> declaring(Connection connection) throws SQLException {
+        String select = "SELECT name FROM tern_entry WHERE space = ? AND position(? IN value) > 0";
+        return new TreeSet<>(Statements.query(
+                connection,
+                dialect.sql(select),
+                row -> Integer.parseInt(row.getString(1)),
+                StoredAttributes.TOPICS,
+                "retention.".getBytes(StandardCharsets.UTF_8)));
+    }
+
+    private List<Integer> numbers(Connection connection, String select, Object... values) throws SQLException {
+        return Statements.query(connection, dialect.sql(select), row -> row.getInt(1), values);
+    }
+
+    /** Makes a changed retention take effect. Rows are left to {@link #enforce}. */
+    public void changed(Connection connection, int topic) throws SQLException {
+        List<Row> rows = spans.where(connection, "t.id = ?", topic);
+        if (!rows.isEmpty() && rows.get(0).retention().timeMs() != TopicRetention.DEFAULT) {
+            excludeEarlierVersions(connection);
+        }
+        expire(connection, rows, false, slice());
+    }
+
+    /** An earlier version would empty whole log tables, whatever their topics declare. */
+    private void excludeEarlierVersions(Connection connection) throws SQLException {
+        String insert = "INSERT INTO tern_chore (name, until) VALUES (?, $now + " + LEASE_MS + ")";
+        Statements.update(connection, dialect.insertIgnore(insert), LEASE);
+        Statements.update(
+                connection, dialect.sql("UPDATE tern_chore SET until = ? WHERE name = 'keep'"), Long.MAX_VALUE);
+    }
+
+    /**
+     * Deletes some of a topic's expired messages.
+     *
+     * @param hasLease whether this process holds the retention lease, and so knows the time for all other topics
+     * @return false if work remains for another call
+     */
+    public boolean enforce(Connection connection, int topic, boolean hasLease) throws SQLException {
+        if (hasLease) {
+            pin(connection, topic);
+        }
+        boolean isDone = expire(connection, spans.where(connection, "t.id = ?", topic), hasLease, slice());
+        BooleanSupplier hasTime = slice();
+        for (Row row : spans.where(connection, "t.id = ?", topic)) {
+            isDone &= deleteRows(connection, row.part(), hasTime);
+        }
+        return isDone;
+    }
+
+    private BooleanSupplier slice() {
+        long beganNanos = nanoTime.getAsLong();
+        return () -> nanoTime.getAsLong() - beganNanos < SLICE_NANOS;
+    }
+
+    /**
+     * Pins every partition that must outlive a log, and counts what the others' groups are about to lose with it.
+     *
+     * @return the ids of the partitions whose rows must stay in that log's table
+     */
+    public Set<Integer> beforeEmptying(Connection connection, long number) throws SQLException {
+        Set<Integer> kept = new HashSet<>();
+        if (dialect.version() >= 3) {
+            for (int topic : declaring(connection)) {
+                pin(connection, topic);
+            }
+            List<ExpiredRows.Count> lost = new ArrayList<>();
+            Map<Integer, Map<String, Map<Integer, Long>>> offsets = new HashMap<>();
+            List<Row> rows = spans.where(connection, "p.earlier LIKE ?", number + ":%");
+            for (Row row : rows) {
+                long next = row.part().spans().get(1).begin();
+                if (next > row.part().begin()) {
+                    if (!offsets.containsKey(row.topic())) {
+                        offsets.put(row.topic(), committed(connection, row.topic()));
+                    }
+                    addLost(lost, row.part(), next, offsets.getOrDefault(row.topic(), Map.of()));
+                }
+            }
+            expired.add(connection, lost);
+        }
+        for (Row row : spans.where(connection, "p.log >= " + PartitionSpans.PINNED)) {
+            if (row.part().spans().stream().anyMatch(span -> (span.log() - number) % Dialect.LOG_TABLES == 0)) {
+                kept.add(row.part().id());
+            }
+        }
+        return kept;
+    }
+
+    private void pin(Connection connection, int topic) throws SQLException {
+        for (int tries = 0; tries < TRIES_MAX; tries++) {
+            boolean isPinned = true;
+            for (Row row : spans.where(connection, "t.id = ? AND p.log < " + PartitionSpans.PINNED, topic)) {
+                if (row.retention().timeMsOr(defaultMs) > defaultMs) {
+                    excludeEarlierVersions(connection);
+                    isPinned &= spans.pin(connection, row);
+                }
+            }
+            if (isPinned) {
+                return;
+            }
+        }
+        throw busy();
+    }
+
+    /** Returns the committed offsets in a topic, by group name and partition id. */
+    private Map<String, Map<Integer, Long>> committed(Connection connection, int topic) throws SQLException {
+        record Claim(String group, int part, long done) {}
+        String select = "SELECT g.name, c.part, c.done FROM $progress c JOIN tern_part p ON p.id = c.part"
+                + " JOIN tern_grp g ON g.id = c.grp WHERE p.topic = ?";
+        Map<String, Map<Integer, Long>> offsets = new HashMap<>();
+        Statements.query(
+                        connection,
+                        dialect.sql(select),
+                        row -> new Claim(row.getString(1), row.getInt(2), row.getLong(3)),
+                        topic)
+                .forEach(claim -> offsets.computeIfAbsent(claim.group(), any -> new HashMap<>())
+                        .put(claim.part(), claim.done()));
+        return offsets;
+    }
+
+    /** Returns false if a size was not counted to the end. */
+    private boolean expire(Connection connection, List<Row> rows, boolean hasLease, BooleanSupplier hasTime)
+            throws SQLException {
+        if (rows.isEmpty()) {
+            return true;
+        }
+        Map<String, Map<Integer, Long>> offsets =
+                committed(connection, rows.get(0).topic());
+        long nowMs = Statements.query(connection, dialect.sql("SELECT $now"), row -> row.getLong(1))
+                .get(0);
+        List<ExpiredRows.Count> lost = new ArrayList<>();
+        boolean isDone = true;
+        for (Row row : rows) {
+            JdbcPartition part = row.part();
+            TopicRetention retention = row.retention();
+            long end = log.range(connection, part).end();
+            long timeMs = retention.timeMsOr(hasLease && row.isPinned() ? defaultMs : TopicRetention.UNLIMITED);
+            long first = timeMs == TopicRetention.UNLIMITED
+                    ? part.begin()
+                    : limits.storedBefore(connection, part, end, nowMs - timeMs);
+            if (retention.untilConsumed()) {
+                first = Math.max(first, consumed(part, end, offsets.values()));
+            }
+            PartitionLimits.Tally tally = null;
+            if (retention.bytes() != TopicRetention.UNLIMITED) {
+                tally = limits.within(connection, part, end, first, retention.bytes(), hasTime);
+                first = tally.first();
+                isDone &= tally.end() == end && (first == part.begin() || hasTime.getAsBoolean());
+            }
+            if (first > part.begin() && !(isUnchanged(connection, row) && beginAt(connection, row, first))) {
+                continue;
+            }
+            addLost(lost, part, first, offsets);
+            if (tally != null) {
+                limits.store(connection, part, tally);
+            }
+        }
+        expired.add(connection, lost);
+        return isDone;
+    }
+
+    /** The searches take a while, and an operator who extends the retention meanwhile must not lose messages. */
+    private boolean isUnchanged(Connection connection, Row row) throws SQLException {
+        return spans.where(connection, "p.id = ?", row.part().id()).equals(List.of(row));
+    }
+
+    /** A group without a valid offset in the partition needs all of it, and so does a topic without a group. */
+    private static long consumed(JdbcPartition part, long end, Collection<Map<Integer, Long>> groups) {
+        return groups.stream()
+                .mapToLong(offsets -> offsets.getOrDefault(part.id(), 0L))
+                .map(offset -> offset > end ? 0 : offset)
+                .min()
+                .orElse(0);
+    }
+
+    private static void addLost(
+            List<ExpiredRows.Count> lost, JdbcPartition part, long first, Map<String, Map<Integer, Long>> offsets) {
+        offsets.forEach((group, byPart) -> {
+            long count = first - Math.max(part.begin(), byPart.getOrDefault(part.id(), 0L));
+            if (count > 0) {
+                lost.add(new ExpiredRows.Count(group, part.partition().topic(), count));
+            }
+        });
+    }
+
+    private boolean beginAt(Connection connection, Row row, long offset) throws SQLException {
+        if (!spans.beginAt(connection, row, offset)) {
+            return false;
+        }
+        if (dialect.version() >= 3) {
+            Optional<String> unused = entries.update(
+                    connection, TRIMMED, Integer.toString(row.part().id()), old -> Optional.of(Long.toString(offset)));
+        }
+        return true;
+    }
+
+    /** Deletes all stored messages of a topic, and returns their number. Rows are left to {@link #enforce}. */
+    public long purge(Connection connection, int topic) throws SQLException {
+        long count = 0;
+        for (Row row : spans.where(connection, "t.id = ?", topic)) {
+            count += purge(
+                    connection,
+                    row.part().id(),
+                    log.range(connection, row.part()).end());
+        }
+        return count;
+    }
+
+    private long purge(Connection connection, int part, long end) throws SQLException {
+        for (int tries = 0; tries < TRIES_MAX; tries++) {
+            List<Row> found = spans.where(connection, "p.id = ?", part);
+            long count = found.isEmpty() ? 0 : end - found.get(0).part().begin();
+            if (count <= 0 || beginAt(connection, found.get(0), end)) {
+                return Math.max(0, count);
+            }
+        }
+        throw busy();
+    }
+
+    private static BusyException busy() {
+        return new BusyException("other processes keep changing the partition (expected: a pause)");
+    }
+
+    /** Deletes in ascending order, because PostgreSQL's appends take the next offset from the last row. */
+    private boolean deleteRows(Connection connection, JdbcPartition part, BooleanSupplier hasTime) throws SQLException {
+        Optional<Entry> mark = entries.get(connection, TRIMMED, Integer.toString(part.id()));
+        if (mark.isEmpty()) {
+            return true;
+        }
+        for (int number = 0; number < Dialect.LOG_TABLES; number++) {
+            String rows = " FROM " + PartitionSpans.table(number) + " WHERE part = ? AND pos >= ? AND pos < ?";
+            String select = dialect.sql("SELECT pos" + rows + " ORDER BY pos LIMIT 1");
+            for (long from = 0; from < part.begin(); ) {
+                List<Long> next =
+                        Statements.query(connection, select, row -> row.getLong(1), part.id(), from, part.begin());
+                if (next.isEmpty()) {
+                    break;
+                }
+                from = Math.min(part.begin(), next.get(0) + ROWS);
+                Statements.update(connection, dialect.sql("DELETE" + rows), part.id(), next.get(0), from);
+                if (!hasTime.getAsBoolean()) {
+                    return false;
+                }
+            }
+        }
+        return Long.parseLong(mark.get().value()) > part.begin()
+                || entries.delete(
+                        connection, TRIMMED, mark.get().name(), mark.get().version());
+    }
+}

@@ -1,0 +1,130 @@
+package io.ternmq.jdbc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.ternmq.Message;
+import io.ternmq.MessageSelection;
+import io.ternmq.ReceivedMessage;
+import io.ternmq.TernMQ;
+import io.ternmq.jdbc.retention.ExpiredRows;
+import io.ternmq.jdbc.retention.TopicExpiry;
+import io.ternmq.jdbc.server.DatabaseKind;
+import io.ternmq.jdbc.server.DatabaseServer;
+import io.ternmq.jdbc.sql.Dialect;
+import io.ternmq.jdbc.sql.MySqlDialect;
+import io.ternmq.jdbc.sql.PostgresDialect;
+import io.ternmq.jdbc.sql.Session;
+import io.ternmq.jdbc.sql.Statements;
+import java.sql.DriverManager;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Topics with their own retention share the log tables with others, while those are used in turn and emptied. */
+class DatabaseTopicRetentionTest {
+    private static final Duration KEPT = Duration.ofMillis(600);
+    private static final int LOGS = 2 * Dialect.LOG_TABLES + 3;
+    private static final List<String> TOPICS = List.of("plain", "forever", "late", "unread", "sized");
+
+    private Session session;
+    private Dialect dialect;
+
+    @ParameterizedTest
+    @CsvSource({"POSTGRESQL, true", "MARIADB, true", "MYSQL, false"})
+    void whatMustStayOutlivesTheLogTablesAndTheRestGoes(DatabaseKind kind, boolean truncates) {
+        String url = DatabaseServer.shared(kind).url();
+        dialect = kind.isPostgres() ? new PostgresDialect("own_", 3) : new MySqlDialect("own_", 3);
+        JdbcRetention retention = new JdbcRetention(dialect, "test", KEPT, truncates, System::nanoTime);
+        List<String> handled = new CopyOnWriteArrayList<>();
+        List<String> sent = new ArrayList<>();
+        try (TernMQ mq = TernMQ.at(url).set("prefix", "own_").set("beat", "1s").open();
+                Session opened =
+                        new Session("retention", () -> DriverManager.getConnection(url), dialect, System::nanoTime)) {
+            session = opened;
+            TOPICS.forEach(topic -> mq.admin().putTopic(topic, 1));
+            mq.admin().putTopic("forever", 1, Map.of("retention.time", "forever"));
+            mq.admin().putTopic("idle", 1, Map.of("retention.time", "1h"));
+            mq.admin().putTopic("unread", 1, Map.of("retention.time", "consumed"));
+            mq.admin().putTopic("sized", 1, Map.of("retention.time", "forever", "retention.size", "1k"));
+            mq.admin().reset("absent", "plain", Instant.EPOCH);
+            mq.send(Message.to("idle").body("first"));
+            mq.consumer("readers")
+                    .on("forever", message -> handled.add(message.text()))
+                    .start();
+            long lateFrom = -1;
+            for (long log = 0; log < LOGS; log = number("SELECT max(number) FROM tern_logs")) {
+                if (log >= Dialect.LOG_TABLES && lateFrom < 0) { // it has messages in several tables by now
+                    mq.admin().putTopic("late", 1, Map.of("retention.time", "forever"));
+                    lateFrom = sent.size() - stored(mq, "late").size();
+                }
+                sent.add("%-200d".formatted(sent.size()));
+                TOPICS.forEach(topic -> mq.send(Message.to(topic).body(sent.get(sent.size() - 1))));
+                enforce(retention);
+            }
+
+            assertThat(stored(mq, "forever")).isEqualTo(sent);
+            assertThat(stored(mq, "unread")).isEqualTo(sent);
+            assertThat(stored(mq, "late")).isEqualTo(sent.subList((int) lateFrom, sent.size()));
+            assertThat(stored(mq, "sized")).isEqualTo(sent.subList(sent.size() - 5, sent.size()));
+            assertThat(mq.send(Message.to("idle").body("second")).offset()).isEqualTo(1);
+            assertThat(stored(mq, "idle")).containsExactly("first", "second");
+            int left = stored(mq, "plain").size();
+            assertThat(left).isLessThan(sent.size());
+            assertThat(session.submit("counting", new TopicExpiry(dialect, KEPT, System::nanoTime).expired()::read)
+                            .join())
+                    .containsExactly(new ExpiredRows.Count("absent", "plain", sent.size() - left));
+            await().until(() -> handled.size() >= sent.size());
+            assertThat(handled).containsExactlyInAnyOrderElementsOf(sent);
+            assertThat(rows("sized")).isEqualTo(5);
+            assertThat(number("SELECT count(*) FROM tern_chore WHERE name = 'keep' AND until < $now + 3600000"))
+                    .as("the lease of earlier versions")
+                    .isZero();
+
+            mq.admin().purgeTopic("forever");
+            mq.admin().putTopic("late", 1, Map.of("retention.time", ""));
+            await().untilAsserted(() -> {
+                enforce(retention);
+                assertThat(rows("forever") + rows("late")).isZero();
+            });
+            assertThat(mq.send(Message.to("forever").body("next")).offset()).isEqualTo(sent.size());
+            mq.send(Message.to("forever").body("delayed").delay(Duration.ofMillis(10)));
+            await().until(() -> handled.containsAll(List.of("next", "delayed")));
+        }
+    }
+
+    private void enforce(JdbcRetention retention) {
+        session.submit("keeping", connection -> {
+                    boolean isDone = retention.enforce(connection);
+                    retention.enforceTopics(session, true, System.nanoTime());
+                    return isDone;
+                })
+                .join();
+    }
+
+    private long rows(String topic) {
+        return number("SELECT count(*) FROM tern_messages WHERE topic = '" + topic + "'");
+    }
+
+    private long number(String select) {
+        return session.submit(
+                        "querying",
+                        connection -> Statements.query(connection, dialect.sql(select), row -> row.getLong(1)))
+                .join()
+                .get(0);
+    }
+
+    private static List<String> stored(TernMQ mq, String topic) {
+        return mq.admin()
+                .messages(topic)
+                .browse(MessageSelection.ALL)
+                .sorted((one, other) -> Long.compare(one.offset(), other.offset()))
+                .map(ReceivedMessage::text)
+                .toList();
+    }
+}

@@ -1,0 +1,315 @@
+package io.ternmq.contract;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.ternmq.Admin;
+import io.ternmq.Health;
+import io.ternmq.InvalidRequestException;
+import io.ternmq.Lease;
+import io.ternmq.Message;
+import io.ternmq.MessageSelection;
+import io.ternmq.ReceivedMessage;
+import io.ternmq.Receiver;
+import io.ternmq.SendReceipt;
+import io.ternmq.TernMQ;
+import io.ternmq.TopicSettings;
+import io.ternmq.admin.AlertMetric;
+import io.ternmq.admin.DefinitionAdmin;
+import io.ternmq.admin.MetricsSnapshot;
+import io.ternmq.admin.ServerAdmin;
+import io.ternmq.admin.StorageUse;
+import io.ternmq.jdbc.server.DatabaseKind;
+import io.ternmq.runtime.EngineMQ;
+import io.ternmq.server.ClusteredServer;
+import io.ternmq.server.ServerConfig;
+import io.ternmq.server.SettingsReader;
+import io.ternmq.server.TernServer;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Retention per topic and purges mean the same on every engine. */
+class RetentionContractTest {
+    private static final Duration HOUR = Duration.ofHours(1);
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final AtomicInteger NUMBER = new AtomicInteger();
+    private static final Map<Setup, TernMQ> QUEUES = new EnumMap<>(Setup.class);
+    private static final Deque<AutoCloseable> OPENED = new ArrayDeque<>();
+
+    /** Fixed, because nodes and shards find each other by their ports; below the range that systems hand out. */
+    private static final int PORT = 15_200;
+
+    @TempDir
+    static Path folder;
+
+    private final String topic = "orders.kept" + NUMBER.incrementAndGet();
+    private final String group = "billing" + NUMBER.get();
+    private TernMQ mq;
+    private Admin admin;
+    private ServerAdmin server;
+
+    enum Setup {
+        MEMORY,
+        FILE,
+        SERVER,
+        SHARDS,
+        CLUSTER,
+        POSTGRESQL,
+        MARIADB,
+        MYSQL
+    }
+
+    @Retention(RetentionPolicy.RUNTIME)
+    @ParameterizedTest
+    @EnumSource(Setup.class)
+    @interface OnEachEngine {}
+
+    private void open(Setup setup) throws Exception {
+        if (!QUEUES.containsKey(setup)) {
+            QUEUES.put(setup, start(setup));
+            OPENED.push(QUEUES.get(setup));
+        }
+        mq = QUEUES.get(setup);
+        admin = mq.admin();
+        server = EngineMQ.engineOf(mq).serverAdmin();
+        admin.putTopic(topic, 1);
+    }
+
+    private static TernMQ start(Setup setup) throws Exception {
+        return switch (setup) {
+            case MEMORY -> TernMQ.open("mem:");
+            case FILE -> TernMQ.open("file:" + folder.resolve("file"));
+            case SERVER, SHARDS -> {
+                int port = setup == Setup.SERVER ? 0 : PORT;
+                TernServer started =
+                        TernServer.start(settings(setup.name(), port, "server.shards", port == 0 ? "1" : "2"));
+                OPENED.push(started);
+                yield TernMQ.open("tern://127.0.0.1:" + started.nameServerPort());
+            }
+            case CLUSTER -> cluster();
+            default ->
+                DatabaseQueue.of(DatabaseKind.valueOf(setup.name()), "retained_")
+                        .set("poll", "20ms")
+                        .set("beat", "1s")
+                        .open();
+        };
+    }
+
+    private static TernMQ cluster() throws Exception {
+        List<Integer> ports = List.of(PORT + 40, PORT + 80, PORT + 120);
+        String nodes = ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
+        ExecutorService threads = Executors.newCachedThreadPool(); // a start waits for the other nodes
+        List<Future<ClusteredServer>> starting = ports.stream()
+                .map(port -> threads.submit(
+                        () -> ClusteredServer.start(settings("node" + port, port, "cluster.nodes", nodes))))
+                .toList();
+        threads.shutdown();
+        for (Future<ClusteredServer> node : starting) {
+            OPENED.push(node.get(PATIENCE.toSeconds(), TimeUnit.SECONDS));
+        }
+        TernMQ queue = TernMQ.open("tern://" + nodes);
+        await().atMost(PATIENCE).until(() -> queue.admin().health().status() != Health.Status.DOWN);
+        await().atMost(PATIENCE)
+                .ignoreExceptions()
+                .untilAsserted(() -> queue.admin().putTopic("ready", 1));
+        return queue;
+    }
+
+    private static ServerConfig settings(String name, int port, String key, String value) {
+        return new SettingsReader()
+                .text("data.dir", folder.resolve(name).toString(), "test")
+                .text("nameserver.port", "0", "test")
+                .text("broker.port", Integer.toString(port), "test")
+                .text("grpc.enabled", "false", "test")
+                .text("mqtt.enabled", "false", "test")
+                .text("http.enabled", "false", "test")
+                .text(key, value, "test")
+                .settings();
+    }
+
+    @AfterAll
+    static void closeAll() throws Exception {
+        while (!OPENED.isEmpty()) {
+            OPENED.pop().close();
+        }
+    }
+
+    @OnEachEngine
+    void aPurgeDeletesStoredMessagesAndNothingElse(Setup setup) throws Exception {
+        open(setup);
+        String neighbour = topic + "-neighbour";
+        mq.send(Message.to(neighbour).body("stays"));
+        SendReceipt last = send(5).get(4);
+        mq.send(Message.to(topic).body("delayed").delay(HOUR));
+        try (Receiver receiver = mq.receiver(group, topic).open()) {
+            receive(receiver).deadLetter();
+            eventually(() -> assertThat(admin.deadLetters(group).unresolved()).isEqualTo(1));
+            Lease held = receive(receiver);
+
+            assertThat(admin.purgeTopic(topic)).isEqualTo(5);
+
+            held.ack();
+            assertThat(stored(topic)).isEmpty();
+            assertThat(admin.messages(topic).find(last.id())).isEmpty();
+            assertThat(admin.lag(group, topic).messages()).isZero();
+            assertThat(admin.purgeTopic(topic)).isZero();
+            assertThat(send(1).get(0).offset()).isEqualTo(5);
+            assertThat(receive(receiver).message().offset()).isEqualTo(5);
+        }
+        assertThat(stored(neighbour)).containsExactly("stays");
+        assertThat(admin.topic(topic).orElseThrow().waiting()).isEqualTo(1);
+        assertThat(admin.deadLetters(group).unresolved()).isEqualTo(1);
+        assertThat(expired()).isZero();
+    }
+
+    @OnEachEngine
+    void aSizeKeepsTheNewestAndATimeDeletesTheRestAfterAWarning(Setup setup) throws Exception {
+        open(setup);
+        send(20);
+        join(group, Instant.EPOCH);
+        configure(TopicSettings::retainForever);
+        assertThat(retentionUsed()).isZero();
+
+        configure(settings -> settings.retentionSize(5_000));
+
+        eventually(() -> assertThat(stored(topic)).containsExactly("15", "16", "17", "18", "19"));
+        eventually(() -> assertThat(retentionUsed()).isGreaterThan(AlertMetric.EXPIRING.defaultThreshold()));
+        assertThat(expired()).isEqualTo(15);
+        eventually(() -> {
+            configure(settings -> settings.retention(HOUR)); // a change takes effect at once
+            configure(settings -> settings.retention(Duration.ofSeconds(1)));
+            assertThat(stored(topic)).isEmpty();
+        });
+        assertThat(expired()).isEqualTo(20);
+        assertThat(admin.configureTopic(topic, TopicSettings::defaultRetention).attributes())
+                .isEmpty();
+        assertThat(send(1).get(0).offset()).isEqualTo(20);
+    }
+
+    @OnEachEngine
+    void messagesStayUntilEveryGroupHasConsumedThem(Setup setup) throws Exception {
+        open(setup);
+        SendReceipt first = send(6).get(0);
+        String slow = group + "-slow";
+        join(group, Instant.MAX);
+        join(slow, Instant.EPOCH);
+        admin.reset(slow, first.partition(), 4);
+
+        configure(TopicSettings::retainUntilConsumed);
+
+        eventually(() -> assertThat(stored(topic)).containsExactly("4", "5"));
+        assertThat(expired()).isZero();
+    }
+
+    @OnEachEngine
+    void retentionIsValidatedExportedAndShownAsStorage(Setup setup) throws Exception {
+        open(setup);
+        configure(settings -> settings.retention(Duration.ofDays(90)).retentionSize(1L << 30));
+        Map<String, String> attributes = Map.of("retention.time", "2160h", "retention.size", "1073741824");
+        DefinitionAdmin.Document exported = server.definitions().export();
+        configure(TopicSettings::defaultRetention);
+
+        server.definitions().load(exported);
+
+        assertThat(admin.topicSettings(topic).orElseThrow().attributes()).isEqualTo(attributes);
+        assertThatThrownBy(() -> configure(settings -> settings.attribute("retention.time", "soon")))
+                .isInstanceOf(InvalidRequestException.class)
+                .hasMessageContaining("retention.time: soon (expected: a time");
+        assertThatThrownBy(() -> admin.purgeTopic("missing"))
+                .isInstanceOf(InvalidRequestException.class)
+                .hasMessageContaining("missing");
+        String deadLetters = admin.deadLetterTopic(group);
+        admin.putTopic(deadLetters, 1);
+        admin.configureTopic(deadLetters, TopicSettings::retainForever);
+        assertThat(server.shards())
+                .allSatisfy(shard -> assertThat(
+                                server.shard(shard).topics().get(deadLetters).attributes())
+                        .containsEntry("retention.time", "forever"));
+
+        send(30);
+        mq.send(Message.to(topic).body(new byte[1_000]).delay(HOUR));
+        StorageUse use = server.monitor().storage();
+        assertThat(use.topics().get(0).topic()).isEqualTo(topic);
+        assertThat(use.topics().get(0).bytes()).isBetween(30_000L, 45_000L);
+        assertThat(use.messageBytes()).isGreaterThanOrEqualTo(30_000);
+        assertThat(use.timerBytes()).isGreaterThanOrEqualTo(1_000);
+        assertThat(use.indexBytes()).isPositive();
+    }
+
+    private void join(String name, Instant from) {
+        admin.configureGroup(name, UnaryOperator.identity());
+        admin.reset(name, topic, from);
+    }
+
+    private void configure(UnaryOperator<TopicSettings> change) {
+        admin.configureTopic(topic, change);
+    }
+
+    /** Sends messages of a little more than 1,000 bytes to one partition. */
+    private List<SendReceipt> send(int count) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> mq.send(Message.to(topic).orderingGroup("a").body("%-1000d".formatted(i))))
+                .toList();
+    }
+
+    private List<String> stored(String name) {
+        List<ReceivedMessage> messages = new ArrayList<>(
+                admin.messages(name).browse(MessageSelection.ALL).toList());
+        messages.sort((one, other) -> Long.compare(one.offset(), other.offset()));
+        return messages.stream().map(message -> message.text().strip()).toList();
+    }
+
+    private static Lease receive(Receiver receiver) {
+        return await().atMost(PATIENCE)
+                .pollDelay(Duration.ZERO)
+                .until(() -> receiver.receive(1, HOUR, Duration.ofSeconds(1)), leases -> !leases.isEmpty())
+                .get(0);
+    }
+
+    private long retentionUsed() {
+        return server.shards().stream()
+                .map(shard -> server.shard(shard).monitor().reading(Set.of(AlertMetric.EXPIRING)))
+                .map(reading -> reading.lags().get(group))
+                .mapToLong(lag -> lag == null ? 0 : lag.retentionPercent())
+                .max()
+                .orElseThrow();
+    }
+
+    private double expired() {
+        return server.monitor().metrics().stream()
+                .flatMap(snapshot -> snapshot.families().stream())
+                .filter(family -> family.name().equals("ternmq_expired_messages"))
+                .flatMap(family -> family.samples().stream())
+                .filter(sample -> sample.labels().contains('"' + group + '"'))
+                .mapToDouble(MetricsSnapshot.Sample::value)
+                .sum();
+    }
+
+    private static void eventually(ThrowingRunnable assertion) {
+        await().atMost(PATIENCE).pollDelay(Duration.ZERO).untilAsserted(assertion);
+    }
+}
