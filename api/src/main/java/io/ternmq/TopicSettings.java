@@ -64,7 +64,7 @@ public record TopicSettings(int partitions, boolean readable, boolean writable, 
                 RETENTION_TIME,
                 isWholeHours
                         ? time.toHours() + "h"
-                        : time.getNano() == 0 ? time.toSeconds() + "s" : time.toMillis() + "ms");
+                        : time.toMillisPart() == 0 ? time.toSeconds() + "s" : time.toMillis() + "ms");
     }
 
     /**

@@ -48,7 +48,7 @@ public final class ServerSetting {
                     text -> text.matches("|[^=,]+=[^,]*(,[^=,]+=[^,]*)*"),
                     "name=value pairs, separated by commas, or empty"),
             "",
-            "Settings of the queue in store.url, such as prefix=shop_,retention.time=72h. Without retention.time the server deletes no messages.");
+            "Settings of the queue in store.url, such as prefix=shop_,retention.time=72h. Without retention.time the server applies only the retention that topics declare.");
 
     public static final Setting<String> HOST = new Setting<>(
             "server.host",
@@ -530,13 +530,13 @@ public final class ServerSetting {
             "log.retention-time",
             Quantity.time(SECOND_MS, TEN_YEARS_MS),
             "72h",
-            "Messages older than this are deleted, one whole segment at a time.");
+            "Messages older than this are deleted, one whole segment at a time, unless their topic has its own time.");
 
     public static final Setting<Long> RETENTION_SIZE = new Setting<>(
             "log.retention-size",
             Quantity.bytes(MIB, 1_024 * TIB).orZeroFor("no limit"),
             "0",
-            "While the log is larger than this, the oldest messages are deleted, one whole segment at" + " a time.");
+            "While the log is larger than this, the oldest messages are deleted, one whole segment at a time. Topics with their own retention do not count.");
 
     public static final Setting<Long> SEGMENT_SIZE = new Setting<>(
             "log.segment-size", Quantity.bytes(64 * KIB, GIB), "256MiB", "Size of each log segment file.");

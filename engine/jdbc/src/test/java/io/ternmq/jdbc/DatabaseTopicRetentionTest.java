@@ -57,7 +57,7 @@ class DatabaseTopicRetentionTest {
             mq.consumer("readers")
                     .on("forever", message -> handled.add(message.text()))
                     .start();
-            long lateFrom = -1;
+            int lateFrom = -1;
             for (long log = 0; log < LOGS; log = number("SELECT max(number) FROM tern_logs")) {
                 if (log >= Dialect.LOG_TABLES && lateFrom < 0) { // it has messages in several tables by now
                     mq.admin().putTopic("late", 1, Map.of("retention.time", "forever"));
@@ -70,7 +70,7 @@ class DatabaseTopicRetentionTest {
 
             assertThat(stored(mq, "forever")).isEqualTo(sent);
             assertThat(stored(mq, "unread")).isEqualTo(sent);
-            assertThat(stored(mq, "late")).isEqualTo(sent.subList((int) lateFrom, sent.size()));
+            assertThat(stored(mq, "late")).isEqualTo(sent.subList(lateFrom, sent.size()));
             assertThat(stored(mq, "sized")).isEqualTo(sent.subList(sent.size() - 5, sent.size()));
             assertThat(mq.send(Message.to("idle").body("second")).offset()).isEqualTo(1);
             assertThat(stored(mq, "idle")).containsExactly("first", "second");

@@ -18,6 +18,7 @@ import io.ternmq.TopicSettings;
 import io.ternmq.admin.AlertMetric;
 import io.ternmq.admin.DefinitionAdmin;
 import io.ternmq.admin.MetricsSnapshot;
+import io.ternmq.admin.NameEscaping;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.admin.StorageUse;
 import io.ternmq.jdbc.server.DatabaseKind;
@@ -230,10 +231,12 @@ class RetentionContractTest {
         open(setup);
         configure(settings -> settings.retention(Duration.ofDays(90)).retentionSize(1L << 30));
         Map<String, String> attributes = Map.of("retention.time", "2160h", "retention.size", "1073741824");
-        DefinitionAdmin.Document exported = server.definitions().export();
-        configure(TopicSettings::defaultRetention);
+        if (setup != Setup.MEMORY && setup != Setup.FILE) { // which have definitions only through a console
+            DefinitionAdmin.Document exported = server.definitions().export();
+            configure(TopicSettings::defaultRetention);
 
-        server.definitions().load(exported);
+            server.definitions().load(exported);
+        }
 
         assertThat(admin.topicSettings(topic).orElseThrow().attributes()).isEqualTo(attributes);
         assertThatThrownBy(() -> configure(settings -> settings.attribute("retention.time", "soon")))
@@ -253,7 +256,7 @@ class RetentionContractTest {
         send(30);
         mq.send(Message.to(topic).body(new byte[1_000]).delay(HOUR));
         StorageUse use = server.monitor().storage();
-        assertThat(use.topics().get(0).topic()).isEqualTo(topic);
+        assertThat(use.topics().get(0).topic()).isEqualTo(NameEscaping.escape(topic));
         assertThat(use.topics().get(0).bytes()).isBetween(30_000L, 45_000L);
         assertThat(use.messageBytes()).isGreaterThanOrEqualTo(30_000);
         assertThat(use.timerBytes()).isGreaterThanOrEqualTo(1_000);

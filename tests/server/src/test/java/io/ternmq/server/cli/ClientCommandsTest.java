@@ -161,7 +161,7 @@ class ClientCommandsTest {
         assertThat(tern.err()).contains("retention.time: soon (expected: a time");
         tern.succeed("topic set invoices --retention default --retention-size off --json");
         assertThat(tern.out()).contains("\"retention\":\"default\"", "\"retentionSize\":\"off\"");
-        tern.succeed("pub invoices paid");
+        tern.succeed("pub invoices --body paid");
         tern.succeed("topic purge invoices --yes");
         assertThat(tern.out()).isEqualTo("purged 1 messages of topic invoices\n");
         tern.succeed("topic delete invoices");
