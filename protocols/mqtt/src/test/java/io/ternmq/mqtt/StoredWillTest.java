@@ -19,6 +19,7 @@ import io.ternmq.shard.catalog.SettingKey;
 import io.ternmq.shard.command.StateCommands;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -134,6 +135,22 @@ class StoredWillTest {
                 .accepted()
                 .expectSuccess(PUBACK, 1);
         assertThat(scene.client(5).subscribed(topic, 0).take().payload()).isEqualTo("online");
+    }
+
+    @Test
+    void aMessageWhosePropertiesCannotBeStoredIsRejectedAndAsAWillDropped() throws IOException {
+        WireClient watcher = scene.client(5).subscribed(topic, 0);
+        String text = "x".repeat(40_000);
+        for (int retain : List.of(0, RETAIN)) {
+            Packet rejection = scene.client(5).publish(QOS_1 | retain, topic, 1, props(0x03, text), "m").expect(PUBACK);
+            assertThat(rejection.code()).isEqualTo(0x83);
+            assertThat(rejection.reason()).contains("expected");
+        }
+        scene.socket(5).connect(WILL | 0x20, 0, LASTING, "large", props(0x18, 1L, 0x03, text), topic, "m").accepted().drop();
+        device("ordinary", 2).drop();
+        scene.advance(3);
+        assertThat(watcher.take().payload()).isEqualTo("ordinary");
+        assertThat(scene.warnings).anyMatch(line -> line.contains("Dropped the will of the MQTT client 'large'"));
     }
 
     @Test

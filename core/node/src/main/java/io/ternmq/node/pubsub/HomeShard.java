@@ -8,6 +8,7 @@ import io.ternmq.broker.send.ProduceCallback;
 import io.ternmq.broker.send.ProduceService;
 import io.ternmq.broker.send.StoredMessages;
 import io.ternmq.node.LocalShard;
+import io.ternmq.protocol.message.MalformedMessageException;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.mqtt.TopicName;
 import io.ternmq.shard.catalog.Catalog;
@@ -189,7 +190,12 @@ final class HomeShard {
                 batch.putForClient(publication.receipt(), "1");
             }
             if (publication.retains()) {
-                retain(append, batch, appended);
+                try {
+                    retain(append, batch, appended);
+                } catch (MalformedMessageException tooLarge) {
+                    callback.onRejected(new RejectedException(ErrorCode.BAD_MESSAGE, String.valueOf(tooLarge.getMessage())));
+                    return;
+                }
             }
             alongside = batch.asRule();
         }

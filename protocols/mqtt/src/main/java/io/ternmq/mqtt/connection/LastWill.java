@@ -23,6 +23,7 @@ final class LastWill {
     final HostAddress address;
     final PublishContent content;
     final Charge charge;
+    private final long requestedDelayS;
 
     /** The connections that wait until it is published. */
     final List<Runnable> waiting = new ArrayList<>(0);
@@ -31,7 +32,7 @@ final class LastWill {
     @Nullable
     Principal login;
 
-    long delayS;
+    long sessionExpiryS = Long.MAX_VALUE;
     long dueMs = NOT_DUE;
 
     /** Until when any new connection of its client discards it, because the server had ended the previous one. */
@@ -46,7 +47,7 @@ final class LastWill {
         this.identity = identity;
         this.address = address;
         this.content = will.content();
-        this.delayS = will.delayS();
+        this.requestedDelayS = will.delayS();
         this.charge = charge;
     }
 
@@ -63,8 +64,13 @@ final class LastWill {
         return restored;
     }
 
+    /** Returns the seconds from the end of the connection until the will is due: at the latest when its session ends. */
+    long delayS() {
+        return Math.min(requestedDelayS, sessionExpiryS);
+    }
+
     String text() {
-        return dueMs + "\n" + delayS + "\n" + identity + "\n" + content.text();
+        return dueMs + "\n" + delayS() + "\n" + identity + "\n" + content.text();
     }
 
     long heapBytes() {

@@ -126,7 +126,7 @@ final class SysTopics {
             return;
         }
         if (!cursors.containsKey(client)) {
-            sampleIfDue();
+            boolean unused = sampleIfDue();
             Cursor cursor = new Cursor();
             cursor.sentTo = version;
             cursors.put(client, cursor);
@@ -153,19 +153,25 @@ final class SysTopics {
     /** Publishes new statistics if they are due and subscribed to. Call once per second. */
     void sweep() {
         if (!cursors.isEmpty()) {
-            sampleIfDue();
+            if (sampleIfDue()) { // An administrator may have removed subscriptions.
+                for (MqttConnection client : List.copyOf(cursors.keySet())) {
+                    update(client, Objects.requireNonNull(client.session()).systemSubscriptions());
+                }
+            }
             pumpAll();
         }
     }
 
-    private void sampleIfDue() {
+    private boolean sampleIfDue() {
         long intervalMs = connections.limits().sysIntervalMs();
         long nowMs = pubSub.nowMs();
-        if (intervalMs > 0 && nowMs >= nextSampleMs) {
+        boolean isDue = intervalMs > 0 && nowMs >= nextSampleMs;
+        if (isDue) {
             nextSampleMs = nowMs + intervalMs;
             statistics.sample(connections.sessions().counts(), nowMs);
             statistics.sampleStore(pubSub.storedMessages(), pubSub.storedBytes());
         }
+        return isDue;
     }
 
     private void pumpAll() {

@@ -80,7 +80,7 @@ final class Wills {
                 schedule(will, will.dueMs);
                 return;
             }
-            long delayMs = will.dueMs == LastWill.NOT_DUE ? TimeUnit.SECONDS.toMillis(will.delayS) : 0;
+            long delayMs = will.dueMs == LastWill.NOT_DUE ? TimeUnit.SECONDS.toMillis(will.delayS()) : 0;
             will.graceEndMs = nowMs + graceMs;
             schedule(will, nowMs + Math.max(graceMs, delayMs));
             if (delayMs > graceMs) {
@@ -150,7 +150,7 @@ final class Wills {
      * server does not lock its devices out.
      */
     void arm(LastWill will, long sessionExpiryS, Runnable next) {
-        will.delayS = Math.min(will.delayS, sessionExpiryS);
+        will.sessionExpiryS = sessionExpiryS;
         byClientId.put(will.clientId, will);
         String text = will.text();
         long rowBytes = ROW_HEAP_BYTES
@@ -176,7 +176,8 @@ final class Wills {
 
     /** Publishes the will of a lost connection after its delay, or when its session ends if that is earlier. */
     void trigger(LastWill will, long sessionExpiryS) {
-        long delayMs = TimeUnit.SECONDS.toMillis(Math.min(will.delayS, sessionExpiryS));
+        will.sessionExpiryS = sessionExpiryS;
+        long delayMs = TimeUnit.SECONDS.toMillis(will.delayS());
         if (isClosed) {
             discard(will);
         } else if (delayMs == 0) {

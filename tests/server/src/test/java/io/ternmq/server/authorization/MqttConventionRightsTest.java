@@ -68,7 +68,7 @@ final class MqttConventionRightsTest {
     @Test
     void anotherProtocolCannotSpeakForTheServer() throws IOException {
         MqttClient watcher = admin("watcher").subscribe("$SYS/forged");
-        server.admin("POST", "/topics/$SYS/messages?tag=forged", "forged");
+        server.admin("POST", "/topics/%24SYS/messages?tag=forged", "forged");
         watcher.subscribe(scene.topic);
         scene.publish("end");
         assertThat(watcher.await("end")).doesNotContain("forged");
