@@ -142,11 +142,16 @@ class StoredWillTest {
         WireClient watcher = scene.client(5).subscribed(topic, 0);
         String text = "x".repeat(40_000);
         for (int retain : List.of(0, RETAIN)) {
-            Packet rejection = scene.client(5).publish(QOS_1 | retain, topic, 1, props(0x03, text), "m").expect(PUBACK);
+            Packet rejection = scene.client(5)
+                    .publish(QOS_1 | retain, topic, 1, props(0x03, text), "m")
+                    .expect(PUBACK);
             assertThat(rejection.code()).isEqualTo(0x83);
             assertThat(rejection.reason()).contains("expected");
         }
-        scene.socket(5).connect(WILL | 0x20, 0, LASTING, "large", props(0x18, 1L, 0x03, text), topic, "m").accepted().drop();
+        scene.socket(5)
+                .connect(WILL | 0x20, 0, LASTING, "large", props(0x18, 1L, 0x03, text), topic, "m")
+                .accepted()
+                .drop();
         device("ordinary", 2).drop();
         scene.advance(3);
         assertThat(watcher.take().payload()).isEqualTo("ordinary");

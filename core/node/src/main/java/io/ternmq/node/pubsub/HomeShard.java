@@ -193,7 +193,8 @@ final class HomeShard {
                 try {
                     retain(append, batch, appended);
                 } catch (MalformedMessageException tooLarge) {
-                    callback.onRejected(new RejectedException(ErrorCode.BAD_MESSAGE, String.valueOf(tooLarge.getMessage())));
+                    callback.onRejected(
+                            new RejectedException(ErrorCode.BAD_MESSAGE, String.valueOf(tooLarge.getMessage())));
                     return;
                 }
             }

@@ -13,7 +13,6 @@ import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.memory.Charge;
 import io.ternmq.shard.memory.MemoryAccount;
-import io.ternmq.shard.memory.MemoryBudget;
 import io.ternmq.shard.memory.MemoryUse;
 import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
@@ -442,7 +441,7 @@ final class MqttConnection implements SessionConnection {
             mqttConnections.warn(
                     "shed",
                     "Dropped QoS 0 messages for the slow MQTT client '" + id + "'",
-                    MemoryBudget.SETTING + " is used up");
+                    "memory.budget-size is used up");
         }
         return isBehind && unreadBytes + mqttSession.deliveryBytes() > shareBytes;
     }

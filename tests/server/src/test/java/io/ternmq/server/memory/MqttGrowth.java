@@ -47,7 +47,8 @@ final class MqttGrowth {
                     "MQTT properties of one packet",
                     "0x95",
                     server -> server.mqtt("properties", NONE)
-                            .send(0x32, "probe/p", 0, 1, 0x80, 0x80, 0x40, new byte[1 << 20])
+                            .sendHeader(0x32, 2 << 20) // The rest is not sent, because the server closes at once.
+                            .write(new byte[] {0, 1, (byte) 0x70, 0, 1, (byte) 0x80, (byte) 0x80, 0x40})
                             .read()
                             .rejection()),
             new Dimension(
