@@ -1,11 +1,15 @@
 package io.ternmq.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ternmq.Message;
 import io.ternmq.TernMQ;
+import io.ternmq.TernMQException;
+import io.ternmq.Transaction;
+import io.ternmq.TransactionChecker;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -15,6 +19,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -113,17 +118,61 @@ class LiveSettingsTest {
             api.text("DELETE", "settings/connection.send-rate", "");
 
             set(api, "connection.count-max", "1");
-            for (int port : List.of(
-                    server.brokerPort(), server.grpcPort(), server.mqttPorts().get(0))) {
-                try (Socket first = connect(port);
-                        Socket second = connect(port)) {
-                    // Well before the first timeout of a silent client.
-                    await("port " + port)
-                            .atMost(Duration.ofSeconds(9))
-                            .until(() -> isClosed(second) || isClosed(first));
-                }
+            try (Socket remoting = connect(server.brokerPort());
+                    Socket grpc = connect(server.grpcPort());
+                    Socket moreGrpc = connect(server.grpcPort());
+                    var mqtt = new MqttPackets(server.mqttPorts().get(0), 60_000);
+                    var moreMqtt = new MqttPackets(server.mqttPorts().get(0), 60_000)) {
+                await().atMost(Duration.ofMinutes(1)) // less than the idle timeout
+                        .until(() -> isClosed(remoting) && isClosed(grpc) != isClosed(moreGrpc));
+                mqtt.send(MqttPackets.packet(MqttPackets.CONNECT, "MQTT", 4, 2, 0, 0, "first"));
+                assertThat(mqtt.answer().code()).isZero();
+                moreMqtt.send(MqttPackets.packet(MqttPackets.CONNECT, "MQTT", 4, 2, 0, 0, "second"));
+                assertThat(moreMqtt.answer().code()).isPositive();
             }
             mq.send(Message.to("orders").body("its connection stays open"));
+        }
+    }
+
+    @Test
+    void theLimitsOfPendingAndUnacknowledgedMessagesChange() throws Exception {
+        try (ServerFixture fixture = ServerFixture.start(folder, "grpc.enabled=false", "mqtt.enabled=false");
+                TernMQ mq = TernMQ.at("tern://" + fixture.address())
+                        .transactions("shop", prepared -> TransactionChecker.Decision.UNKNOWN)
+                        .open()) {
+            HttpApi api = api(fixture.server());
+            api.text("PUT", "topics/orders", "{\"partitions\": 1}");
+            api.text("PUT", "groups/billing", "{}");
+            assertThat(takeAll(api)).isZero();
+            String batch = String.join(",", Collections.nCopies(700, "{\"body\": \"x\"}"));
+            api.text("POST", "topics/orders/messages/batch", "{\"messages\": [" + batch + "]}");
+
+            set(api, "group.open-messages-max", "1024");
+            assertThat(takeAll(api)).as("one group gets half").isEqualTo(512);
+            set(api, "group.open-messages-max", "2048");
+            assertThat(takeAll(api)).isEqualTo(188);
+
+            set(api, "transaction.undecided-max", "1");
+            try (Transaction first = mq.prepare(Message.to("orders").body("first"))) {
+                assertThatThrownBy(() -> mq.prepare(Message.to("orders").body("second")))
+                        .isInstanceOf(TernMQException.class);
+                set(api, "transaction.undecided-max", "2");
+                mq.prepare(Message.to("orders").body("second")).commit();
+                first.commit();
+            }
+        }
+    }
+
+    private static int takeAll(HttpApi api) throws Exception {
+        int total = 0;
+        while (true) {
+            int taken = api.json("POST", "groups/billing/take?topic=orders&count=32&wait=1s&lease=1h", "")
+                    .findValues("lease")
+                    .size();
+            if (taken == 0) {
+                return total;
+            }
+            total += taken;
         }
     }
 

@@ -15,8 +15,11 @@ import io.ternmq.registry.RegistryAccess;
 import io.ternmq.registry.RegistryRegistration;
 import io.ternmq.registry.ServiceAddress;
 import io.ternmq.registry.ServiceInstance;
+import io.ternmq.server.ClusteredServer;
+import io.ternmq.server.NodePorts;
 import io.ternmq.server.ServerConfig;
 import io.ternmq.server.ServerFixture;
+import io.ternmq.server.SettingException;
 import io.ternmq.server.SettingsReader;
 import io.ternmq.server.TernServer;
 import io.ternmq.server.registry.RegistryFixture.Kind;
@@ -40,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.slf4j.LoggerFactory;
 
@@ -203,7 +207,53 @@ class RegistryTest {
         }
     }
 
+    @Test
+    void aClusterNodeIsDefinedByItsSettingsInTheRegistryAndFollowsThem() throws Exception {
+        int port = NodePorts.find(1).get(0);
+        try (RegistryFixture registry = Kind.NACOS_3.start(folder, null)) {
+            String address = registry.address("shop.properties");
+            String cluster = "cluster.nodes=127.0.0.1:" + port + "\nregistry.address=" + registry.address("shop");
+            registry.put("shop.properties", cluster);
+            ServerConfig config = reader(registry)
+                    .text("broker.port", Integer.toString(port), "--set")
+                    .text("http.port", Integer.toString(port - 3), "--set")
+                    .settings();
+            try (ClusteredServer node = ClusteredServer.start(config);
+                    var discovery = new Discovery(
+                            ServiceAddress.parse(registry.address("shop")), RegistryAccess.read(Map.of()))) {
+                awaitPorts(discovery, node.config().cluster().own().port());
+                registry.put("shop.properties", cluster + "\nlog.retention-time=2d");
+                await().atMost(PATIENCE)
+                        .ignoreExceptions()
+                        .until(() -> setting(port - 3, "log.retention-time"), ("2d " + address)::equals);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "data.dir=/elsewhere, data.dir in nacos://",
+        "hunter2, is no setting",
+        "registry.credentials=me:hunter2, unknown setting 'registry.credentials'",
+        "registry.address=etcd://me:hunter2@db, etcd://...@db",
+        "tls.certificate=only.pem, tls.key"
+    })
+    void settingsThatCannotWorkStopTheFirstStartAndRevealNoSecret(String text, String reason) throws Exception {
+        try (RegistryFixture registry = Kind.NACOS_2.start(folder, null)) {
+            registry.put("shop.properties", text);
+            assertThatThrownBy(() -> settings(registry))
+                    .isInstanceOf(SettingException.class)
+                    .hasMessageContaining(reason)
+                    .hasMessageNotContaining("hunter2");
+            assertThat(folder.resolve("data")).doesNotExist();
+        }
+    }
+
     private ServerConfig settings(RegistryFixture registry) throws IOException {
+        return reader(registry).settings();
+    }
+
+    private SettingsReader reader(RegistryFixture registry) throws IOException {
         var reader = new SettingsReader()
                 .text("log.retention-time", "9d", "an earlier file")
                 .config(registry.address("shop.properties"));
@@ -217,12 +267,16 @@ class RegistryTest {
                         "mqtt.enabled", "false",
                         "connection.count-max", "99")
                 .forEach((key, value) -> reader.text(key, value, "--set"));
-        return reader.settings();
+        return reader;
     }
 
     /** Returns the value and its source. */
     private static String setting(TernServer server, String key) throws IOException {
-        URI uri = URI.create("http://127.0.0.1:" + server.httpPorts().get(0) + "/api/v1/settings");
+        return setting(server.httpPorts().get(0), key);
+    }
+
+    private static String setting(int httpPort, String key) throws IOException {
+        URI uri = URI.create("http://127.0.0.1:" + httpPort + "/api/v1/settings");
         try (InputStream in = uri.toURL().openStream()) {
             return new ObjectMapper()
                     .readTree(in)
