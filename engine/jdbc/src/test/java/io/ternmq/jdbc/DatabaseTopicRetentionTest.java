@@ -87,6 +87,17 @@ class DatabaseTopicRetentionTest {
                     .isZero();
 
             mq.admin().purgeTopic("forever");
+            try (Session other =
+                    new Session("turn", () -> DriverManager.getConnection(url), dialect, System::nanoTime)) {
+                other.submit("taking a turn", connection -> {
+                            String expire = dialect.sql("UPDATE tern_chore SET until = 0 WHERE name = ?");
+                            int count = Statements.update(connection, expire, TopicExpiry.LEASE);
+                            retention.enforce(session, other);
+                            return count;
+                        })
+                        .join();
+            }
+            assertThat(rows("forever")).as("after a turn with the new lease").isZero();
             mq.admin().putTopic("late", 1, Map.of("retention.time", ""));
             await().untilAsserted(() -> {
                 enforce(retention);
