@@ -129,9 +129,9 @@ public final class ClusteredServer implements AutoCloseable {
                 ServerConfig shardSettings = SettingsByShard.of(config.settings(), number);
                 NodeShard unused = server.add(NodeConfig.of(shardSettings, shard(serverConfig, number, layout)));
             }
-            server.awaitLeaders(http);
             server.gateways = NodeGateways.open(
                     config.settings(), server.runtime, serverConfig.get(ServerSetting.BROKER_PORT), server.shards);
+            server.awaitLeaders(http);
             server.shards.forEach(NodeShard::markStarted);
             server.registryRegistration =
                     registry.map(found -> found.add(server)).orElse(null);
