@@ -4,7 +4,7 @@ import { get } from '../core/api.js';
 import { useLoaded } from '../core/load.js';
 import { to } from '../core/route.js';
 import { bytes, percent, phrase, t } from '../core/text.js';
-import { bar, card, link } from './basics.js';
+import { card, link } from './basics.js';
 import { table } from './table.js';
 
 const KINDS = {
@@ -26,7 +26,7 @@ export const Storage = defineComponent(() => {
     const listOf = (items) => ({ ...use, data: data && { items } });
     const sizes = [
       { title: t('Size'), num: true, cell: (row) => bytes(row.bytes) },
-      { title: t('Share'), num: true, cell: (row) => [bar(row.bytes / (total || 1)), percent(row.bytes / (total || 1))] },
+      { title: t('Share'), num: true, cell: (row) => percent(row.bytes / (total || 1)) },
     ];
     return h('div', { class: 'grid two' }, [
       card(t('Storage'), data && bytes(total), ...table(t('Storage'),
