@@ -73,7 +73,11 @@ final class WireScene implements AutoCloseable {
         return socket(level).connect(0, 0, LASTING, clientId).accepted();
     }
 
-    void advance(long seconds) {
+    void advance(long seconds) throws IOException {
+        // A client sees its socket close before the server has noted the time. A round trip waits for that.
+        try (var barrier = new WireClient(server.port(), 4)) {
+            barrier.send(0x00).drain();
+        }
         long targetMs = server.broker().timeMs() + seconds * 1_000;
         server.clock.advance(seconds * 1_000);
         until(() -> server.broker().timeMs() >= targetMs);
