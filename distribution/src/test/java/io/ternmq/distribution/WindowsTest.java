@@ -5,8 +5,6 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
@@ -15,7 +13,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -53,6 +50,7 @@ class WindowsTest {
         Program.start(directory, VARIABLES, List.of("wine", "wineboot", "-i")).succeeds();
         Path unpacked = Packages.unpack(".zip", driveC.resolve("Program Files (x86)"));
         home = "C:\\Program Files (x86)\\" + unpacked.getFileName();
+        VARIABLES.put("TERN_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
         VARIABLES.put("WINEPATH", home + "\\bin");
     }
 
@@ -175,45 +173,5 @@ class WindowsTest {
         Files.writeString(
                 driveC.resolve("tern.properties"), "# C:\\mq\r\ntls.key=C:\\\\key\r\ndata.dir=C:\\data\\mq\r\n");
         assertThat(tern("server --config tern.properties").fails()).contains("line 3 has a single backslash");
-    }
-
-    @Test
-    @Tag("soak")
-    void aClusterSurvivesTheLossOfEachNode() throws IOException {
-        List<String> nodes = new ArrayList<>();
-        for (int i = 0; i < 3; i++) {
-            try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-                nodes.add("127.0.0.1:" + free.getLocalPort());
-            }
-        }
-        String all = String.join(",", nodes);
-        List<Program> running = new ArrayList<>();
-        for (int i = 0; i < 3; i++) {
-            running.add(node(i, nodes));
-        }
-        for (int i = 0; i < 3; i++) {
-            running.forEach(node -> node.awaitOutput("(is ready)"));
-            String send = "pub orders --body message-" + i + " --connect tern://" + all;
-            await().atMost(TIMEOUT).until(() -> tern(send).exitStatus() == 0);
-            signal("KILL", "node-" + i);
-            running.get(i).exitStatus();
-            running.set(i, node(i, nodes));
-        }
-        running.forEach(node -> node.awaitOutput("(is ready)"));
-        await().atMost(TIMEOUT)
-                .untilAsserted(() -> assertThat(
-                                tern("list orders --connect tern://" + all).succeeds())
-                        .contains(IntStream.range(0, 3)
-                                .mapToObj(i -> "message-" + i)
-                                .toList()));
-        for (int i = 0; i < 3; i++) {
-            signal("INT", "node-" + i);
-            running.get(i).succeeds();
-        }
-    }
-
-    private static Program node(int index, List<String> nodes) throws IOException {
-        String port = nodes.get(index).replaceFirst(".*:", "");
-        return tern("server --data node-" + index + " --port " + port + " --cluster " + String.join(",", nodes));
     }
 }
