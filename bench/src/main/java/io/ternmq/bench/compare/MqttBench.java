@@ -32,7 +32,7 @@ public final class MqttBench {
     private static final int PORT = 1_883;
     private static final int FAN_OUT_ROUNDS = 15;
     private static final int RESERVED_FILE_COUNT = 1_000;
-    private static final Map<String, String> SMALL_HEAP = Map.of("TERN_HEAP", "256m");
+    private static final int SMALL_HEAP_MIB = 256;
     private static final String MANY_CONNECTIONS = "connection.count-max=100000";
     private static final Pattern HEAP_TOTAL = Pattern.compile("Total +\\d+ +(\\d+)");
 
@@ -126,20 +126,27 @@ public final class MqttBench {
         long filesMax =
                 ((UnixOperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean()).getMaxFileDescriptorCount();
         int count = (int) Math.min(connectionCount, filesMax - RESERVED_FILE_COUNT);
+        long heapMib = (long) SMALL_HEAP_MIB * count / connectionCount;
         if (count < connectionCount) {
-            out.println("ulimit -n is " + filesMax + ": measuring " + count + " connections, not " + connectionCount);
+            out.println("ulimit -n is " + filesMax + ": measuring " + count + " connections with " + heapMib
+                    + " MiB, not " + connectionCount + " with " + SMALL_HEAP_MIB);
         }
-        try (Server server = new TernMq(tern, work, SMALL_HEAP).start(flush, MANY_CONNECTIONS)) {
+        // The default budget leaves connections and their subscriptions only 28 % of the heap.
+        String budget = "memory.budget-size=" + heapMib * 3 / 2 + "MiB";
+        try (Server server = new TernMq(tern, work, heapOf(heapMib)).start(flush, MANY_CONNECTIONS, budget)) {
             awaitPort();
             double idleMib = heap(server).number("live_heap_mib").orElseThrow();
             JsonLine line = new MqttLoad(PORT, server.processes()).connections(count, () -> heap(server));
             double mib = line.number("live_heap_mib").orElseThrow() - idleMib;
-            print(line.put("tool", "mqtt").put("connections", count).put("heap_bytes_each", mib * (1 << 20) / count));
+            print(line.put("tool", "mqtt")
+                    .put("connections", count)
+                    .put("heap_max_mib", heapMib)
+                    .put("heap_bytes_each", mib * (1 << 20) / count));
         }
     }
 
     private void state() throws IOException, InterruptedException {
-        TernMq ternMq = new TernMq(tern, work, SMALL_HEAP);
+        TernMq ternMq = new TernMq(tern, work, heapOf(SMALL_HEAP_MIB));
         JsonLine line;
         try (Server server = ternMq.start(flush)) {
             awaitPort();
@@ -160,6 +167,10 @@ public final class MqttBench {
                     .put("sessions", sessionCount)
                     .putAll(heap(server)));
         }
+    }
+
+    private static Map<String, String> heapOf(long mib) {
+        return Map.of("TERN_HEAP", mib + "m");
     }
 
     private Server startMosquitto() throws IOException, InterruptedException {

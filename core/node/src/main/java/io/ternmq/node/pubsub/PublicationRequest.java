@@ -9,7 +9,6 @@ import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.Names;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.AppendRule;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -60,11 +59,7 @@ record PublicationRequest(Catalog catalog, Publication publication, AppendRule a
             properties.put(PropertyNames.KEYS, publication.name());
         }
         // Without a key, the send would parse and format the properties a second time.
-        byte[] own = MessageProperties.format(properties);
-        byte[] key = MessageProperties.format(
-                Map.of(PropertyNames.UNIQUE_KEY, UNIQUE_KEYS.get().next(publication.bornMs())));
-        byte[] all = Arrays.copyOf(own, own.length + key.length);
-        System.arraycopy(key, 0, all, own.length, key.length);
+        byte[] all = MessageProperties.format(properties, UNIQUE_KEYS.get().next(publication.bornMs()));
         message.bornTimestamp(publication.bornMs())
                 .body(new UnsafeBuffer(publication.payload()), 0, publication.payload().length)
                 .properties(all);

@@ -4,10 +4,13 @@ import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.shard.memory.Charge;
 import io.ternmq.shard.memory.MemoryAccount;
 import io.ternmq.shard.memory.MemoryUse;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Queue;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The messages from one read of a shard's log, charged to the memory budget while they are held.
@@ -24,7 +27,11 @@ final class TailChunk<M extends TailedMessage> {
     private final TailedMessage.Decoder<M> decoder;
     private final Charge charge;
     private final Comparator<M> logOrder = Comparator.comparingLong(TailedMessage::location);
-    private final Queue<M> lastFirst = new PriorityQueue<>(logOrder.reversed());
+
+    /** A list until a message does not fit, and from then on a heap. */
+    private Collection<M> held = new ArrayList<>();
+
+    private @Nullable Queue<M> lastFirst;
     private long cutPosition = Long.MAX_VALUE;
 
     TailChunk(int shard, TailedMessage.Decoder<M> decoder, MemoryAccount memory) {
@@ -39,11 +46,16 @@ final class TailChunk<M extends TailedMessage> {
         }
         M message = decoder.decode(record, MessageLocation.of(shard, record.position()));
         int bytes = message.heldBytes();
-        lastFirst.add(message);
+        held.add(message);
         while (charge.bytes() + bytes > BYTES_MAX || !charge.tryAdd(bytes)) {
-            if (lastFirst.size() == 1) {
+            if (held.size() == 1) {
                 charge.add(bytes);
                 return;
+            }
+            if (lastFirst == null) {
+                lastFirst = new PriorityQueue<>(logOrder.reversed());
+                lastFirst.addAll(held);
+                held = lastFirst;
             }
             M last = lastFirst.remove();
             cutPosition = MessageLocation.position(last.location());
@@ -56,7 +68,9 @@ final class TailChunk<M extends TailedMessage> {
 
     /** Returns the messages in the order of the log. */
     List<M> messages() {
-        return lastFirst.stream().sorted(logOrder).toList();
+        List<M> messages = new ArrayList<>(held);
+        messages.sort(logOrder);
+        return messages;
     }
 
     /**

@@ -50,12 +50,27 @@ public final class MessageProperties {
      * @throws MalformedMessageException if a name or value is empty or contains 0x02, or a name contains 0x01
      */
     public static byte[] format(Map<String, String> properties) {
-        StringBuilder text = new StringBuilder(properties.size() * 32);
+        return text(properties).toString().getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** Like {@link #format(Map)}, with a generated {@link PropertyNames#UNIQUE_KEY} as the last property. */
+    public static byte[] format(Map<String, String> properties, String uniqueKey) {
+        return append(text(properties), PropertyNames.UNIQUE_KEY, uniqueKey)
+                .toString()
+                .getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static StringBuilder text(Map<String, String> properties) {
+        StringBuilder text = new StringBuilder((properties.size() + 1) * 32);
         properties.forEach((name, value) -> {
             check(name, value);
-            text.append(name).append((char) NAME_SEPARATOR).append(value).append((char) ENTRY_SEPARATOR);
+            append(text, name, value);
         });
-        return text.toString().getBytes(StandardCharsets.UTF_8);
+        return text;
+    }
+
+    private static StringBuilder append(StringBuilder text, String name, String value) {
+        return text.append(name).append((char) NAME_SEPARATOR).append(value).append((char) ENTRY_SEPARATOR);
     }
 
     static void check(String name, String value) {

@@ -25,9 +25,9 @@ final class MqttConnection implements SessionConnection {
     /**
      * The estimated heap size of an idle connection and its session. The next constant is the additional size for TLS.
      */
-    static final int HEAP_BYTES = 4 * 1024;
+    static final int HEAP_BYTES = 2_600;
 
-    private static final int TLS_HEAP_BYTES = 16 * 1024;
+    private static final int TLS_HEAP_BYTES = 18 * 1024;
 
     /** A client may be silent for one and a half times its Keep Alive. */
     private static final long TIMEOUT_MS_PER_KEEP_ALIVE_S = 1_500;

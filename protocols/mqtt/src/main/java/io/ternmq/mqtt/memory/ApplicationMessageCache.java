@@ -12,6 +12,7 @@ import io.ternmq.shard.memory.MemoryUse;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -40,6 +41,8 @@ public final class ApplicationMessageCache {
     private final Map<Long, ApplicationMessage> cached = new LinkedHashMap<>();
     private final Long2ObjectHashMap<Pinned> pinned = new Long2ObjectHashMap<>();
     private final Set<Loader> waiting = new LinkedHashSet<>();
+    private List<ApplicationMessage> lent = List.of();
+    private int lentIndex;
     private int loadCount;
     private boolean isStarting;
     private boolean isRetryScheduled;
@@ -83,8 +86,46 @@ public final class ApplicationMessageCache {
 
     /** Returns the message, or null if it must be {@linkplain #load loaded}. */
     public @Nullable ApplicationMessage get(long location) {
+        ApplicationMessage routed = lent.isEmpty() ? null : findLent(location);
+        if (routed != null) {
+            return routed;
+        }
         Pinned known = pinned.get(location);
         return known == null ? cached.get(location) : known.message;
+    }
+
+    private @Nullable ApplicationMessage findLent(long location) {
+        int low = 0;
+        int high = lent.size() - 1;
+        for (int probe = Math.min(lentIndex, high); low <= high; probe = (low + high) >>> 1) {
+            ApplicationMessage message = lent.get(probe);
+            if (message.location() == location) {
+                lentIndex = probe + 1;
+                return message;
+            } else if (message.location() < location) {
+                low = probe + 1;
+            } else {
+                high = probe - 1;
+            }
+        }
+        return null;
+    }
+
+    /**
+     * Makes messages available while the step runs. Most are sent then, and caching those would only keep them alive for
+     * the garbage collector to copy.
+     *
+     * @param messages in the order of their locations, and charged by the caller
+     */
+    public void lend(List<ApplicationMessage> messages, Runnable step) {
+        List<ApplicationMessage> before = lent;
+        lent = messages;
+        lentIndex = 0;
+        try {
+            step.run();
+        } finally {
+            lent = before;
+        }
     }
 
     public void put(ApplicationMessage message) {

@@ -4,11 +4,12 @@ import io.ternmq.node.pubsub.MqttRecords;
 import io.ternmq.node.pubsub.TailedMessage;
 import io.ternmq.node.pubsub.TopicMapping;
 import io.ternmq.protocol.message.BodyDecompression;
-import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.message.PropertyScanner;
 import io.ternmq.protocol.mqtt.TopicName;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,7 @@ public final class ApplicationMessage implements TailedMessage {
 
     private static final long SECOND_MS = 1_000;
     private static final int QOS_MAX = 2;
+    private static final byte[] NO_PROPERTIES = {};
 
     private final String brokerTopic;
     private final String storedTopic;
@@ -35,27 +37,46 @@ public final class ApplicationMessage implements TailedMessage {
     private final long expiresMs;
     private final byte[] properties;
 
-    private ApplicationMessage(
-            MessageRecord record, long location, Map<String, String> recordProperties, TopicMapping mapping) {
+    private ApplicationMessage(MessageRecord record, long location, TopicMapping mapping) {
+        // Most messages have only these properties, and need no map.
+        String tag = null;
+        String client = null;
+        String qosText = null;
+        Map<String, String> others = Map.of();
+        PropertyScanner scanner =
+                new PropertyScanner().wrap(record.buffer(), record.propertiesIndex(), record.propertiesLength());
+        while (scanner.next()) {
+            if (scanner.nameIs(PropertyNames.TAGS)) {
+                tag = scanner.value();
+            } else if (scanner.nameIs(MqttRecordProperties.CLIENT)) {
+                client = scanner.value();
+            } else if (scanner.nameIs(MqttRecordProperties.QOS)) {
+                qosText = scanner.value();
+            } else if (!scanner.nameIs(PropertyNames.UNIQUE_KEY)
+                    && !scanner.nameIs(PropertyNames.MSG_REGION)
+                    && !scanner.nameIs(PropertyNames.TRACE_ON)) {
+                others = others.isEmpty() ? new LinkedHashMap<>() : others;
+                others.put(scanner.name(), scanner.value());
+            }
+        }
+
         byte[] stored = record.body();
         this.payload = BodyDecompression.decompress(record.sysFlag(), stored, MessageRecordLayout.BODY_BYTES_MAX);
         String originalTopic = MqttRecords.originalTopic(record);
-        String claimed = recordProperties.get(MqttRecords.NAME_PROPERTY);
-        this.topic = mapping.name(record, originalTopic, claimed, recordProperties.get(PropertyNames.TAGS));
+        String claimed = others.get(MqttRecords.NAME_PROPERTY);
+        this.topic = mapping.name(record, originalTopic, claimed, tag);
         this.storedTopic = originalTopic;
         this.brokerTopic = topic.equals(claimed) ? TopicName.of(topic).topic() : originalTopic;
-        this.publisher = recordProperties.get(MqttRecordProperties.CLIENT);
-        this.qos = publisher == null
-                ? QOS_MAX
-                : (int) MqttRecordProperties.number(recordProperties.get(MqttRecordProperties.QOS), QOS_MAX);
-        this.retained = recordProperties.containsKey(MqttRecordProperties.RETAIN);
+        this.publisher = client;
+        this.qos = publisher == null ? QOS_MAX : (int) MqttRecordProperties.number(qosText, QOS_MAX);
+        this.retained = others.containsKey(MqttRecordProperties.RETAIN);
         this.location = location;
         this.queueOffset = record.queueOffset();
-        PublishProperties published = MqttRecordProperties.restore(recordProperties);
+        PublishProperties published = others.isEmpty() ? PublishProperties.NONE : MqttRecordProperties.restore(others);
         this.expiresMs = published.expiryS() == PublishProperties.ABSENT
                 ? Long.MAX_VALUE
                 : record.storeTimestamp() + SECOND_MS * published.expiryS();
-        this.properties = PropertyEncoder.encode(published);
+        this.properties = others.isEmpty() ? NO_PROPERTIES : PropertyEncoder.encode(published);
     }
 
     /**
@@ -63,11 +84,7 @@ public final class ApplicationMessage implements TailedMessage {
      * looked up, even if compaction has since relocated the record.
      */
     public static ApplicationMessage at(MessageRecord record, long location, TopicMapping mapping) {
-        return new ApplicationMessage(
-                record,
-                location,
-                MessageProperties.parse(record.buffer(), record.propertiesIndex(), record.propertiesLength()),
-                mapping);
+        return new ApplicationMessage(record, location, mapping);
     }
 
     /** Returns the MQTT topic name. */

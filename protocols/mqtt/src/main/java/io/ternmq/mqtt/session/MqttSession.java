@@ -305,6 +305,11 @@ public final class MqttSession {
         }
     }
 
+    /** Returns whether in-memory deliveries are still to be sent. */
+    boolean hasWaiting() {
+        return outbox != null && outbox.hasWaiting();
+    }
+
     /** Sends as much as the client accepts. */
     public void pump() {
         if (outbox != null) {

@@ -144,6 +144,10 @@ final class Outbox implements ApplicationMessageCache.Loader {
         sessionConnection.flush();
     }
 
+    boolean hasWaiting() {
+        return !waiting.isEmpty();
+    }
+
     private boolean hasWindow() {
         return sent.size() < inFlightMax
                 && (sent.size() < IN_FLIGHT_MAX_WHILE_TIGHT || !context.memory().isTight());

@@ -73,6 +73,7 @@ final class SubscriptionRouter implements TailListener<ApplicationMessage> {
             return;
         }
         List<QueuedReference> references = new ArrayList<>();
+        List<ApplicationMessage> delivered = new ArrayList<>();
         List<KeyedReference> forParked = new ArrayList<>();
         ParkedSessions parkedSessions = parked.get();
         Set<MqttSession> touched = new LinkedHashSet<>();
@@ -113,11 +114,14 @@ final class SubscriptionRouter implements TailListener<ApplicationMessage> {
                 }
             }
             if (bytes > bytesBefore) {
-                context.cache().put(message);
+                delivered.add(message);
                 bytes += message.heldBytes();
             }
         }
-        touched.forEach(MqttSession::pump);
+        context.cache().lend(delivered, () -> touched.forEach(MqttSession::pump));
+        if (touched.stream().anyMatch(MqttSession::hasWaiting)) {
+            delivered.forEach(context.cache()::put);
+        }
         int end = at;
         Runnable continuation =
                 end == messages.size() ? next : () -> pubSub.later(0, () -> route(from, messages, topicIds, end, next));
