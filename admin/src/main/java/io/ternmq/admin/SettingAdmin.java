@@ -19,7 +19,7 @@ public interface SettingAdmin {
      */
     record SettingView(String key, String value, String source, String doc, String expected, boolean isLive) {}
 
-    /** Returns the settings of the node that leads the metadata shard, in documentation order. */
+    /** Returns the settings of the metadata shard's leader, in documentation order. */
     List<SettingView> list();
 
     /** Changes a setting. Other nodes of a cluster follow within about a second. */

@@ -10,7 +10,7 @@ import io.ternmq.node.admin.AdminCaller;
 import io.ternmq.node.admin.NodeAdmin;
 import io.ternmq.node.admin.local.ShardAlerts;
 
-/** Runs alerts on the node that leads the metadata shard. */
+/** Runs alerts on the metadata shard's leader. */
 public final class NodeAlerts {
 
     private NodeAlerts() {}

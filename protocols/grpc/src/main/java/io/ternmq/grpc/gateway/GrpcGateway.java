@@ -260,7 +260,7 @@ public final class GrpcGateway {
         return endpoints.getAddressesCount() == 0 ? advertised : endpoints;
     }
 
-    /** Leaves out the shards without a leader, unless all are, so that the client goes on with the others. */
+    /** Omits shards without a leader, so that the client uses the others, unless no shard has a leader. */
     private <Q> Map<Integer, Q> toAll(Q request) {
         Map<Integer, Q> requests = new TreeMap<>();
         IntStream.range(0, dialer.shardCount())

@@ -140,8 +140,8 @@ final class SessionParking {
     }
 
     /**
-     * A parked session gets its newest references by filter, whoever may read them. So its user must be permitted all of
-     * them, or others could crowd out its own.
+     * A parked session's newest references are selected by filter, without a permission check. Its user must therefore
+     * be permitted all of them, or forbidden messages could displace permitted ones.
      */
     private boolean mayPark(MqttSession session, SessionQueue queue) {
         if (!session.isIdle()
