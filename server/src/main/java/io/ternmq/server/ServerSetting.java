@@ -523,7 +523,7 @@ public final class ServerSetting {
     public static final Setting<Long> BACKUP_RATE = new Setting<>(
             "backup.rate",
             Quantity.bytes(BackupSettings.RATE_MIN, TIB).orZeroFor("no limit"),
-            "64MiB",
+            "32MiB",
             "Bytes per second that a backup may copy.");
 
     public static final Setting<Long> RETENTION_TIME = new Setting<>(

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
  * Fills TernMQ's log, and compares the sends of 64 threads during {@code tern backup} with those before and after it.
  * The backup goes to the same disk. A second one shows how much is copied again.
  * <pre>
- *   --tern DIR   --work DIR   --gb 10   --rate 64MiB   --size 100 bytes a message   --seconds 12 without a backup
+ *   --tern DIR   --work DIR   --gb 10   --rate 32MiB   --size 100 bytes a message   --seconds 12 without a backup
  *   --by server, or command: tern backup DEST, which then competes for this machine's cores
  * </pre>
  */
@@ -54,7 +54,7 @@ public final class BackupBench {
         tool = new Tool(work);
         destination = work.resolve("backup-store");
         logBytes = Double.parseDouble(options.text("gb", "10")) * BYTES_PER_GB;
-        rate = options.text("rate", "64MiB");
+        rate = options.text("rate", "32MiB");
         bodyBytes = options.text("size", "100");
         phaseMs = options.secondsAsMs("seconds", 12);
         writer = options.text("by", "server");

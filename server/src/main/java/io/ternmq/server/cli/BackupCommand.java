@@ -64,7 +64,7 @@ final class BackupCommand implements Callable<Integer> {
     @Option(
             names = "--rate",
             paramLabel = "SIZE",
-            description = "copy at most this much a second; 0 for no limit (default: 64MiB)")
+            description = "copy at most this much a second; 0 for no limit (default: 32MiB)")
     private @Nullable String rate;
 
     @Option(

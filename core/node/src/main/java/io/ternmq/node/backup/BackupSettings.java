@@ -11,7 +11,7 @@ package io.ternmq.node.backup;
 public record BackupSettings(String destination, long intervalMs, int keep, long bytesPerSecond) {
     public static final int KEEP_DEFAULT = 7;
     public static final int KEEP_MAX = 10_000;
-    public static final long RATE_DEFAULT = 64L * 1024 * 1024;
+    public static final long RATE_DEFAULT = 32L * 1024 * 1024;
 
     /** A slower backup would lose its pin or its lock between two writes. */
     public static final long RATE_MIN = 1024 * 1024;
