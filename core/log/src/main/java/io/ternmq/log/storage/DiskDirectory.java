@@ -4,7 +4,9 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -28,7 +30,7 @@ public final class DiskDirectory implements LogDirectory {
 
     @Override
     public StorageFile open(String name, OpenMode mode) throws IOException {
-        Set<StandardOpenOption> options = switch (mode) {
+        Set<OpenOption> options = switch (mode) {
             case READ -> Set.of(StandardOpenOption.READ);
             case WRITE -> Set.of(StandardOpenOption.READ, StandardOpenOption.WRITE);
             case CREATE ->
@@ -36,7 +38,8 @@ public final class DiskDirectory implements LogDirectory {
                         StandardOpenOption.READ,
                         StandardOpenOption.WRITE,
                         StandardOpenOption.CREATE,
-                        StandardOpenOption.TRUNCATE_EXISTING);
+                        StandardOpenOption.TRUNCATE_EXISTING,
+                        LinkOption.NOFOLLOW_LINKS); // others may be able to write to a backup's destination
         };
         return new DiskFile(OwnerOnly.open(path.resolve(name), options));
     }

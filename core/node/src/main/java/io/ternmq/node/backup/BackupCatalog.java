@@ -104,20 +104,23 @@ public final class BackupCatalog {
     /**
      * Needs the lock. Manifests are deleted first, so an interruption leaves only unused files.
      *
-     * @param keep 0 for all
+     * @param keep 0 for all; a backup that is corrupt or lacks a file does not count
      * @param series null for all; other backups are kept, so that a server that lost its data does not replace them
      * @throws IOException if a manifest cannot be read, since the files that it needs are then unknown
      */
     List<String> prune(int keep, @Nullable String series) throws IOException {
-        Set<String> unneeded = new HashSet<>(store.list(BackupPiece.PREFIX).keySet());
+        Map<String, Long> stored = store.list(BackupPiece.PREFIX);
+        Set<String> unneeded = new HashSet<>(stored.keySet());
         unneeded.removeIf(name -> !BackupPiece.isName(name));
         List<String> expired = new ArrayList<>();
         int count = 0;
         for (String id : BackupManifest.ids(store)) {
             BackupManifest manifest = BackupManifest.read(store, id);
-            if ((series == null || manifest.series().equals(series)) && keep > 0 && ++count > keep) {
+            boolean isOfSeries = series == null || manifest.series().equals(series);
+            if (isOfSeries && keep > 0 && count >= keep) {
                 expired.add(id);
             } else {
+                count += isOfSeries && manifest.isIntact(stored) ? 1 : 0;
                 manifest.pieces().forEach(piece -> unneeded.remove(piece.name()));
             }
         }

@@ -13,6 +13,7 @@ import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -112,6 +113,11 @@ record BackupManifest(String id, String series, String keyFingerprint, long copi
 
     Stream<BackupPiece> pieces() {
         return shards.stream().flatMap(ShardImage::pieces);
+    }
+
+    /** @param stored the sizes of the store's pieces */
+    boolean isIntact(Map<String, Long> stored) {
+        return shards.stream().noneMatch(ShardImage::isCorrupt) && pieces().allMatch(piece -> piece.isIn(stored));
     }
 
     BackupSummary summary(BackupStore store) {

@@ -38,6 +38,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -246,6 +248,40 @@ class BackupTest {
         try (BackedUpNode restored = restore(store, Restore.EVERYTHING, KEEP_ALL)) {
             assertThat(restored.keys()).isEqualTo(node.keys());
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aCorruptOrIncompleteBackupDoesNotCountAsKept(boolean isCorrupt) throws IOException {
+        BackedUpNode node = open("data", KEEP_ALL);
+        String oldest = node.backUp(store, 0).backup().id();
+        node.backUp(store, 0);
+        Set<String> earlier = store.list("shard").keySet();
+        node.put("a", 60);
+        if (isCorrupt) {
+            Path log = folder.resolve("data/shard-0/log");
+            flip(log.resolve(DiskDirectory.open(log).list().get(2)), 300);
+        }
+        node.backUp(store, 0);
+        if (!isCorrupt) {
+            store.delete(store.list("shard").keySet().stream()
+                    .filter(name -> !earlier.contains(name))
+                    .toList());
+        }
+
+        assertThat(new BackupCatalog(store).prune(1)).containsExactly(oldest);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"backup.tmp", "backup.lock"})
+    @EnabledOnOs({OS.LINUX, OS.MAC})
+    void aLinkInTheDestinationIsNotWrittenThrough(String name) throws IOException {
+        Path outside = Files.writeString(folder.resolve("outside"), "mine");
+        Files.createSymbolicLink(
+                Files.createDirectories(folder.resolve("backups")).resolve(name), outside);
+
+        assertThatThrownBy(() -> open("data", KEEP_ALL).backUp(store, 0)).isInstanceOf(IOException.class);
+        assertThat(outside).hasContent("mine");
     }
 
     @Test
