@@ -13,6 +13,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -83,6 +84,12 @@ final class S3Signature {
                 || values.getOrDefault(SECRET_KEY, "").isEmpty()) {
             throw new IOException("credentials: missing (expected: " + ACCESS_KEY + " and " + SECRET_KEY + " in "
                     + (file == null ? "the environment, or in the file that ?credentials=FILE names" : file) + ")");
+        }
+        for (String name : List.of(ACCESS_KEY, SECRET_KEY, TOKEN)) {
+            // The HTTP client would quote the header in its error, which is logged and shown in the status.
+            if (!values.getOrDefault(name, "").matches("\\p{Print}*")) {
+                throw new IOException("credentials: " + name + " (expected: printable ASCII, without a line break)");
+            }
         }
         return values;
     }
