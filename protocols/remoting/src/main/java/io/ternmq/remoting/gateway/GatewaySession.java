@@ -67,6 +67,7 @@ final class GatewaySession {
     private final LocatedPulls locatedPulls;
     private final Future<?> sweeper;
     private byte @Nullable [] heartbeat;
+    private int heartbeatOpaque;
     private boolean isMerged;
     private int unwrittenCount;
 
@@ -184,8 +185,11 @@ final class GatewaySession {
         if (request.shards.isEmpty()) {
             request.shards.set(first, end);
         }
-        if (frame.code() == RequestCode.HEART_BEAT && port.dialer().chargeConnection(bytes) == null) {
+        if (frame.code() == RequestCode.HEART_BEAT
+                && !frame.isOneway()
+                && port.dialer().chargeConnection(bytes) == null) {
             heartbeat = ByteBufUtil.getBytes(frame.bytes());
+            heartbeatOpaque = frame.opaque();
             heartbeatMs = ageMs;
         }
     }
@@ -264,6 +268,9 @@ final class GatewaySession {
     }
 
     private void onResponse(int shard, int opaque, GatewayFrame response) {
+        if (opaque == heartbeatOpaque && response.code() == ResponseCode.NO_PERMISSION) {
+            forgetHeartbeat(); // Otherwise a few clients without a login could hold the memory of all connections.
+        }
         Pending request = pending.get(opaque);
         if (request == null || !request.shards.get(shard)) {
             response.body().release();
