@@ -97,6 +97,7 @@ final class RegistrySettings {
         }
         ServerConfig config = merge.apply(text, source);
         var unusedPlan = ShardServer.Plan.of(0, config);
+        var unusedBackups = EngineSettings.backups(config);
         var unusedRegistration = ServiceRegistration.of(config);
         if (!config.get(ServerSetting.STORE_URL).isEmpty()) {
             StoreServer.rejectInapplicable(config);

@@ -192,6 +192,14 @@ class RegistryTest {
                                 .anyMatch(line -> line.getFormattedMessage()
                                         .matches("Rejected.*" + Pattern.quote(address) + ".*store.url.*")));
                 assertThat(setting(server, "log.retention-time")).startsWith("2d");
+
+                registry.put("shop.properties", "log.retention-time=4d\nbackup.interval=1h");
+                await().atMost(PATIENCE)
+                        .until(() -> setting(server, "log.retention-time").startsWith("4d")
+                                || log.list.stream()
+                                        .map(ILoggingEvent::getFormattedMessage)
+                                        .anyMatch(
+                                                line -> line.contains(address) && line.contains("backup.destination")));
             }
             registry.kill();
             try (TernServer server = TernServer.start(settings(registry))) {
