@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -31,18 +32,20 @@ public final class NodeInspector {
     private static final Pattern PEM_CERTIFICATE =
             Pattern.compile("-----BEGIN CERTIFICATE-----[^-]*+-----END CERTIFICATE-----");
 
-    private final ServerConfig config;
+    private final Supplier<ServerConfig> current;
     private final EpochClock clock;
     private final NanoClock nanoClock;
 
-    public NodeInspector(ServerConfig config, EpochClock clock, NanoClock nanoClock) {
-        this.config = config;
+    /** @param current supplies the settings with their live values */
+    public NodeInspector(Supplier<ServerConfig> current, EpochClock clock, NanoClock nanoClock) {
+        this.current = current;
         this.clock = clock;
         this.nanoClock = nanoClock;
     }
 
     /** @param isServer whether this process is the server; otherwise its own resources say nothing */
     public synchronized NodeReport report(boolean isServer) {
+        ServerConfig config = current.get();
         Instant started = Instant.ofEpochMilli(clock.time());
         NodeReport.Disk disk = DiskProbe.measure(
                 Path.of(config.get(ServerSetting.DATA_DIR)), config.get(ServerSetting.RESERVE_SIZE), nanoClock);
@@ -88,6 +91,7 @@ public final class NodeInspector {
 
     /** Returns texts by file name, without credentials. */
     Map<String, String> supportFiles() {
+        ServerConfig config = current.get();
         String settings = ServerSetting.all().stream()
                 .map(setting -> "# " + config.rawValue(setting).source() + "\n" + setting.key() + "="
                         + config.rawValue(setting).text() + "\n")

@@ -47,7 +47,6 @@ final class NodeRuntime implements AutoCloseable {
     NodeRuntime(ServerConfig config, ShardRouter router, SecretKeys keys, EpochClock clock, NanoClock nanoClock) {
         this.clock = clock;
         this.nanoClock = nanoClock;
-        this.inspector = new NodeInspector(config, clock, nanoClock);
         this.budget = EngineSettings.memory(config);
         var authentication = new Authentication(() -> router.metadata().catalog(), clock);
         authentication.configure(config.get(ServerSetting.ACCESS), keys, new Bcrypt());
@@ -57,6 +56,7 @@ final class NodeRuntime implements AutoCloseable {
 
         this.services =
                 new NodeServices(new Node(router, authentication, budget.openForNode(clock), readers, clock), config);
+        this.inspector = new NodeInspector(services.settings()::current, clock, nanoClock);
         this.rpcLoops = loops.loops().stream()
                 .map(loop -> new CallerLoop(loop, () -> {}))
                 .toList();

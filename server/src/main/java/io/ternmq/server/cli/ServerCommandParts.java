@@ -74,7 +74,7 @@ final class ServerCommandParts implements ServerParts {
         var settings = new SettingsReader();
         configFile.ifPresent(settings::file);
         settings.value(ServerSetting.DATA_DIR, dataDirectory.toString(), "--data");
-        return new NodeInspector(settings.settings(), context.clock(), context.nanoClock()).report(false);
+        return new NodeInspector(settings::settings, context.clock(), context.nanoClock()).report(false);
     }
 
     @Override

@@ -67,7 +67,11 @@ class DoctorCommandTest {
             tern.fail("doctor --bundle " + folder.resolve("denied.zip") + " --credentials " + operator);
             assertThat(read(folder.resolve("denied.zip"))).doesNotContainKey("server/server.log");
 
+            tern.succeed("settings set logging.level debug --credentials " + admin);
+            LoggerFactory.getLogger("io.grpc.netty.NettyServerHandler").debug("INBOUND DATA: confidential-body");
+            LoggerFactory.getLogger("io.ternmq.server").debug("a detail");
             tern.succeed("doctor --bundle " + bundle + " --credentials " + admin);
+            tern.succeed("settings reset logging.level --credentials " + admin);
             tern.misuse("doctor --bundle " + bundle + " --credentials " + admin);
             tern.succeed("audit --credentials " + admin);
             assertThat(tern.out()).contains("server bundle");
@@ -75,8 +79,9 @@ class DoctorCommandTest {
         Map<String, String> files = read(bundle);
         assertThat(files.get("doctor.txt")).contains("fsync");
         assertThat(files.get("metrics/broker-a.txt")).contains("rocketmq_messages_in_total{");
-        assertThat(files.get("server/server.log")).contains("jdbc:postgresql://db/shop?password=***");
-        assertThat(files.get("server/settings.properties")).contains("tls.key=" + pem.key(), "flush.mode=sync");
+        assertThat(files.get("server/server.log")).contains("jdbc:postgresql://db/shop?password=***", "a detail");
+        assertThat(files.get("server/settings.properties"))
+                .contains("tls.key=" + pem.key(), "flush.mode=sync", "# live\nlogging.level=debug");
         assertThat(files.get("server/threads.txt")).contains("\"tern-io");
         String secret = Files.readString(admin).replaceAll("(?s).*secret=(\\S+).*", "$1");
         assertThat(String.join("\n", files.values())).doesNotContain("confidential-body", "hunter2", secret, "PRIVATE");
