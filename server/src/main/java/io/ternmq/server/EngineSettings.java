@@ -166,6 +166,7 @@ final class EngineSettings {
         PortList ports = serverConfig.get(ServerSetting.HTTP_PORTS);
         return new HttpSettings(
                 listen.getHostAddress(),
+                NodeGateways.externalAddress(serverConfig).isPresent(),
                 ports.ports(),
                 mayFallBack && ports.allowsFallback(),
                 names,
@@ -208,6 +209,7 @@ final class EngineSettings {
         SessionLimits limits = SessionLimits.DEFAULT;
         return new MqttSettings(
                 ListenAddress.of(serverConfig.get(ServerSetting.HOST)).getHostAddress(),
+                NodeGateways.isExposed(serverConfig),
                 isDefault && hasCertificate ? List.of(MQTT_PORT, MQTT_TLS_PORT) : configured.ports(),
                 configured.allowsFallback(),
                 tls,

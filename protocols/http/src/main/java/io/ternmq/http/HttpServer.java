@@ -381,7 +381,7 @@ public final class HttpServer implements AutoCloseable {
             return ServerToken.of(settings.token());
         }
         try {
-            return isRemotelyReachable(settings.host())
+            return settings.isProxied() || isRemotelyReachable(settings.host())
                     ? ServerToken.loadOrCreate(settings.dataDirectory().resolve(TOKEN_FILE))
                     : null;
         } catch (IOException e) {

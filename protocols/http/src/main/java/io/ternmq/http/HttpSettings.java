@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Settings of the HTTP server.
  *
  * @param host the address to listen on
+ * @param isProxied whether other machines reach even a loopback address, through a proxy on this one
  * @param ports the ports to listen on; 0 picks a free one
  * @param portFallback whether to fall back to a free port if a port is in use; true when the port was not set explicitly
  * @param hostNames the accepted Host names, in addition to localhost and IP addresses
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record HttpSettings(
         String host,
+        boolean isProxied,
         List<Integer> ports,
         boolean portFallback,
         Set<String> hostNames,

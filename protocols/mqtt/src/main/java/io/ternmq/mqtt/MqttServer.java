@@ -127,10 +127,7 @@ public final class MqttServer implements AutoCloseable {
     private MqttConnections connections() {
         MqttConnections current = mqttConnections;
         if (current == null) {
-
-            boolean isExposed =
-                    !new InetSocketAddress(settings.host(), 0).getAddress().isLoopbackAddress();
-            PubSub pubSub = new PubSub(shard, loop, isExposed, settings.topics());
+            PubSub pubSub = new PubSub(shard, loop, settings.isExposed(), settings.topics());
             MqttConnections created =
                     new MqttConnections(pubSub, limits, new MqttSessions(pubSub, messaging, settings.sessions()));
             Future<?> unused = loop.scheduleWithFixedDelay(created::sweep, SWEEP_MS, SWEEP_MS, TimeUnit.MILLISECONDS);

@@ -160,6 +160,7 @@ final class MqttFixture implements AutoCloseable {
         return MqttServer.start(
                 new MqttSettings(
                         "127.0.0.1",
+                        false,
                         List.of(port),
                         false,
                         new ServerTls(Optional.empty(), false),

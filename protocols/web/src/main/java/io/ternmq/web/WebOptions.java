@@ -35,6 +35,7 @@ public record WebOptions(
 
         return new HttpSettings(
                 host,
+                false,
                 List.of(port),
                 false,
                 hostNames.stream().map(name -> name.toLowerCase(Locale.ROOT)).collect(Collectors.toSet()),

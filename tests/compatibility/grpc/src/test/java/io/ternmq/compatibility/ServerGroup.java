@@ -2,6 +2,7 @@ package io.ternmq.compatibility;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -50,6 +51,14 @@ public final class ServerGroup implements AutoCloseable {
                         "127.0.0.1:" + server.mqttPort(),
                         "127.0.0.1:" + server.httpPort()))
                 .toList();
+    }
+
+    /** Returns the first server's HTTP token; empty if it needs none. */
+    public String ownerToken() throws IOException {
+        return externalPort == 0
+                ? ""
+                : Files.readString(servers.get(0).log().resolveSibling("data/http-token"))
+                        .strip();
     }
 
     /** Runs the command line, and returns what it printed. */

@@ -41,9 +41,10 @@ record Deployment(
                 .cookieHandler(new CookieManager())
                 .build();
         Rest session = new Rest(browser, first, "");
+        Rest owner = new Rest(first, servers.ownerToken());
         // Both are rejected until a cluster has its leaders, and its nodes have shared the key for secrets.
-        retry(() -> assertThat(session.call("GET", "topics").names()).doesNotContain("missing"));
-        retry(() -> session.call("PUT", "users/root", "{'role': 'admin', 'password': 'password-of-root'}"));
+        retry(() -> assertThat(owner.call("GET", "topics").names()).doesNotContain("missing"));
+        retry(() -> owner.call("PUT", "users/root", "{'role': 'admin', 'password': 'password-of-root'}"));
         // Repeated, because a follower may not know the new user yet.
         String token = Awaitility.await()
                 .atMost(START_TIMEOUT)
