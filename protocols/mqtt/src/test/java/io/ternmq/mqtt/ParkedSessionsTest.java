@@ -10,10 +10,15 @@ import io.ternmq.mqtt.connection.MqttConnectionLimits;
 import io.ternmq.mqtt.session.SessionLimits;
 import io.ternmq.node.pubsub.TopicRules;
 import io.ternmq.shard.catalog.Names;
+import io.ternmq.shard.catalog.Permission;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.catalog.TopicConfig;
+import io.ternmq.shard.command.StateCommands;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -93,6 +98,23 @@ class ParkedSessionsTest {
                 .noneMatch(topic -> topic.name().startsWith("TERN_MQTT_SESSION"));
         assertThat(resume("first")).containsExactly("all/1", "first/set", "all/2", "first/set");
         assertThat(resume("second")).containsExactly("all/2", "later/x", "first/set");
+    }
+
+    @Test
+    void referencesSurviveTheMovesThatAnotherTopicsRetentionCauses() throws Exception {
+        var fill = new TopicConfig(
+                "fill", 1, 1, Permission.READ | Permission.WRITE, false, Map.of("retention.time", "1s"));
+        server.<Topic>commit(outcome -> StateCommands.putTopic(fill, outcome));
+        park("first", "all/#");
+        publish("all/1");
+        park("second", "all/#");
+        publish("all/2");
+        server.deleteAll();
+        publish("all/3");
+        server.deleteAll();
+
+        assertThat(resume("first")).containsExactly("all/1", "all/2", "all/3");
+        assertThat(resume("second")).containsExactly("all/2", "all/3");
     }
 
     @Test

@@ -2,9 +2,11 @@ package io.ternmq.node.pubsub;
 
 import io.ternmq.log.CommandLimits;
 import io.ternmq.protocol.message.HostAddress;
+import io.ternmq.protocol.message.KeyHash;
 import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.MessageRecordEncoder;
+import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.SettingKey;
 import io.ternmq.shard.catalog.Topic;
@@ -29,6 +31,7 @@ import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -137,10 +140,17 @@ public final class AtomicBatch {
      * Appends an entry to a queue. Once the batch is stored, the returned supplier gives the entry's offset, or a
      * negative value if the queue did not exist.
      *
-     * @param keyHashes by which {@link LocalReads#positions} finds the entry
+     * @param keys by which {@link LocalReads#positions} finds the entry
      */
-    public LongSupplier enqueue(String queue, byte[] entry, long... keyHashes) {
-        return append(queue, entry, Map.of(), keyHashes)::queueOffset;
+    public LongSupplier enqueue(String queue, byte[] entry, long... keys) {
+        if (keys.length == 0) {
+            return append(queue, entry, Map.of())::queueOffset;
+        }
+        // A move indexes only the keys that the record itself names.
+        List<String> words = LongStream.of(keys).mapToObj(LocalReads::word).toList();
+        long[] hashes =
+                words.stream().mapToLong(word -> KeyHash.of(queue, word)).toArray();
+        return append(queue, entry, Map.of(PropertyNames.KEYS, String.join(" ", words)), hashes)::queueOffset;
     }
 
     void createTopic(TopicConfig config) {

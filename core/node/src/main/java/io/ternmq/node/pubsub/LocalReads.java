@@ -4,13 +4,16 @@ import io.ternmq.log.LogReader;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.log.RecordSink;
 import io.ternmq.log.index.IndexEntries;
+import io.ternmq.protocol.message.KeyHash;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.FormerPosition;
 import io.ternmq.shard.command.RejectedException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -22,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  * keep a lookup and the decision that follows it in one turn of the loop. Event loop only.
  */
 public final class LocalReads {
+    private static final int MOVED_CANDIDATES_MAX = 1_000_000;
+
     private final PubSubContext context;
     private final IndexEntries entry = new IndexEntries(1);
     private final MessageRecord record = new MessageRecord();
@@ -68,33 +73,51 @@ public final class LocalReads {
                 || entry.isHole(0)) {
             return null;
         }
-        return body(topic, key, sink -> shard().reader().readEntry(entry, 0, sink, scratch()));
+        return read(topic, key, MessageRecord::body, sink -> shard().reader().readEntry(entry, 0, sink, scratch()));
     }
 
     /**
-     * Returns the body at a log position, or null if there is no record of the topic or it is corrupt, which the log
-     * reports.
+     * Returns the body that was first stored at a log position, or null if there is no record of the topic or it is
+     * corrupt, which the log reports.
      *
      * @throws RejectedException if it cannot be read
      */
     public byte @Nullable [] bodyAt(String topic, long position) {
         Topic known = context.catalog().topic(topic);
-        return known == null
-                ? null
-                : body(topic, null, sink -> {
-                    LogReader.ReadStatus status =
-                            shard().reader().tryReadAt(known.queueNo(0), position, sink, scratch());
-                    return status == LogReader.ReadStatus.DAMAGED ? LogReader.ReadStatus.NONE : status;
-                });
+        return known == null ? null : readAt(known, position, MessageRecord::body);
     }
 
-    private byte @Nullable [] body(
-            String topic, @Nullable String key, Function<RecordSink, LogReader.ReadStatus> read) {
-        List<byte[]> found = new ArrayList<>(1);
+    /** Follows a move. */
+    private <T> @Nullable T readAt(Topic topic, long position, Function<MessageRecord, T> field) {
+        return read(topic.name(), null, field, sink -> {
+            LogReader reader = shard().reader();
+            LogReader.ReadStatus status = reader.tryReadAt(topic.queueNo(0), position, sink, scratch());
+            if (status == LogReader.ReadStatus.NONE) {
+                long movedTo = follow(position);
+                status = movedTo < 0 ? status : reader.tryReadAt(topic.queueNo(0), movedTo, sink, scratch());
+            }
+            return status == LogReader.ReadStatus.DAMAGED ? LogReader.ReadStatus.NONE : status;
+        });
+    }
+
+    private long follow(long position) {
+        try {
+            return FormerPosition.follow(shard().keys(), position);
+        } catch (UncheckedIOException e) {
+            throw unreadable("the key index (" + e.getMessage() + ")");
+        }
+    }
+
+    private <T> @Nullable T read(
+            String topic,
+            @Nullable String key,
+            Function<MessageRecord, T> field,
+            Function<RecordSink, LogReader.ReadStatus> read) {
+        List<T> found = new ArrayList<>(1);
         LogReader.ReadStatus status = read.apply((buffer, index, length, offset) ->
                 record.wrap(buffer, index, length).topic().equals(topic)
                         && (key == null || key.equals(record.property(PropertyNames.KEYS)))
-                        && found.add(record.body()));
+                        && found.add(field.apply(record)));
         if (status == LogReader.ReadStatus.DAMAGED || status == LogReader.ReadStatus.UNREADABLE) {
             throw unreadable("a record of " + topic);
         }
@@ -102,19 +125,40 @@ public final class LocalReads {
     }
 
     /**
-     * Returns the positions of the newest records that were stored with the key hash, newest first.
+     * Returns the positions at which a queue's entries with the key were first stored, in any order and possibly
+     * repeated. They include the newest {@code countMax}.
      *
-     * @param fromMs the earliest store time
-     * @throws RejectedException if the key index cannot be read
+     * @param fromMs no entry that was stored before this time is needed
+     * @param fromPosition the lowest position to return
+     * @throws RejectedException if the key index or an entry cannot be read
      */
-    public LongArrayList positions(long keyHash, long fromMs, int countMax) {
+    public LongArrayList positions(String queue, long key, long fromMs, long fromPosition, int countMax) {
+        Topic known = context.catalog().topic(queue);
         LongArrayList positions = new LongArrayList();
+        if (known == null) {
+            return positions;
+        }
+        // The index lists an entry as of its last move, so old entries may come before the newest.
+        int candidatesMax = shard().queues().movedEnd(known.queueNo(0)) > 0 ? MOVED_CANDIDATES_MAX : countMax;
+        LongArrayList candidates = new LongArrayList();
         try {
-            int unused = shard().keys().find(keyHash, fromMs, Long.MAX_VALUE, countMax, positions);
+            int unused = shard().keys()
+                    .find(KeyHash.of(queue, word(key)), fromMs, Long.MAX_VALUE, candidatesMax, candidates);
         } catch (IOException e) {
             throw unreadable("the key index (" + e.getMessage() + ")");
         }
+        for (int i = 0; i < candidates.size() && candidates.getLong(i) >= fromPosition; i++) {
+            Long first = readAt(known, candidates.getLong(i), FormerPosition::first);
+            if (first != null && first >= fromPosition) {
+                positions.addLong(first);
+            }
+        }
         return positions;
+    }
+
+    /** Returns a key as a word of the {@code KEYS} property. */
+    static String word(long key) {
+        return Long.toUnsignedString(key, Character.MAX_RADIX);
     }
 
     private static RejectedException unreadable(String what) {

@@ -35,6 +35,15 @@ public final class FormerPosition {
         return first == 0 ? all : CompactionKey.with(all, hash(first));
     }
 
+    /**
+     * Returns the position at which a message was first stored, which no move changes. For a committed transactional
+     * message, that is the position of its half message.
+     */
+    public static long first(MessageRecord record) {
+        long first = record.preparedTransactionOffset();
+        return first == 0 ? record.position() : first;
+    }
+
     /** Returns the new position of a moved message, or -1 if unknown. */
     public static long follow(KeyIndex keys, long position) {
         LongArrayList found = new LongArrayList();

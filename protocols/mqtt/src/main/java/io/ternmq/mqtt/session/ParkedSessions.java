@@ -212,7 +212,7 @@ final class ParkedSessions {
         return keys.length > KEYS_MAX || isIncomplete ? new long[] {ParkedReference.ANY_KEY} : keys;
     }
 
-    /** Returns the positions of a session's newest references, in ascending order. */
+    /** Returns the first positions of a session's newest references, in ascending order. */
     long[] references(ParkedSession session, long fromPosition) {
         int countMax = (int) Math.min(POSITIONS_MAX, context.limits().messagesMax());
         long[] found = {};
@@ -220,10 +220,10 @@ final class ParkedSessions {
         session.queueingFilters().forEach(filter -> keys.addLong(FilterSketch.key(filter)));
         keys.addLong(ParkedReference.ANY_KEY);
         for (long key : keys.toLongArray()) {
-            LongArrayList more = state.reads().positions(key, session.parkedMs() - TIME_MARGIN_MS, countMax);
+            LongArrayList more = state.reads()
+                    .positions(ParkedReference.TOPIC, key, session.parkedMs() - TIME_MARGIN_MS, fromPosition, countMax);
             if (!more.isEmpty()) {
                 long[] all = LongStream.concat(LongStream.of(found), more.longStream())
-                        .filter(position -> position >= fromPosition)
                         .sorted()
                         .distinct()
                         .toArray();
