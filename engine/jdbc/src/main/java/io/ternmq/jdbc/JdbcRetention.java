@@ -214,7 +214,10 @@ final class JdbcRetention {
                 "since < $now - " + DEDUP_RETENTION_MS + " AND EXISTS (SELECT 1 FROM tern_claim c"
                         + " WHERE c.grp = tern_once.grp AND c.part = tern_once.part AND c.done > tern_once.pos)");
         dialect.deleteUnlocked( // the markers of redriven and rescheduled messages, which use pseudo group ids
-                connection, "tern_once", Dialect.ONCE_KEY, "grp <= 0 AND since < $now - " + 2 * retentionMs);
+                connection,
+                "tern_once",
+                Dialect.ONCE_KEY,
+                "grp <= 0 AND since < $now - " + 2 * retentionMs + " AND NOT " + TopicExpiry.mayBePinned("tern_once"));
         update(
                 connection,
                 "DELETE FROM tern_answered WHERE EXISTS (SELECT 1 FROM tern_claim c"

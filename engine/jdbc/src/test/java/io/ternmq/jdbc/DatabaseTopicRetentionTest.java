@@ -86,6 +86,17 @@ class DatabaseTopicRetentionTest {
                     .as("the lease of earlier versions")
                     .isZero();
 
+            String marks = "INSERT INTO tern_once (grp, part, pos, since) SELECT 0, p.id, 0, 0 FROM tern_part p"
+                    + " JOIN tern_topic t ON t.id = p.topic WHERE t.name IN ('plain', 'forever')";
+            session.submit("marking as redriven", connection -> Statements.update(connection, dialect.sql(marks)))
+                    .join();
+            await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
+                enforce(retention);
+                assertThat(number("SELECT count(*) FROM tern_once WHERE grp = 0"))
+                        .as("the mark of the message that is still there")
+                        .isOne();
+            });
+
             mq.admin().purgeTopic("forever");
             try (Session other =
                     new Session("turn", () -> DriverManager.getConnection(url), dialect, System::nanoTime)) {

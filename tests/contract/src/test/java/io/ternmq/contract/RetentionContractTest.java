@@ -185,6 +185,14 @@ class RetentionContractTest {
         assertThat(admin.topic(topic).orElseThrow().waiting()).isEqualTo(1);
         assertThat(admin.deadLetters(group).unresolved()).isEqualTo(1);
         assertThat(expired()).isZero();
+
+        String deadLetters = admin.deadLetterTopic(group);
+        admin.configureTopic(deadLetters, TopicSettings::retainForever);
+        assertThat(admin.deadLetters(group).purge()).isEqualTo(1);
+        assertThat(admin.deadLetters(group).unresolved()).isZero();
+        assertThat(admin.topicSettings(deadLetters).map(TopicSettings::attributes))
+                .as("for the next dead letters")
+                .contains(Map.of("retention.time", "forever"));
     }
 
     @OnEachEngine

@@ -22,8 +22,10 @@ import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.catalog.TopicTemplate;
 import io.ternmq.shard.command.AppendRule;
 import io.ternmq.shard.command.ErrorCode;
+import io.ternmq.shard.command.FormerPosition;
 import io.ternmq.shard.command.RejectedException;
 import io.ternmq.shard.command.StateCommands;
+import io.ternmq.shard.retention.Purge;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -242,7 +244,7 @@ public final class DeadLetters implements DeadLetterAdmin {
                     .send(ResendRequest.of(record, action == Action.RETRY ? retryTopic(group) : topic)
                             .with(edit.body(), Objects.requireNonNullElse(edit.properties(), Map.of()))
                             .with(null, added)
-                            .with(mark(dead, offset, record.position())));
+                            .with(mark(dead, offset, firstPosition(dead.queueNo(0), offset, record.position()))));
             return null;
         } finally {
             redriveLock.unlock();
@@ -283,12 +285,20 @@ public final class DeadLetters implements DeadLetterAdmin {
         for (long at = marks.floor(); at < shard.shard().queues().maxOffset(queueNo); at++) {
             if (!exists(queueNo, at, entries)) {
                 marks.advanceFloor(at + 1);
-            } else if (marks.isRedriven(at, entries.position(0))) {
-                marks.markRedriven(at, entries.position(0));
-            } else {
+                continue;
+            }
+            long position = firstPosition(queueNo, at, entries.position(0));
+            if (!marks.isRedriven(at, position)) {
                 return;
             }
+            marks.markRedriven(at, position);
         }
+    }
+
+    /** Returns the position by which the marks know a dead letter. Retention per topic may have moved it since. */
+    private long firstPosition(int queueNo, long offset, long position) {
+        MessageRecord moved = offset < shard.shard().queues().movedEnd(queueNo) ? read(queueNo, offset) : null;
+        return moved == null ? position : FormerPosition.first(moved);
     }
 
     /**
@@ -370,7 +380,8 @@ public final class DeadLetters implements DeadLetterAdmin {
                     offset = Math.max(offset, marks.floor());
                     while (offset < end) {
                         long at = offset++;
-                        if (exists(queueNo, at, entry) && !marks.isRedriven(at, entry.position(0))) {
+                        if (exists(queueNo, at, entry)
+                                && !marks.isRedriven(at, firstPosition(queueNo, at, entry.position(0)))) {
                             resendOrThrow(action, group, at, Edit.NONE);
                             return true;
                         }
@@ -413,6 +424,11 @@ public final class DeadLetters implements DeadLetterAdmin {
     public Summary purge(String group) {
         Topic topic = topic(group);
         Summary before = summary(group);
+        if (topic.retention().isDeclared()) { // which must hold for the next dead letters too
+            long unused = shard.<Long>execute(
+                    outcome -> Purge.of(topic.name(), shard.shard().queues(), outcome));
+            return before;
+        }
         boolean unused = shard.<Boolean>execute(outcome -> StateCommands.deleteTopic(topic.name(), outcome));
         boolean unusedToo = shard.<Boolean>execute(outcome -> StateCommands.deleteSetting(key(topic), outcome));
         return before;
@@ -427,8 +443,12 @@ public final class DeadLetters implements DeadLetterAdmin {
         return topic;
     }
 
-    private static DeadLetter view(MessageView message, RedriveMarks marks) {
+    private DeadLetter view(MessageView message, RedriveMarks marks) {
         long position = OffsetMessageId.decode(message.offsetId()).position();
+        Topic topic = shard.catalog().topic(message.topic());
+        if (topic != null && marks.aheadCount() > 0) {
+            position = firstPosition(topic.queueNo(0), message.offset(), position);
+        }
         return new DeadLetter(
                 message.topic().substring(Names.DEAD_LETTER_PREFIX.length()),
                 message,
@@ -454,7 +474,7 @@ public final class DeadLetters implements DeadLetterAdmin {
         IndexEntries entries = new IndexEntries(1);
         return shard.shard().queues().copy(queueNo, marks.fenceOffset(), 1, entries) == 1
                 && entries.firstOffset() == marks.fenceOffset()
-                && entries.position(0) == marks.fencePosition();
+                && firstPosition(queueNo, marks.fenceOffset(), entries.position(0)) == marks.fencePosition();
     }
 
     private SettingKey key(Topic topic) {

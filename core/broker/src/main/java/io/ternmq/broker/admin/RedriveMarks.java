@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
  * <pre>
  *   floor | fence | individual marks        7|6:4096|9:8192,12:9000      each mark is offset:position
  * </pre>
- * A message is identified by its offset and its log position, which is never reused, so a mark that outlives its
+ * A message is identified by its offset and its first log position, which is never reused, so a mark that outlives its
  * message matches nothing. The floor is validated by the fence: the last redriven message below it. Not thread-safe.
  */
 final class RedriveMarks {

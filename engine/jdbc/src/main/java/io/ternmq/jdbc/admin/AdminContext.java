@@ -35,6 +35,15 @@ record AdminContext(
         return parts.clock().nowMs();
     }
 
+    /** Deletes a topic's messages, and returns their number. */
+    long purge(JdbcTopic topic) {
+        return sql.call(connection -> {
+            long count = parts.expiry().purge(connection, topic.id());
+            parts.topics().refresh(connection, topic.name());
+            return count;
+        });
+    }
+
     /** Loads a topic into the engine's cache, which the engine needs before it can change the topic's partitions. */
     JdbcTopic load(String topic) {
         return await(parts.topics().find(topic)).orElseThrow(() -> Rejections.unknown("topic", topic));

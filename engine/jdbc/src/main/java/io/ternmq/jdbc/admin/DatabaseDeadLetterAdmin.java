@@ -8,6 +8,7 @@ import io.ternmq.admin.MessageQuery;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.common.Jobs;
 import io.ternmq.jdbc.topic.JdbcNames;
+import io.ternmq.protocol.attribute.TopicRetention;
 import io.ternmq.protocol.message.PropertyNames;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -295,9 +296,13 @@ final class DatabaseDeadLetterAdmin implements DeadLetterAdmin {
 
     @Override
     public Summary purge(String group) {
-        LogRange range = range(group);
-        Summary before = summary(range);
-        boolean unused = context.await(context.parts().topics().delete(range.topic()));
+        TopicState topic = topic(group);
+        Summary before = summary(topic.parts().get(0));
+        if (TopicRetention.of(topic.attributes()).isDeclared()) { // which must hold for the next dead letters too
+            long unused = context.purge(context.load(topic.name()));
+            return before;
+        }
+        boolean unused = context.await(context.parts().topics().delete(topic.name()));
         return before;
     }
 }

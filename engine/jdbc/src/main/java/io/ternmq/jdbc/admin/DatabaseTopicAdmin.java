@@ -270,11 +270,7 @@ final class DatabaseTopicAdmin implements TopicAdmin {
         if (TopicState.purpose(name) == Purpose.SYSTEM) {
             throw AdminException.invalid("topic: " + name + " (expected: one that is not internal)");
         }
-        return context.sql().call(connection -> {
-            long count = context.parts().expiry().purge(connection, topic.id());
-            context.parts().topics().refresh(connection, name);
-            return count;
-        });
+        return context.purge(topic);
     }
 
     /** Returns the changes that turn one set of attributes into another. */

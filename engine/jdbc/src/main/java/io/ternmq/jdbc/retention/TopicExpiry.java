@@ -68,6 +68,15 @@ public final class TopicExpiry {
         return defaultMs;
     }
 
+    /**
+     * Returns an SQL condition that holds while the message at a table's {@code part} and {@code pos} may outlive the
+     * rotation of the log tables.
+     */
+    public static String mayBePinned(String table) {
+        return "EXISTS (SELECT 1 FROM tern_part p WHERE p.id = " + table + ".part AND p.log >= " + PartitionSpans.PINNED
+                + " AND (p.earlier <> '' OR p.first <= " + table + ".pos))";
+    }
+
     public ExpiredRows expired() {
         return expired;
     }

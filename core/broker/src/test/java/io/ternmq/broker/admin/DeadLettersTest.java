@@ -1,0 +1,133 @@
+package io.ternmq.broker.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.ternmq.admin.DeadLetterAdmin.Batch;
+import io.ternmq.admin.DeadLetterAdmin.Summary;
+import io.ternmq.admin.SentMessage;
+import io.ternmq.broker.account.Principal;
+import io.ternmq.broker.core.Broker;
+import io.ternmq.broker.member.Membership;
+import io.ternmq.broker.request.CommittedReplies;
+import io.ternmq.broker.send.ProduceOptions;
+import io.ternmq.log.LogSettings;
+import io.ternmq.log.storage.DiskDirectory;
+import io.ternmq.protocol.message.HostAddress;
+import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.shard.Shard;
+import io.ternmq.shard.ShardListener;
+import io.ternmq.shard.ShardSettings;
+import io.ternmq.shard.catalog.GroupConfig;
+import io.ternmq.shard.catalog.Names;
+import io.ternmq.shard.catalog.Permission;
+import io.ternmq.shard.catalog.TopicConfig;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Dead letters in a real shard, whose clock the test turns. */
+class DeadLettersTest {
+    private static final int SEGMENT_BYTES = 64 * 1024;
+    private static final String GROUP = "billing";
+
+    private final AtomicLong passedMs = new AtomicLong();
+    private Shard shard;
+    private Broker broker;
+    private AdminExecutor executor;
+
+    @BeforeEach
+    void open(@TempDir Path folder) throws IOException {
+        LogSettings log = LogSettings.defaults()
+                .withSizes(SEGMENT_BYTES, 0, SEGMENT_BYTES / 4)
+                .withCheckpoint(new LogSettings.CheckpointInterval(SEGMENT_BYTES, Long.MAX_VALUE));
+        CommittedReplies replies = new CommittedReplies();
+        shard = Shard.open(
+                ShardSettings.of(log, ShardSettings.Flush.ASYNC),
+                DiskDirectory.open(folder),
+                this::nowMs,
+                this::nanoTime,
+                new ShardListener() {
+                    @Override
+                    public void batchCompleted() {
+                        replies.flush();
+                    }
+                });
+        shard.start();
+        broker = new Broker(shard, new Membership(this::nanoTime), replies, this::nowMs);
+        HostAddress host = HostAddress.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 10_911));
+        executor = new AdminExecutor(broker, new ProduceOptions(host, "cluster", true), "broker");
+    }
+
+    @AfterEach
+    void close() {
+        executor.close();
+        broker.close();
+        shard.close();
+    }
+
+    @Test
+    void theyStayRedrivenWhenAnotherTopicsRetentionMovesThem() {
+        var brief = Map.of("retention.time", "1s");
+        call(admin -> admin.topics().put(new TopicConfig("fill", 1, 1, Permission.ALL, false, brief)));
+        call(admin -> admin.topics().put(TopicConfig.of("orders", 1)));
+        call(admin -> admin.topics().put(TopicConfig.of(Names.deadLetterTopic(GROUP), 1)));
+        call(admin -> admin.groups().put(GroupConfig.of(GROUP)));
+        for (int i = 0; i < 5; i++) {
+            send(Names.deadLetterTopic(GROUP), Map.of(PropertyNames.DEAD_LETTER_ORIGIN_TOPIC, "orders"), 10);
+        }
+        redrive(0L, 2L);
+        moveAll();
+        redrive(4L);
+        moveAll();
+
+        Summary summary = call(admin -> admin.deadLetters().summary(GROUP));
+        assertThat(summary).isEqualTo(new Summary(GROUP, 5, 2));
+        assertThat(call(admin -> admin.deadLetters().read(GROUP, 0, true, 10, 0))
+                        .items())
+                .extracting(letter -> letter.message().offset())
+                .containsExactly(1L, 3L);
+    }
+
+    private void redrive(Long... offsets) {
+        call(admin -> admin.deadLetters().redriveAt(GROUP, new Batch(List.of(offsets))));
+    }
+
+    private void moveAll() {
+        long end = shard.reader().endPosition();
+        await().atMost(Duration.ofMinutes(1))
+                .pollInterval(Duration.ofMillis(10))
+                .until(() -> {
+                    send("fill", Map.of(), SEGMENT_BYTES / 2);
+                    passedMs.addAndGet(10_000);
+                    return shard.stats().startPosition() >= end;
+                });
+    }
+
+    private void send(String topic, Map<String, String> properties, int bytes) {
+        SentMessage unused = call(admin ->
+                admin.shard().producer().send(new ResendRequest(topic, properties, new byte[bytes], 0, 0, nowMs())));
+    }
+
+    private <T> T call(Function<AdminService, T> request) {
+        return executor.callAs(Principal.OWNER, request);
+    }
+
+    private long nowMs() {
+        return 1_700_000_000_000L + passedMs.get();
+    }
+
+    private long nanoTime() {
+        return 1_000_000 * passedMs.get();
+    }
+}
