@@ -21,7 +21,7 @@ final class ClockJumps {
     /** Beyond this count, the oldest gaps are merged. */
     static final int GAPS_MAX = 32;
 
-    /** Gaps shorter than the retention time divided by this value are ignored. */
+    /** Gaps shorter than the shortest retention time divided by this value are ignored. */
     private static final int MIN_GAP_DIVISOR = 16;
 
     private static final long MIN_GAP_MS = TimeUnit.MINUTES.toMillis(1);
@@ -31,12 +31,18 @@ final class ClockJumps {
     private record Gap(long endMs, long ms) {}
 
     private final LongSupplier retentionMs;
+    private final LongSupplier shortestTopicMs;
     private final List<Gap> gaps = new ArrayList<>();
     private boolean changed;
     private boolean keepsOldGaps;
 
-    /** @param persisted the persisted setting, or null if there is none */
-    ClockJumps(LongSupplier retentionMs, @Nullable String persisted) {
+    /**
+     * @param retentionMs the server's retention time
+     * @param shortestTopicMs the shortest retention time that a topic declares
+     * @param persisted the persisted setting, or null if there is none
+     */
+    ClockJumps(LongSupplier retentionMs, LongSupplier shortestTopicMs, @Nullable String persisted) {
+        this.shortestTopicMs = shortestTopicMs;
         this.retentionMs = retentionMs;
         String[] fields = persisted == null ? new String[0] : persisted.split(SEPARATOR, -1);
         for (int i = 1; i + 1 < fields.length; i += 2) {
@@ -114,6 +120,7 @@ final class ClockJumps {
     }
 
     private boolean isSignificant(long ms) {
-        return ms >= Math.max(MIN_GAP_MS, retentionMs.getAsLong() / MIN_GAP_DIVISOR);
+        return ms >= MIN_GAP_MS
+                && ms >= Math.min(retentionMs.getAsLong(), shortestTopicMs.getAsLong()) / MIN_GAP_DIVISOR;
     }
 }

@@ -56,6 +56,7 @@ final class RetentionTask {
     private final LogPace pace;
     private boolean isPerTopic;
     private long plannedVersion;
+    private LogSettings.RetentionPolicy plannedPolicy;
     private int commandCount;
     private long copiedBytes;
     private boolean paused;
@@ -91,6 +92,7 @@ final class RetentionTask {
         this.expiry = new Expiry(log, state, settings.segmentBytes(), clockJumps::agesAt, expired);
         this.pace = new LogPace(log, state, settings, expiry, compaction, delayed, timed);
         log.addBackgroundWork(expiry::survey);
+        this.plannedPolicy = log.retention();
         this.nextMs = nowMs + INTERVAL_MS;
     }
 
@@ -137,9 +139,12 @@ final class RetentionTask {
     /** Abandons a trim that was planned for other settings, because it might delete what must now stay. */
     private void restartIfChanged() {
         boolean isActive = expiry.isActive();
+        LogSettings.RetentionPolicy policy = log.retention();
         if (isActive != isPerTopic
+                || !policy.equals(plannedPolicy)
                 || (isActive && plannedVersion != state.topics().retentionVersion())) {
             isPerTopic = isActive;
+            plannedPolicy = policy;
             plannedVersion = state.topics().retentionVersion();
             target = NONE;
             compaction.cancel();

@@ -121,8 +121,10 @@ final class ShardLoop {
         this.transactions = new Transactions(settings.transactions(), log, state, listener::halfMessageLost, nowMs);
         this.leases = new Leases(log, state, progress, claims, settings.openMessagesMax(), retriedSends != null);
         log.setRetention(settings.log().retention());
-        this.clockJumps =
-                new ClockJumps(() -> log.retention().ageMs(), state.settings().get(ClockJumps.KEY));
+        this.clockJumps = new ClockJumps(
+                () -> log.retention().ageMs(),
+                state.topics()::shortestRetentionMs,
+                state.settings().get(ClockJumps.KEY));
         Compaction compaction = new Compaction(log, state);
         log.addBackgroundWork(compaction::scan);
         List<Relocator> carriers = List.of(timed, transactions.relocator(), compaction);

@@ -94,7 +94,7 @@ class ClockJumpsTest {
 
     @Test
     void manyGapsAreRememberedAsFewAndNeverMakeAnythingOlder() {
-        ClockJumps time = new ClockJumps(() -> RETENTION_MS, null);
+        ClockJumps time = new ClockJumps(() -> RETENTION_MS, () -> Long.MAX_VALUE, null);
         long nowMs = 1_000 * HOUR_MS;
         for (int i = 0; i < 3 * ClockJumps.GAPS_MAX; i++) {
             nowMs += 5 * HOUR_MS + 1;

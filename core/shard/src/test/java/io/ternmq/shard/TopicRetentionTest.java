@@ -213,6 +213,19 @@ class TopicRetentionTest {
     }
 
     @Test
+    void aJumpThatIsShortForTheServerExpiresNothingOfATopicWithAShorterTime() {
+        shard.log().setRetention(new LogSettings.RetentionPolicy(72 * HOUR_MS, Long.MAX_VALUE));
+        shard.ask(ShardFixture.put("orders", 1, Map.of("retention.time", "1h")));
+        fill("orders", 5);
+
+        shard.clock.step(2 * HOUR_MS);
+        shard.run(30 * MINUTE_MS);
+        assertThat(shard.read("orders")).hasSize(5);
+        shard.run(40 * MINUTE_MS);
+        assertThat(shard.read("orders")).isEmpty();
+    }
+
+    @Test
     void theServersSizeLimitDeletesTheOldestOfOtherTopicsAndIgnoresThoseWithTheirOwn() {
         long limit = 200_000;
         shard.log().setRetention(new LogSettings.RetentionPolicy(1_000 * HOUR_MS, limit));
@@ -301,6 +314,7 @@ class TopicRetentionTest {
         assertThat(shard.log().startPosition()).isGreaterThan(from);
 
         List<Long> offsets = new ArrayList<>();
+        List<Long> positions = new ArrayList<>(List.of(from));
         LogTail tail = new LogTail(new TopicSelection() {
             @Override
             public boolean include(String topic) {
@@ -319,11 +333,21 @@ class TopicRetentionTest {
         });
         try (ReadScratch scratch = new ReadScratch()) {
             while (from < shard.log().committedPosition()) {
-                from = shard.shard().readTail(tail, from, record -> offsets.add(record.queueOffset()), scratch);
+                from = shard.shard()
+                        .readTail(
+                                tail,
+                                from,
+                                record -> {
+                                    offsets.add(record.queueOffset());
+                                    positions.add(record.position());
+                                },
+                                scratch);
+                positions.add(from);
             }
         }
 
         assertThat(offsets).containsExactly(3L, 4L, 5L, 6L, 7L);
+        assertThat(positions).as("each lies within its chunk").isSorted();
     }
 
     @ParameterizedTest

@@ -188,6 +188,7 @@ public final class Expiry {
         LogSettings.RetentionPolicy server = log.retention();
         if (!server.equals(surveyedPolicy)) {
             tallies.clear();
+            totals = null;
             surveyedPolicy = server;
         }
         Map<String, long[]> consumed = consumed(decision);

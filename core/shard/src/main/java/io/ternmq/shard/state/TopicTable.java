@@ -59,6 +59,15 @@ public final class TopicTable {
         return ownRetentionCount > 0;
     }
 
+    /** Returns the shortest retention time that a topic declares, or {@link TopicRetention#UNLIMITED}. */
+    public long shortestRetentionMs() {
+        return partitions.stream()
+                .flatMap(topics -> topics.values().stream())
+                .mapToLong(topic -> topic.retention().timeMsOr(TopicRetention.UNLIMITED))
+                .min()
+                .orElse(TopicRetention.UNLIMITED);
+    }
+
     /** Returns a counter that changes whenever a topic gains, changes or loses its own retention or its compaction. */
     public long retentionVersion() {
         return retentionVersion;

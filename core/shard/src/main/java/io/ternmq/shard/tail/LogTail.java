@@ -9,12 +9,15 @@ import io.ternmq.log.TagFilter;
 import io.ternmq.log.index.IndexEntries;
 import io.ternmq.log.index.QueueIndex;
 import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.message.MessageRecordPlaceholders;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.Permission;
 import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.command.FormerPosition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,7 +77,8 @@ public final class LogTail {
      * Reads the next chunk.
      *
      * @param from the position to resume from; at most the committed position
-     * @param consumer receives each message, in order within a queue; the record is valid only during the call
+     * @param consumer receives each message, in order within a queue; the record is valid only during the call. A
+     *     moved message has its original position, because callers compare that with the chunk's end and resume from it
      * @return the position to resume from next
      */
     public long read(CommitLog log, Catalog catalog, long from, Consumer<MessageRecord> consumer, ReadScratch scratch) {
@@ -86,7 +90,7 @@ public final class LogTail {
         long end = first >= committed ? committed : Math.min(committed, first + CHUNK_BYTES);
         if (first < committed) {
             for (Queue queue : queues) {
-                read(log, queue, end, consumer, scratch);
+                read(log, queue, from, end, consumer, scratch);
             }
         }
         seenTo = end;
@@ -137,13 +141,21 @@ public final class LogTail {
         return first;
     }
 
-    private void read(CommitLog log, Queue queue, long end, Consumer<MessageRecord> consumer, ReadScratch scratch) {
+    private void read(
+            CommitLog log, Queue queue, long from, long end, Consumer<MessageRecord> consumer, ReadScratch scratch) {
         RecordSink sink = (buffer, index, length, offset) -> {
-            boolean isBefore = origin(log, queue, record.wrap(buffer, index, length)) < end;
-            if (isBefore) {
-                consumer.accept(record);
+            long origin = origin(log, queue, record.wrap(buffer, index, length));
+            if (origin >= end) {
+                return false;
             }
-            return isBefore;
+            if (origin != record.position() && origin >= from) {
+                UnsafeBuffer copy = new UnsafeBuffer(new byte[length]);
+                copy.putBytes(0, buffer, index, length);
+                MessageRecordPlaceholders.fill(copy, 0, offset, origin, record.storeTimestamp());
+                record.wrap(copy, 0, length);
+            }
+            consumer.accept(record);
+            return true;
         };
         long until = endBefore(log, queue, end, scratch);
         boolean advanced = true;
@@ -188,7 +200,7 @@ public final class LogTail {
     }
 
     private static long origin(CommitLog log, Queue queue, MessageRecord message) {
-        long first = message.preparedTransactionOffset();
-        return first > 0 && message.queueOffset() < queue.movedEnd(log) ? first : message.position();
+        long first = FormerPosition.first(message);
+        return first != message.position() && message.queueOffset() < queue.movedEnd(log) ? first : message.position();
     }
 }
