@@ -314,7 +314,7 @@ class TopicRetentionTest {
         assertThat(shard.log().startPosition()).isGreaterThan(from);
 
         List<Long> offsets = new ArrayList<>();
-        List<Long> positions = new ArrayList<>(List.of(from));
+        List<Long> positions = new ArrayList<>();
         LogTail tail = new LogTail(new TopicSelection() {
             @Override
             public boolean include(String topic) {
@@ -342,12 +342,13 @@ class TopicRetentionTest {
                                     positions.add(record.position());
                                 },
                                 scratch);
-                positions.add(from);
             }
         }
 
         assertThat(offsets).containsExactly(3L, 4L, 5L, 6L, 7L);
-        assertThat(positions).as("each lies within its chunk").isSorted();
+        assertThat(positions.subList(0, 4))
+                .as("where they were first stored")
+                .allMatch(position -> position < shard.log().startPosition());
     }
 
     @ParameterizedTest
