@@ -263,6 +263,23 @@ final class MqttWebSocketTest {
         }
     }
 
+    @Test
+    void theCertificateOfAProxyLogsNoClientIn() throws Exception {
+        PemFiles pem = PemFiles.make(folder, "localhost", SystemEpochClock.INSTANCE.time());
+        try (var proxied = ServerFixture.start(
+                folder.resolve("proxied"),
+                "tls.certificate=" + pem.certificate(),
+                "tls.key=" + pem.key(),
+                "tls.client-authorities=" + pem.certificate(),
+                "http.trusted-proxies=127.0.0.1")) {
+            int port = proxied.server().httpPorts().get(0);
+            new HttpApi(port, "").text("PUT", "users/localhost", "{\"role\":\"admin\",\"secret\":\"the-long-secret\"}");
+            try (var stranger = new MqttOverWebSocket(tls(pem, port))) {
+                assertThat(stranger.connect("stranger", 0x02)).isEqualTo(4);
+            }
+        }
+    }
+
     private static Socket tls(PemFiles pem, int port) throws Exception {
         ServerIdentity identity = pem.tls(false).identity(0);
         KeyStore store = KeyStore.getInstance("PKCS12");

@@ -63,6 +63,11 @@ public final class TrustedProxies {
         }
     }
 
+    /** Returns whether the request's connection is that of a trusted proxy. */
+    public boolean isFromProxy(HttpServerRequest request) {
+        return trusts(HttpCallers.address(request.remoteAddress()));
+    }
+
     public RequestOrigin originOf(HttpServerRequest request) {
         HostAddress peer = HttpCallers.address(request.remoteAddress());
         if (!trusts(peer)) {

@@ -102,10 +102,12 @@ public final class MqttWebSockets {
                 .channelHandlerContext()
                 .channel();
         Problem foreign = checkOrigin(request, from);
+        // A proxy's certificate says nothing about the clients behind it.
+        byte[] certificate = proxies.isFromProxy(request) ? new byte[0] : certificate(channel);
         var tunnel = new Tunnel(
                 node,
                 loops.computeIfAbsent(channel.eventLoop(), loop -> new CallerLoop(loop, () -> {})),
-                new Tunnels.Peer(from.address(), certificate(channel), foreign != null));
+                new Tunnels.Peer(from.address(), certificate, foreign != null));
         tunnel.open(
                 () -> upgrade(request, from, tunnel, key, protocol),
                 rejection -> reject(
