@@ -8,9 +8,11 @@ import io.ternmq.mqtt.session.SessionLimits;
 import io.ternmq.shard.catalog.SettingKey;
 import io.ternmq.shard.catalog.SystemTopics;
 import io.ternmq.shard.catalog.TopicConfig;
+import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.memory.MemoryBudget;
 import io.ternmq.shard.memory.MemoryUse;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,6 +40,29 @@ class MemoryReleaseTest {
     }
 
     @Test
+    void aPublishThatIsRejectedDuringASubscribeLeavesNothingCharged(@TempDir Path folder) throws Exception {
+        try (var server = new MqttFixture(folder)) {
+            MemoryBudget budget = server.broker().memory().budget();
+            try (var client = new WireClient(server.port(), 4)) {
+                client.connect(0, 0, WireClient.NONE, "client").accepted().store(WireClient.QOS_1, "known", "");
+                await().until(() -> budget.usedBytes(MemoryUse.REQUESTS) == 0);
+                // The shard deletes the topic when both requests wait for it.
+                server.<Boolean>commit(outcome -> new StateCommand<>(
+                        true,
+                        decision -> {
+                            sendPublishAndSubscribe(client);
+                            await().until(() -> budget.usedBytes(MemoryUse.REQUESTS) > 2_048);
+                            decision.state().topics().decideDelete("known").ifPresent(decision::append);
+                            return true;
+                        },
+                        outcome));
+                assertThat(client.read().type()).isEqualTo(WireClient.CLOSED);
+            }
+            await().atMost(Duration.ofSeconds(15)).until(() -> budget.usedBytes(MemoryUse.REQUESTS) == 0);
+        }
+    }
+
+    @Test
     void sessionsAreRejectedBeforeTheirIndexRowsFillTheDirectMemory(@TempDir Path folder) throws Exception {
         int ownCount = SystemTopics.configs().stream()
                 .mapToInt(TopicConfig::queueCount)
@@ -57,6 +82,16 @@ class MemoryReleaseTest {
             assertThat(connect(server, "passer-by", true, 0))
                     .as("a client without a session")
                     .isZero();
+        }
+    }
+
+    private static void sendPublishAndSubscribe(WireClient client) {
+        try {
+            client.publish(WireClient.QOS_1, "known", 9, WireClient.NONE, "")
+                    .send(0x82, (short) 10, "other", 1)
+                    .flush();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

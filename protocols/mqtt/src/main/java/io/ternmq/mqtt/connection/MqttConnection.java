@@ -227,7 +227,7 @@ final class MqttConnection implements SessionConnection {
      */
     void suspend(long bytes) {
         isSuspended = true;
-        heldBytes = bytes;
+        heldBytes += bytes; // A rejected publish may suspend while a request is waiting.
         mqttConnections.requestBytesChanged(bytes);
     }
 
