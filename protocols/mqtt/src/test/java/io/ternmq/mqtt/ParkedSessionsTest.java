@@ -234,6 +234,25 @@ class ParkedSessionsTest {
     }
 
     @Test
+    void messagesThatMatchManyFiltersOfOthersDoNotDisplaceItsOwn() throws Exception {
+        server.restart(new SessionLimits(HOUR_S, 3, 1_000, 10, 10, 1 << 20, 0), TopicRules.DEFAULT);
+        park("quiet", "quiet");
+        try (var busy = persistent("busy")) {
+            busy.client.subscribe(IntStream.range(128, 256)
+                    .mapToObj(i -> Integer.toBinaryString(i).replace("0", "+/").replace("1", "1/") + "x")
+                    .map(filter -> new MqttSubscription(filter, 1))
+                    .toArray(MqttSubscription[]::new));
+        }
+        server.awaitNoRows("session/");
+        publish("quiet");
+        for (int i = 0; i < 4; i++) {
+            publish("1/".repeat(8) + "x");
+        }
+
+        assertThat(resume("quiet")).containsExactly("quiet");
+    }
+
+    @Test
     void administratorsListAndDeleteThem() throws Exception {
         for (String id : List.of("a", "c", "d")) {
             park(id, "x", "y");

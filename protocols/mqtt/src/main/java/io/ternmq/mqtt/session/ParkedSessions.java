@@ -27,7 +27,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.stream.LongStream;
 import org.agrona.collections.LongArrayList;
 import org.jspecify.annotations.Nullable;
 
@@ -215,22 +214,32 @@ final class ParkedSessions {
     /** Returns the first positions of a session's newest references, in ascending order. */
     long[] references(ParkedSession session, long fromPosition) {
         int countMax = (int) Math.min(POSITIONS_MAX, context.limits().messagesMax());
-        long[] found = {};
-        LongArrayList keys = new LongArrayList();
-        session.queueingFilters().forEach(filter -> keys.addLong(FilterSketch.key(filter)));
-        keys.addLong(ParkedReference.ANY_KEY);
-        for (long key : keys.toLongArray()) {
-            LongArrayList more = state.reads()
-                    .positions(ParkedReference.TOPIC, key, session.parkedMs() - TIME_MARGIN_MS, fromPosition, countMax);
-            if (!more.isEmpty()) {
-                long[] all = LongStream.concat(LongStream.of(found), more.longStream())
-                        .sorted()
-                        .distinct()
-                        .toArray();
-                found = Arrays.copyOfRange(all, Math.max(0, all.length - countMax), all.length);
+        long fromMs = session.parkedMs() - TIME_MARGIN_MS;
+        long[] own = {};
+        for (String filter : session.queueingFilters()) {
+            long[] all = merge(own, state.reads().positions(ParkedReference.TOPIC, FilterSketch.key(filter), fromMs, fromPosition, countMax));
+            own = all.length > countMax ? Arrays.copyOfRange(all, all.length - countMax, all.length) : all;
+        }
+        // These may all be for other sessions, so they must not displace the session's own.
+        return merge(own, state.reads().positions(ParkedReference.TOPIC, ParkedReference.ANY_KEY, fromMs, fromPosition, POSITIONS_MAX));
+    }
+
+    private static long[] merge(long[] sorted, LongArrayList more) {
+        long[] added =
+                more.toLongArray();
+        if (added.length == 0) {
+            return sorted;
+        }
+        long[] all = Arrays.copyOf(sorted, sorted.length + added.length);
+        System.arraycopy(added, 0, all, sorted.length, added.length);
+        Arrays.sort(all);
+        int count = 0;
+        for (long position : all) {
+            if (count == 0 || position != all[count - 1]) {
+                all[count++] = position;
             }
         }
-        return found;
+        return Arrays.copyOf(all, count);
     }
 
     /** Returns a live view, which the router maintains. */
