@@ -125,6 +125,9 @@ class TopicMappingTest {
             assertThat(Stream.of("$share/g/+/state", "$share/g/jobs/new/#", "$share/g/#", "$share/g/d1/+")
                             .map(filter -> subscribe(member, filter)))
                     .containsExactly(1, 1, 0x8F, 0x8F);
+            assertThat(subscribe(member, "$share/g/d2/state"))
+                    .as("its messages would leave the rule's topic once d2 has one")
+                    .isEqualTo(0x8F);
             from.publish("d1/other", "1", 1);
             from.publish("d1/state", "1", 1);
             from.publish("jobs/new/1", "1", 1);

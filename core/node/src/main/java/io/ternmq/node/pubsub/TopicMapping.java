@@ -136,10 +136,18 @@ public final class TopicMapping {
         boolean exists = own != null && catalog.topic(own) != null;
         for (MappingRule rule : config.rules()) {
             if ((!exists || rule.namesFirstLevel()) && rule.filter().overlaps(filter)) {
-                return rule.filter().covers(filter) ? rule.topic() : null;
+                // Such a rule ceases to apply to a first level as soon as that gets a topic.
+                boolean mayMove = !rule.namesFirstLevel() && own != null && own.length() <= TopicConfig.NAME_CHARS_MAX;
+                return rule.filter().covers(filter) && !mayMove ? rule.topic() : null;
             }
         }
         return own != null && own.length() > TopicConfig.NAME_CHARS_MAX ? Names.DEVICES_TOPIC : own;
+    }
+
+    /** Returns the topic that a shared subscription consumes: that of its first level if a new rule has split it. */
+    public String sharedTopic(TopicFilter filter) {
+        String only = onlyTopic(filter);
+        return only == null ? Objects.requireNonNullElse(filter.brokerTopic(), Names.DEVICES_TOPIC) : only;
     }
 
     /**

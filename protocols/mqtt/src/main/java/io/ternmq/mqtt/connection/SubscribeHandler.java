@@ -139,6 +139,12 @@ final class SubscribeHandler {
                             + SharedFilter.of(text).group() + "'");
         }
         String topic = (isShared ? SharedFilter.of(text).filter() : TopicFilter.of(text)).brokerTopic();
+        if (topic == null && isShared) {
+            return principal.mayReceivePublished(
+                            "", SharedFilter.of(text).filter().toString(), client.id())
+                    ? null
+                    : new FilterError(ReasonCode.NOT_AUTHORIZED, "the user may not receive all of '" + text + "'");
+        }
         if (topic == null) {
             return principal.isAuthenticated() ? null : new FilterError(ReasonCode.NOT_AUTHORIZED, "not authenticated");
         }

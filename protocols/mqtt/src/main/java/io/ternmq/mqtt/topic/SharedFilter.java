@@ -3,9 +3,7 @@ package io.ternmq.mqtt.topic;
 import io.ternmq.node.pubsub.TopicMapping;
 import io.ternmq.protocol.mqtt.TopicFilter;
 import io.ternmq.protocol.mqtt.TopicName;
-import io.ternmq.shard.catalog.Names;
 import java.util.Locale;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,13 +40,14 @@ public record SharedFilter(String group, TopicFilter filter) {
         return mapping.onlyTopic(filter) != null
                 ? null
                 : "filter: '" + filter
-                        + "' (expected: one whose messages are all in one topic, since it is shared: with a first level that is no wildcard, or within one rule of mqtt.topic-map)";
+                        + "' (expected: one whose messages stay in one topic, since it is shared: within one rule of"
+                        + " mqtt.topic-map and with that rule's first level, or with a first level that is no wildcard"
+                        + " and that no rule applies to)";
     }
 
-    /** Returns the topic that the group consumes. If a new rule has split the filter, it is that of the first level. */
+    /** Returns the topic that the group consumes. */
     public String topic(TopicMapping mapping) {
-        String only = mapping.onlyTopic(filter);
-        return only == null ? Objects.requireNonNullElse(filter.brokerTopic(), Names.DEVICES_TOPIC) : only;
+        return mapping.sharedTopic(filter);
     }
 
     /** Returns an error message if the filter is invalid, or else null. */
