@@ -205,6 +205,14 @@ public final class MqttConnections {
 
     /** Closes timed-out and stalled connections and ends expired sessions. Call once per second. */
     public void sweep() {
+        try {
+            sweepAll();
+        } catch (RuntimeException failure) { // It would silently cancel the periodic task.
+            LOG.error("The periodic MQTT checks failed, and run again in a second", failure);
+        }
+    }
+
+    private void sweepAll() {
         sweeps++;
         boolean renewsMembership = sweeps % SWEEPS_PER_MEMBERSHIP_RENEWAL == 0;
         for (MqttConnection connection : List.copyOf(open)) {

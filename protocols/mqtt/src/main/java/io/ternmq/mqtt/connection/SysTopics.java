@@ -4,12 +4,14 @@ import io.ternmq.admin.Right;
 import io.ternmq.broker.account.Principal;
 import io.ternmq.mqtt.message.PublishContent;
 import io.ternmq.mqtt.session.SubscriptionRequest;
+import io.ternmq.mqtt.topic.FilterTree;
 import io.ternmq.node.pubsub.PubSub;
 import io.ternmq.protocol.mqtt.TopicFilter;
 import io.ternmq.protocol.mqtt.TopicName;
 import io.ternmq.shard.memory.Charge;
 import io.ternmq.shard.memory.MemoryUse;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -20,7 +22,6 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 
 /**
  * The topics below {@code $SYS/}: the server's statistics, and the states that bridges report. As in Mosquitto, each
@@ -55,9 +56,14 @@ final class SysTopics {
     /** A subscriber's position. Versions up to {@code retainedTo} are sent only as retained values of new filters. */
     private static final class Cursor {
         private final Set<String> newFilters = new HashSet<>();
-        private List<SubscriptionRequest> subscriptions = List.of();
+        private final Charge charge;
+        private FilterTree<SubscriptionRequest> subscriptions = new FilterTree<>();
         private long sentTo;
         private long retainedTo;
+
+        Cursor(Charge charge) {
+            this.charge = charge;
+        }
     }
 
     SysTopics(MqttConnections connections, PubSub pubSub, MqttTraffic traffic) {
@@ -122,17 +128,22 @@ final class SysTopics {
     /** Replaces the client's subscriptions to these topics. */
     void update(MqttConnection client, List<SubscriptionRequest> subscriptions) {
         if (subscriptions.isEmpty() || !client.isOpen()) {
-            cursors.remove(client);
+            Cursor ended = cursors.remove(client);
+            if (ended != null) {
+                ended.charge.resize(0);
+            }
             return;
         }
         if (!cursors.containsKey(client)) {
             boolean unused = sampleIfDue();
-            Cursor cursor = new Cursor();
+            Cursor cursor = new Cursor(pubSub.memory().newCharge(MemoryUse.SUBSCRIPTIONS));
             cursor.sentTo = version;
             cursors.put(client, cursor);
         }
         Cursor cursor = Objects.requireNonNull(cursors.get(client));
-        cursor.subscriptions = subscriptions;
+        cursor.subscriptions = new FilterTree<>();
+        subscriptions.forEach(each -> cursor.subscriptions.add(TopicFilter.of(each.filter()), each));
+        cursor.charge.resize(cursor.subscriptions.heapBytes());
         if (!cursor.newFilters.isEmpty()) {
             cursor.newFilters.retainAll(new HashSet<>(
                     subscriptions.stream().map(SubscriptionRequest::filter).toList()));
@@ -206,11 +217,12 @@ final class SysTopics {
 
     private static void send(MqttConnection client, Cursor cursor, Value value) {
         boolean isRetained = value.version() <= cursor.retainedTo;
-        Predicate<SubscriptionRequest> applies = each -> !isRetained || cursor.newFilters.contains(each.filter());
-        List<SubscriptionRequest> matches = cursor.subscriptions.stream()
-                .filter(applies)
-                .filter(each -> TopicFilter.of(each.filter()).matches(value.topic()))
-                .toList();
+        List<SubscriptionRequest> matches = new ArrayList<>();
+        cursor.subscriptions.match(value.topic(), each -> {
+            if (!isRetained || cursor.newFilters.contains(each.filter())) {
+                matches.add(each);
+            }
+        });
         if (!matches.isEmpty()) {
             client.publish(
                     value.topic(),

@@ -43,6 +43,7 @@ final class Outbox implements ApplicationMessageCache.Loader {
     private long chargedBytes;
     private int nextPacketId = SessionQueue.PACKET_IDS + 1;
     private boolean isLoading;
+    private int searchedSlices;
     private boolean isSearchPaused;
     private boolean isPumping;
     private boolean needsPump;
@@ -127,6 +128,7 @@ final class Outbox implements ApplicationMessageCache.Loader {
             return;
         }
         isPumping = true;
+        searchedSlices = 0;
         try {
             while (needsPump && !isClosed && sessionConnection.isReady()) {
                 needsPump = false;
@@ -175,7 +177,8 @@ final class Outbox implements ApplicationMessageCache.Loader {
             deliveryBytes += portion.get(i).heapBytes();
         }
         largestCount = Math.max(largestCount, waiting.size());
-        if (portion.isEmpty() && !matches.isEmpty()) { // A long search lets other clients have their turn.
+        searchedSlices += matches.sliceCount();
+        if (searchedSlices >= RetainedMatches.SLICES_PER_POLL) { // Long searches, or many, let others have their turn.
             isSearchPaused = true;
             context.pubSub().later(0, () -> {
                 isSearchPaused = false;

@@ -17,7 +17,7 @@ final class RetainedMatches {
     private static final int HEAP_BYTES = 300;
 
     /** Limits how long one poll keeps the event loop busy. */
-    private static final int SLICES_PER_POLL = 16;
+    static final int SLICES_PER_POLL = 16;
 
     private final RetainedIndex index;
     private final MqttSessionStore.Options options;
@@ -31,6 +31,7 @@ final class RetainedMatches {
     private final @Nullable String prefix;
 
     private boolean isParentDue;
+    private int sliceCount;
     private @Nullable String next;
 
     RetainedMatches(RetainedIndex index, MqttSessionStore.Options options, Predicate<String> isPermitted) {
@@ -54,6 +55,11 @@ final class RetainedMatches {
         return next == null && !isParentDue;
     }
 
+    /** Returns how many slices of the index the last poll has read. */
+    int sliceCount() {
+        return sliceCount;
+    }
+
     /** Returns up to {@code countMax} further deliveries. The result may be empty although more follow. */
     List<MqttDelivery> poll(int countMax) {
         List<MqttDelivery> portion = new ArrayList<>();
@@ -62,7 +68,9 @@ final class RetainedMatches {
             offer(parent, index.get(parent), portion);
         }
         TopicFilter filter = TopicFilter.of(options.filter());
-        for (int i = 0; i < SLICES_PER_POLL && next != null && prefix != null; i++) {
+        sliceCount = 0;
+        while (sliceCount < SLICES_PER_POLL && next != null && prefix != null) {
+            sliceCount++;
             PagedMap.Slice<RetainedRef> slice = index.from(next);
             for (Map.Entry<String, RetainedRef> entry : slice.entries().entrySet()) {
                 if (portion.size() >= countMax || !entry.getKey().startsWith(prefix)) {

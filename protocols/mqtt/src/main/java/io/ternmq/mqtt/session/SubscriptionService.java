@@ -267,11 +267,15 @@ public final class SubscriptionService {
                             .hasCapacity(MemoryUse.DELIVERIES, (long) REFERENCE_HEAP_BYTES * REFERENCES_PER_BATCH)
                     ? REFERENCES_PER_BATCH
                     : 1;
-            while (references.size() < countMax && !queuedMatches.isEmpty()) {
+            int slices = 0;
+            while (references.size() < countMax
+                    && slices < RetainedMatches.SLICES_PER_POLL
+                    && !queuedMatches.isEmpty()) {
                 RetainedMatches matches = queuedMatches.element();
                 for (MqttDelivery mqttDelivery : matches.poll(countMax - references.size())) {
                     references.put(mqttDelivery, atomicBatch.enqueue(queue, mqttDelivery.encode()));
                 }
+                slices += matches.sliceCount();
                 if (!matches.isEmpty()) {
                     break;
                 }
