@@ -25,7 +25,6 @@ import io.ternmq.mqtt.connection.PacketReader;
 import io.ternmq.mqtt.session.MqttSessions;
 import io.ternmq.mqtt.tunnel.TunnelChannel;
 import io.ternmq.node.LocalShard;
-import io.ternmq.node.Node;
 import io.ternmq.node.admin.local.ShardMqtt;
 import io.ternmq.node.messaging.Messaging;
 import io.ternmq.node.pubsub.PubSub;
@@ -76,7 +75,7 @@ public final class MqttServer implements AutoCloseable {
         this.messaging = messaging;
         this.administration = shard.service(ShardMqtt.class);
         this.tunnels = shard.service(Tunnels.class);
-        Node node = shard.node();
+        var node = shard.node();
         IoHandlerFactory handlers = Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
         this.group = new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("tern-mqtt"), handlers);
         this.loop = (EventLoop) group.iterator().next();

@@ -8,9 +8,9 @@ import io.ternmq.broker.request.Callback;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.Completion;
 import io.ternmq.broker.request.LoopCallback;
+import io.ternmq.log.LogReader;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.log.RecordSink;
-import io.ternmq.log.LogReader;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Topic;
@@ -125,7 +125,8 @@ public final class ConsumeService {
      * @param found receives each message on a reader thread
      * @param callback called after the last lookup
      */
-    public void readAt(Client client, String likelyTopic, long[] positions, FoundRecord found, Callback<Boolean> callback) {
+    public void readAt(
+            Client client, String likelyTopic, long[] positions, FoundRecord found, Callback<Boolean> callback) {
         client.principal().requireRead();
         Topic likely = broker.catalog().topic(likelyTopic);
         int queueNo = likely == null ? -1 : likely.queueNo(0);

@@ -2,7 +2,6 @@ package io.ternmq.mqtt.memory;
 
 import io.ternmq.broker.request.Callback;
 import io.ternmq.mqtt.message.ApplicationMessage;
-import io.ternmq.node.pubsub.MessageLocator;
 import io.ternmq.node.pubsub.PubSub;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.shard.command.RejectedException;
@@ -226,12 +225,12 @@ public final class ApplicationMessageCache {
         } else {
             loadCount++;
             Load load = new Load(loader, locations);
-            pubSub.locator().read(locations, load, load);
+            pubSub.locator().read(locations, load::found, load);
         }
     }
 
     /** One read, filled on a reader thread and completed on the event loop. */
-    private final class Load implements MessageLocator.RecordVisitor, Callback<Boolean> {
+    private final class Load implements Callback<Boolean> {
         private final Loader loader;
         private final long[] locations;
         private final @Nullable ApplicationMessage[] messages;
@@ -245,8 +244,7 @@ public final class ApplicationMessageCache {
             this.exists = new boolean[locations.length];
         }
 
-        @Override
-        public void found(int i, MessageRecord record) {
+        void found(int i, MessageRecord record) {
             exists[i] = true;
             if (i == 0 || bytes < LOAD_BYTES_MAX) {
                 ApplicationMessage message = ApplicationMessage.at(record, locations[i], pubSub.mapping());

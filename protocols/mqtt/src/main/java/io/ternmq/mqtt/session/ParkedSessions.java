@@ -217,16 +217,23 @@ final class ParkedSessions {
         long fromMs = session.parkedMs() - TIME_MARGIN_MS;
         long[] own = {};
         for (String filter : session.queueingFilters()) {
-            long[] all = merge(own, state.reads().positions(ParkedReference.TOPIC, FilterSketch.key(filter), fromMs, fromPosition, countMax));
+            long[] all = merge(
+                    own,
+                    state.reads()
+                            .positions(
+                                    ParkedReference.TOPIC, FilterSketch.key(filter), fromMs, fromPosition, countMax));
             own = all.length > countMax ? Arrays.copyOfRange(all, all.length - countMax, all.length) : all;
         }
         // These may all be for other sessions, so they must not displace the session's own.
-        return merge(own, state.reads().positions(ParkedReference.TOPIC, ParkedReference.ANY_KEY, fromMs, fromPosition, POSITIONS_MAX));
+        return merge(
+                own,
+                state.reads()
+                        .positions(
+                                ParkedReference.TOPIC, ParkedReference.ANY_KEY, fromMs, fromPosition, POSITIONS_MAX));
     }
 
     private static long[] merge(long[] sorted, LongArrayList more) {
-        long[] added =
-                more.toLongArray();
+        long[] added = more.toLongArray();
         if (added.length == 0) {
             return sorted;
         }
