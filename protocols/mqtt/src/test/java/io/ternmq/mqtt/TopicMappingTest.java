@@ -108,7 +108,7 @@ class TopicMappingTest {
             }
         }
         assertThat(Stream.of("d1", "states", "old", "alarms").map(server::stored))
-                .containsExactly(-1L, 2L, 2L, 1L);
+                .containsExactly(-1L, 3L, 1L, 1L);
 
         configure("", 100);
         try (var reader = persistent()) {
@@ -119,16 +119,13 @@ class TopicMappingTest {
 
     @Test
     void aSharedSubscriptionMustLieInOneTopic() throws Exception {
-        configure("+/state=states", 0);
+        configure("jobs/#=jobs, +/state=states", 100);
         try (var member = client("member");
                 var from = client("from")) {
-            assertThat(Stream.of("$share/g/+/state", "$share/g/jobs/new/#", "$share/g/#", "$share/g/d1/+")
+            assertThat(Stream.of("$share/g/+/state", "$share/g/jobs/#", "$share/g/#", "$share/g/d1/+")
                             .map(filter -> subscribe(member, filter)))
                     .containsExactly(1, 1, 0x8F, 0x8F);
-            assertThat(subscribe(member, "$share/g/d2/state"))
-                    .as("its messages would leave the rule's topic once d2 has one")
-                    .isEqualTo(0x8F);
-            from.publish("d1/other", "1", 1);
+            from.publish("d1/other", "creates its topic", 1);
             from.publish("d1/state", "1", 1);
             from.publish("jobs/new/1", "1", 1);
 

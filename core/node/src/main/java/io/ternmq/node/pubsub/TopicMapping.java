@@ -100,13 +100,12 @@ public final class TopicMapping {
      */
     public TopicName place(String name, Predicate<String> needsOwnTopic) {
         TopicName own = TopicName.of(name);
-        boolean exists = catalog.topic(own.topic()) != null;
         for (MappingRule rule : config.rules()) {
-            if ((!exists || rule.namesFirstLevel()) && rule.filter().matches(name)) {
+            if (rule.filter().matches(name)) {
                 return rule.topic().equals(own.topic()) ? own : inCommon(rule.topic(), name);
             }
         }
-        if (exists) {
+        if (catalog.topic(own.topic()) != null) {
             return own;
         }
         if (own.topic().length() > TopicConfig.NAME_CHARS_MAX) {
@@ -133,12 +132,12 @@ public final class TopicMapping {
     /** Returns the one topic that stores all names that match the filter, or null if there are several. */
     public @Nullable String onlyTopic(TopicFilter filter) {
         String own = filter.brokerTopic();
-        boolean exists = own != null && catalog.topic(own) != null;
         for (MappingRule rule : config.rules()) {
-            if ((!exists || rule.namesFirstLevel()) && rule.filter().overlaps(filter)) {
-                // Such a rule ceases to apply to a first level as soon as that gets a topic.
-                boolean mayMove = !rule.namesFirstLevel() && own != null && own.length() <= TopicConfig.NAME_CHARS_MAX;
-                return rule.filter().covers(filter) && !mayMove ? rule.topic() : null;
+            // A rule that keeps a first level in its own topic takes it out of shared filters that begin with a
+            // wildcard.
+            boolean isExempt = own == null && rule.topic().equals(rule.filter().brokerTopic());
+            if (!isExempt && rule.filter().overlaps(filter)) {
+                return rule.filter().covers(filter) ? rule.topic() : null;
             }
         }
         return own != null && own.length() > TopicConfig.NAME_CHARS_MAX ? Names.DEVICES_TOPIC : own;

@@ -40,12 +40,6 @@ public record TopicRules(List<MappingRule> rules, int topicsMax) {
             return isValid ? new MappingRule(TopicFilter.of(filter), topic) : null;
         }
 
-        /** Returns whether the filter's first level is not a wildcard. */
-        boolean namesFirstLevel() {
-            String first = filter.levels().get(0);
-            return !first.equals(TopicFilter.SINGLE_LEVEL) && !first.equals(TopicFilter.MULTI_LEVEL);
-        }
-
         @Override
         public String toString() {
             return filter + "=" + TopicName.of(topic, null);

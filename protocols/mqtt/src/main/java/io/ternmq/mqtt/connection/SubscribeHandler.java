@@ -115,6 +115,10 @@ final class SubscribeHandler {
         String problem = isShared ? SharedFilter.validate(text) : TopicFilter.validate(text);
         if (problem == null && isShared) {
             problem = SharedFilter.of(text).problem(mqttConnections.pubSub().mapping());
+            if (problem != null) { // MQTT 3 has no reason strings
+                mqttConnections.warn(
+                        "shared filter", "Rejected a subscription of the MQTT client '" + client.id() + "'", problem);
+            }
         }
         if (problem != null) {
             return new FilterError(ReasonCode.FILTER_INVALID, problem);

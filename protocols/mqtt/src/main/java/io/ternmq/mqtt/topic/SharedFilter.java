@@ -41,8 +41,8 @@ public record SharedFilter(String group, TopicFilter filter) {
                 ? null
                 : "filter: '" + filter
                         + "' (expected: one whose messages stay in one topic, since it is shared: within one rule of"
-                        + " mqtt.topic-map and with that rule's first level, or with a first level that is no wildcard"
-                        + " and that no rule applies to)";
+                        + " mqtt.topic-map, or with a first level that is no wildcard and that no rule overlaps;"
+                        + " a first rule such as jobs/#=jobs keeps a first level together)";
     }
 
     /** Returns the topic that the group consumes. */
