@@ -8,6 +8,7 @@ import io.ternmq.http.HttpServer;
 import io.ternmq.http.HttpSettings;
 import io.ternmq.http.metrics.ProcessMetrics;
 import io.ternmq.http.websocket.MqttWebSockets;
+import io.ternmq.node.FindOtherGroups;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.Node;
 import io.ternmq.node.admin.NodeAdmin;
@@ -38,6 +39,7 @@ final class NodeServices implements AutoCloseable {
     NodeServices(Node node, ServerConfig config) {
         this.node = node;
         this.messaging = new Messaging(node);
+        node.register(FindOtherGroups.class);
         PubSub.register(node);
         TunnelAcceptor.register(node);
         if (config.get(ServerSetting.MQTT_ENABLED)) {

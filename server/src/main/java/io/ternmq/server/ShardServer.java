@@ -12,6 +12,7 @@ import io.ternmq.grpc.GrpcSettings;
 import io.ternmq.grpc.gateway.GrpcGateway;
 import io.ternmq.http.api.InitialDefinitions;
 import io.ternmq.mqtt.MqttServer;
+import io.ternmq.node.FindOtherGroups;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.ShardIdentity;
 import io.ternmq.node.admin.AdminCaller;
@@ -74,6 +75,7 @@ final class ShardServer implements AutoCloseable {
             }
             LiveSettings settings = runtime.services().settings();
             closers.push(settings.subscribe(config -> shard.setLimits(shardLimits(config, settings.isLoaded()))));
+            shard.setPeerGroups(FindOtherGroups.peersOf(runtime.node(), plan.number()));
             shard.start();
             Broker broker = runtime.newBroker(plan.config(), shard, replies);
             closers.push(broker::close);

@@ -12,6 +12,7 @@ import io.ternmq.shard.record.LogTrimmed;
 import io.ternmq.shard.retention.ExpiredCounts;
 import io.ternmq.shard.retention.Expiry;
 import io.ternmq.shard.retention.LogPace;
+import io.ternmq.shard.retention.PeerGroups;
 import io.ternmq.shard.state.ShardState;
 import io.ternmq.shard.timer.TimedDelivery;
 import java.util.List;
@@ -100,6 +101,11 @@ final class RetentionTask {
     void begin(Consumer<Command> executor) {
         log.settleMovesNow(); // a follower may have applied a trim before it fsynced the copies
         expiry.repair(executor);
+    }
+
+    /** Thread-safe. */
+    void setPeerGroups(PeerGroups peers) {
+        expiry.setPeers(peers);
     }
 
     /** Thread-safe. */

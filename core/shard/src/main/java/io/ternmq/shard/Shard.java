@@ -20,6 +20,7 @@ import io.ternmq.shard.dedup.RetriedSends;
 import io.ternmq.shard.lease.Leases;
 import io.ternmq.shard.memory.MemoryAccount;
 import io.ternmq.shard.retention.ExpiredCounts;
+import io.ternmq.shard.retention.PeerGroups;
 import io.ternmq.shard.tail.LogTail;
 import io.ternmq.shard.tail.QueueWatch;
 import io.ternmq.shard.transaction.Transactions;
@@ -144,6 +145,11 @@ public final class Shard implements AutoCloseable {
         log.setRetention(settings.log().retention());
         leases().setInFlightMax(settings.openMessagesMax());
         transactions().setUndecidedMax(settings.transactions().undecidedMax());
+    }
+
+    /** Makes retention respect the groups of other shards. Call before {@link #start}. */
+    public void setPeerGroups(PeerGroups peers) {
+        loop.setPeerGroups(peers);
     }
 
     public void start() {

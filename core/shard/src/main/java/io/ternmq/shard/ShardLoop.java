@@ -19,6 +19,7 @@ import io.ternmq.shard.delivery.Deadlines;
 import io.ternmq.shard.delivery.Waiters;
 import io.ternmq.shard.lease.Leases;
 import io.ternmq.shard.retention.ExpiredCounts;
+import io.ternmq.shard.retention.PeerGroups;
 import io.ternmq.shard.state.PendingProgress;
 import io.ternmq.shard.state.ShardState;
 import io.ternmq.shard.tail.QueueWatch;
@@ -267,6 +268,10 @@ final class ShardLoop {
     /** Thread-safe. */
     Map<ExpiredCounts.Pair, Long> expired() {
         return retentionTask.expired();
+    }
+
+    void setPeerGroups(PeerGroups peers) {
+        retentionTask.setPeerGroups(peers);
     }
 
     Leases leases() {

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
@@ -184,6 +185,28 @@ class TopicRetentionTest {
         shard.run(MINUTE_MS);
         assertThat(shard.read("jobs")).isEmpty();
         assertThat(shard.shard().expired()).isEmpty();
+    }
+
+    @Test
+    void consumedMessagesStayUnlessAllOtherShardsHaveNoFurtherGroup() {
+        shard.shard().setPeerGroups(known -> new CompletableFuture<>());
+        shard.ask(ShardFixture.put("jobs", 1, Map.of("retention.time", "consumed")));
+        shard.ask(ShardFixture.put("short", 1, Map.of("retention.time", "1s")));
+        fill("jobs", 5);
+        commit("billing", "jobs", 5);
+        fill("short", 5);
+        shard.run(MINUTE_MS);
+        assertThat(shard.read("short")).isEmpty();
+        shard.shard().setPeerGroups(known -> CompletableFuture.failedFuture(new IllegalStateException("no leader")));
+        shard.run(MINUTE_MS);
+        shard.shard().setPeerGroups(known -> CompletableFuture.completedFuture(Set.of("jobs")));
+        shard.run(MINUTE_MS);
+        assertThat(shard.read("jobs")).hasSize(5);
+
+        shard.shard().setPeerGroups(known -> CompletableFuture.completedFuture(Set.of()));
+        shard.run(MINUTE_MS);
+
+        assertThat(shard.read("jobs")).isEmpty();
     }
 
     @Test

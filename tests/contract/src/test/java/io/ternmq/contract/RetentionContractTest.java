@@ -22,6 +22,8 @@ import io.ternmq.admin.NameEscaping;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.admin.StorageUse;
 import io.ternmq.jdbc.server.DatabaseKind;
+import io.ternmq.node.backup.BackupStore;
+import io.ternmq.node.backup.Restore;
 import io.ternmq.runtime.EngineMQ;
 import io.ternmq.server.ClusteredServer;
 import io.ternmq.server.ServerConfig;
@@ -49,6 +51,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -148,6 +151,7 @@ class RetentionContractTest {
                 .text("grpc.enabled", "false", "test")
                 .text("mqtt.enabled", "false", "test")
                 .text("http.enabled", "false", "test")
+                .text("backup.destination", folder.resolve(name + "-backups").toString(), "test")
                 .text(key, value, "test")
                 .settings();
     }
@@ -235,6 +239,36 @@ class RetentionContractTest {
     }
 
     @OnEachEngine
+    void aGroupWithAnOffsetInOnePartitionHoldsAllOthers(Setup setup) throws Exception {
+        open(setup);
+        String control = topic + "-control";
+        String slow = group + "-slow";
+        admin.putTopic(topic, 2);
+        admin.putTopic(control, 2);
+        List<SendReceipt> sent = new ArrayList<>();
+        for (int i = 0; i < 20; i++) {
+            sent.add(mq.send(Message.to(topic).orderingGroup("key" + i).body("held")));
+            mq.send(Message.to(control).orderingGroup("key" + i).body("free"));
+        }
+        assertThat(sent.stream().map(SendReceipt::partition).distinct())
+                .hasSize(2 * server.shards().size());
+        join(group, Instant.MAX);
+        admin.reset(group, control, Instant.MAX);
+        admin.configureGroup(slow, UnaryOperator.identity());
+        admin.reset(slow, sent.get(0).partition(), 1);
+
+        configure(TopicSettings::retainUntilConsumed);
+        admin.configureTopic(control, TopicSettings::retainUntilConsumed);
+
+        eventually(() -> assertThat(stored(control)).isEmpty());
+        eventually(() -> assertThat(stored(topic)).hasSizeLessThan(20));
+        assertThat(stored(topic)).hasSize(19);
+        admin.reset(slow, topic, Instant.MAX);
+        configure(settings -> settings.retentionSize(1L << 30)); // a change takes effect at once
+        eventually(() -> assertThat(stored(topic)).isEmpty());
+    }
+
+    @OnEachEngine
     void retentionIsValidatedExportedAndShownAsStorage(Setup setup) throws Exception {
         open(setup);
         configure(settings -> settings.retention(Duration.ofDays(90)).retentionSize(1L << 30));
@@ -269,6 +303,25 @@ class RetentionContractTest {
         assertThat(use.messageBytes()).isGreaterThanOrEqualTo(30_000);
         assertThat(use.timerBytes()).isGreaterThanOrEqualTo(1_000);
         assertThat(use.indexBytes()).isPositive();
+    }
+
+    @Test
+    void aRestoreKeepsWhatWasSentAfterAPurge() throws Exception {
+        open(Setup.SHARDS);
+        configure(TopicSettings::retainForever);
+        IntStream.range(0, 20).forEach(i -> mq.send(Message.to(topic).body("purged")));
+        admin.purgeTopic(topic);
+        IntStream.range(0, 6).forEach(i -> mq.send(Message.to(topic).body("kept")));
+        BackupStore store = BackupStore.of(admin.backup().destination(), System::currentTimeMillis);
+        var withoutHold = new Restore.Options(new byte[0], 0, System::currentTimeMillis, bytes -> {});
+        assertThat(Restore.of(store, null, Restore.EVERYTHING).into(folder.resolve("restored"), withoutHold))
+                .isEmpty();
+
+        try (TernServer restored = TernServer.start(settings("restored", PORT + 160, "server.shards", "2"));
+                TernMQ queue = TernMQ.open("tern://127.0.0.1:" + restored.nameServerPort())) {
+            admin = queue.admin();
+            assertThat(stored(topic)).hasSize(6).containsOnly("kept");
+        }
     }
 
     private void join(String name, Instant from) {

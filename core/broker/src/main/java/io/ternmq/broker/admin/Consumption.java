@@ -12,6 +12,7 @@ import io.ternmq.shard.state.PendingProgress;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -85,6 +86,22 @@ public final class Consumption {
             }
         }
         return groups;
+    }
+
+    /** Returns those of the topics in which a group other than the given ones has committed offsets. */
+    public Set<String> topicsWithOtherGroups(Map<String, Set<String>> groupsByTopic) {
+        return shard.execute(outcome -> StateCommands.readProgress(
+                progress -> {
+                    Set<String> topics = new TreeSet<>();
+                    progress.forEach((group, topic) -> {
+                        Set<String> known = groupsByTopic.get(topic);
+                        if (known != null && !known.contains(group)) {
+                            topics.add(topic);
+                        }
+                    });
+                    return topics;
+                },
+                outcome));
     }
 
     /** Returns the store time of the message at the offset in epoch milliseconds, or {@link StoreTimes#NONE}. */

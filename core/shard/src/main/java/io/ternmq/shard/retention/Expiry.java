@@ -19,9 +19,12 @@ import io.ternmq.shard.state.ShardState;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.LongPredicate;
@@ -43,6 +46,7 @@ public final class Expiry {
     private static final String OPEN = "open";
     private static final long INTERVAL_MS = 10_000;
     private static final long PAUSE_MS = 10;
+    private static final long PEER_WAIT_MS = 5_000;
 
     /** The server's retention time is enforced in steps of this fraction of it, so that it takes few records. */
     private static final int SERVER_TIME_STEPS = 64;
@@ -56,6 +60,8 @@ public final class Expiry {
     private final ExpiredCounts expired;
     private QueueTally.@Nullable Source source;
     private Map<String, TopicTally> tallies = new HashMap<>();
+    private volatile PeerGroups peers = PeerGroups.NONE;
+    private @Nullable PeerCheck peerCheck;
     private volatile @Nullable Survey survey;
     private LogSettings.@Nullable RetentionPolicy surveyedPolicy;
     private long surveyedStart;
@@ -77,6 +83,12 @@ public final class Expiry {
     record Totals(
             long startPosition, long logBytes, long retainedBytes, long ownBytes, Map<Integer, Long> compactBefore) {}
 
+    /**
+     * Precedes a survey. The offsets are read before the other shards are asked, so that a group which starts there
+     * meanwhile misses only what was consumed before it started.
+     */
+    private record PeerCheck(Map<Topic, long[]> consumed, CompletableFuture<Set<String>> heldTopics, long deadlineMs) {}
+
     /** @param agesAt returns, for a time, a thread-safe function from store times to ages */
     public Expiry(
             CommitLog log,
@@ -89,6 +101,11 @@ public final class Expiry {
         this.segmentBytes = segmentBytes;
         this.agesAt = agesAt;
         this.expired = expired;
+    }
+
+    /** Thread-safe. */
+    public void setPeers(PeerGroups newPeers) {
+        peers = newPeers;
     }
 
     /** Returns whether segments may hold messages that must outlive them, or that were purged. */
@@ -123,7 +140,8 @@ public final class Expiry {
 
     /** Returns whether {@link #decide} has something to do. */
     public boolean isDue(long nowMs) {
-        return nowMs >= nextMs || (seenVersion != state.topics().retentionVersion() && survey == null);
+        return nowMs >= nextMs
+                || (seenVersion != state.topics().retentionVersion() && survey == null && peerCheck == null);
     }
 
     /** Makes the next survey due at once. */
@@ -162,10 +180,10 @@ public final class Expiry {
             return false;
         }
         Survey current = survey;
-        if (current == null) {
+        if (current == null && peerCheck == null) {
             seenVersion = state.topics().retentionVersion();
         }
-        if (current == null && !isActive()) {
+        if (current == null && peerCheck == null && !isActive()) {
             tallies.clear();
             totals = null;
             nextMs = Long.MAX_VALUE;
@@ -185,17 +203,23 @@ public final class Expiry {
     }
 
     private void begin(Decision decision) {
+        PeerCheck check = peerCheck == null ? askPeers(decision) : peerCheck;
+        if (!check.heldTopics().isDone() && decision.nowMs() < check.deadlineMs()) {
+            peerCheck = check;
+            return;
+        }
+        peerCheck = null;
         LogSettings.RetentionPolicy server = log.retention();
         if (!server.equals(surveyedPolicy)) {
             tallies.clear();
             totals = null;
             surveyedPolicy = server;
         }
-        Map<String, long[]> consumed = consumed(decision);
+        Map<String, long[]> consumed = consumedEverywhere(check);
         Map<String, TopicTally> current = new HashMap<>();
         state.topics().forEach(topic -> {
             TopicTally known = tallies.get(topic.name());
-            TopicTally tally = known != null && isCurrent(known) ? known : new TopicTally(topic);
+            TopicTally tally = known != null && isCurrent(known.topic()) ? known : new TopicTally(topic);
             tally.setConsumed(
                     tally.kind() == Kind.WAITING ? WaitingTopics.delivered(topic, state) : consumed.get(topic.name()));
             current.put(topic.name(), tally);
@@ -212,9 +236,48 @@ public final class Expiry {
         log.wakeBackground();
     }
 
+    /** Asks only about the topics that have consumed messages left. */
+    private PeerCheck askPeers(Decision decision) {
+        Map<Topic, long[]> consumed = new HashMap<>();
+        Map<String, Set<String>> groups = new HashMap<>();
+        consumed(decision).forEach((name, offsets) -> {
+            Topic topic = Objects.requireNonNull(state.topics().get(name));
+            if (IntStream.range(0, offsets.length)
+                    .anyMatch(queueId -> offsets[queueId] > log.queues().minOffset(topic.queueNo(queueId)))) {
+                consumed.put(topic, offsets);
+                groups.put(name, new HashSet<>());
+            }
+        });
+        decision.progress().forEach((group, name) -> {
+            Set<String> known = groups.get(name);
+            if (known != null) {
+                known.add(group);
+            }
+        });
+        return new PeerCheck(
+                consumed,
+                (groups.isEmpty() ? PeerGroups.NONE : peers).topicsWithOthers(groups),
+                decision.nowMs() + PEER_WAIT_MS);
+    }
+
+    /** A group with offsets only in other shards needs all messages of this one, and so may an unreachable shard's. */
+    private Map<String, long[]> consumedEverywhere(PeerCheck check) {
+        Map<String, long[]> consumed = new HashMap<>();
+        check.heldTopics().cancel(false);
+        if (!check.heldTopics().isCompletedExceptionally()) {
+            Set<String> held = check.heldTopics().join();
+            check.consumed().forEach((topic, offsets) -> {
+                if (isCurrent(topic) && !held.contains(topic.name())) {
+                    consumed.put(topic.name(), offsets);
+                }
+            });
+        }
+        return consumed;
+    }
+
     @SuppressWarnings("ReferenceEquality") // each change of a topic creates a new object
-    private boolean isCurrent(TopicTally tally) {
-        return tally.topic() == state.topics().get(tally.topic().name());
+    private boolean isCurrent(Topic topic) {
+        return topic == state.topics().get(topic.name());
     }
 
     /** A topic without a time of its own loses no message that deleting whole segments by age would have kept. */
@@ -274,7 +337,7 @@ public final class Expiry {
     /** Discards the tallies of topics that were changed, or whose groups went back, while the survey was running. */
     private void plan(Decision decision, List<QueuesTrimmed> records, Map<Integer, Long> compactBefore) {
         Map<String, long[]> consumed = consumed(decision);
-        tallies.values().removeIf(tally -> !isCurrent(tally) || hasGoneBack(tally, consumed));
+        tallies.values().removeIf(tally -> !isCurrent(tally.topic()) || hasGoneBack(tally, consumed));
         Map<String, TopicTally> trimmed = new HashMap<>();
         long bytes = SPARE_BYTES;
         for (TopicTally tally : List.copyOf(tallies.values())) {

@@ -1,0 +1,45 @@
+package io.ternmq.node;
+
+import io.ternmq.broker.admin.AdminExecutor;
+import io.ternmq.broker.request.Callback;
+import io.ternmq.broker.request.Client;
+import io.ternmq.shard.retention.PeerGroups;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+
+/**
+ * Returns the topics in which a shard has offsets of further groups.
+ *
+ * @param known by topic, the groups that do not count
+ */
+public record FindOtherGroups(Map<String, Set<String>> known) implements ShardRequest<Set<String>> {
+    /** Returns what asks all shards of the node except the given one. */
+    public static PeerGroups peersOf(Node node, int number) {
+        return known -> {
+            List<CompletableFuture<Set<String>>> calls = node.router().shards().stream()
+                    .filter(shard -> shard.number() != number)
+                    .map(shard -> node.callAsync(shard, node.internalCaller(), new FindOtherGroups(known)))
+                    .toList();
+            CompletableFuture<Set<String>> all = CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new))
+                    .thenApply(done ->
+                            calls.stream().flatMap(call -> call.join().stream()).collect(Collectors.toSet()));
+            var unused = all.whenComplete((topics, failure) -> calls.forEach(call -> call.cancel(false)));
+            return all;
+        };
+    }
+
+    @Override
+    public void execute(LocalShard shard, Client client, Callback<Set<String>> callback) {
+        client.principal().requireOperator();
+        shard.service(AdminExecutor.class)
+                .submit(client, admin -> admin.consumption().topicsWithOtherGroups(known), callback);
+    }
+
+    @Override
+    public boolean isIdempotent() {
+        return true;
+    }
+}

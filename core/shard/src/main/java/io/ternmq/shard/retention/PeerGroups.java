@@ -1,0 +1,19 @@
+package io.ternmq.shard.retention;
+
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/** Asks the other shards for groups that consume a topic there and have no offsets in this shard yet. */
+public interface PeerGroups {
+    /** For a shard that is the only one. */
+    PeerGroups NONE = known -> CompletableFuture.completedFuture(Set.of());
+
+    /**
+     * Starts the search. Runs on the shard thread, and must neither block nor throw.
+     *
+     * @param known by topic, the groups with offsets in this shard
+     * @return the topics that have a further group; fails if any shard does not respond, and is cancelled on a timeout
+     */
+    CompletableFuture<Set<String>> topicsWithOthers(Map<String, Set<String>> known);
+}
