@@ -164,6 +164,14 @@ final class ShardEvents implements ShardListener {
     }
 
     @Override
+    public void retentionBlocked(long position) {
+        LOG.error(
+                "The retained message at position {} cannot be read, so no segment is deleted. Repair the disk or "
+                        + "purge the topic; unreadable messages are dropped when the disk is full",
+                position);
+    }
+
+    @Override
     public void onCheckpointCompleted(long position, long bytes) {
         LOG.debug("Wrote a checkpoint of {} bytes at position {}", bytes, position);
     }

@@ -62,6 +62,7 @@ final class RetentionTask {
     private long copiedBytes;
     private boolean paused;
     private boolean failed;
+    private long reportedPosition = NONE;
     private long nextMs;
     private long target = NONE;
     /**
@@ -203,6 +204,7 @@ final class RetentionTask {
             long before = log.endPosition();
             for (Relocator relocator : relocators) {
                 if (!relocator.relocate(target, command -> executeCopy(command, executor))) {
+                    reportIfBlocked();
                     nextMs = nowMs
                             + (failed
                                     ? Decision.RETRY_MS
@@ -233,6 +235,13 @@ final class RetentionTask {
             pace.trimmed(copiedBytes, nowMs);
         }
         return 1;
+    }
+
+    private void reportIfBlocked() {
+        if (compaction.blockedPosition() != reportedPosition) {
+            reportedPosition = compaction.blockedPosition();
+            listener.retentionBlocked(reportedPosition);
+        }
     }
 
     private void executeCopy(Command command, Consumer<Command> executor) {

@@ -47,4 +47,10 @@ public interface ShardListener extends LogListener {
      * pause starts.
      */
     default void retentionPaused(long bytes) {}
+
+    /**
+     * No segment is deleted, because the retained message at the log position cannot be read. That lasts until it is
+     * read, expires or is purged, or until the disk is full. Called once per message.
+     */
+    default void retentionBlocked(long position) {}
 }

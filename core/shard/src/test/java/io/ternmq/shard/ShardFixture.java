@@ -506,6 +506,11 @@ final class ShardFixture implements AutoCloseable {
         }
 
         @Override
+        public void retentionBlocked(long position) {
+            events.add("retention blocked");
+        }
+
+        @Override
         public void retentionPaused(long bytes) {
             events.add("retention held");
         }

@@ -134,6 +134,28 @@ class TopicRetentionTest {
     }
 
     @Test
+    void aSegmentStaysWhileARetainedMessageInItCannotBeRead() {
+        shard.ask(ShardFixture.put("archive", 1, FOREVER));
+        shard.ask(ShardFixture.put("short", 1, Map.of("retention.time", "1m")));
+        fill("archive", 3);
+        long position = shard.log().endPosition() - 100;
+        String segment = "log/00000000000000000000.log";
+        disk.failReads(segment, position, position + 1);
+        for (int i = 0; i < 3; i++) {
+            fill("short", 100);
+            shard.run(2 * MINUTE_MS);
+        }
+        assertThat(shard.log().startPosition()).isZero();
+        assertThat(shard.events).containsOnlyOnce("retention blocked");
+
+        disk.failReads(segment, 0, 0);
+        shard.run(2 * MINUTE_MS);
+
+        assertThat(shard.log().startPosition()).isGreaterThan(position);
+        assertThat(shard.read("archive")).hasSize(3);
+    }
+
+    @Test
     void copiesNoMoreThanIsWrittenWhileAShortTopicStreamsPastALongOne() {
         shard.ask(ShardFixture.put("archive", 1, FOREVER));
         shard.ask(ShardFixture.put("short", 1, Map.of("retention.time", "1m")));

@@ -43,7 +43,10 @@ public final class Compaction implements Relocator {
     private static final int RETAINED_COUNT_MAX = 512;
 
     private static final long BYTES_MAX = 256 * 1024;
-    /** Retry interval and timeout for read errors; after the timeout the message counts as corrupt and is dropped. */
+    /**
+     * Retry interval and timeout for read errors; after the timeout the message counts as corrupt and is dropped. With
+     * retention per topic it is kept until the disk is full, and tried once per timeout, because each try may block.
+     */
     private static final long RETRY_INTERVAL_MS = 1_000;
 
     private static final long RETRY_TIMEOUT_MS = 60_000;
@@ -67,6 +70,7 @@ public final class Compaction implements Relocator {
     private long nextRetryMs;
 
     private long retryDeadlineMs;
+    private long blockedPosition = -1;
 
     public Compaction(CommitLog log, ShardState state) {
         this(log, state, RETAINED_LIST_BYTES_MAX);
@@ -158,6 +162,11 @@ public final class Compaction implements Relocator {
                 : new Found(current.liveBytes(), current.keptBytes(), current.cost());
     }
 
+    /** Returns the position of the last message whose read errors held up a trim beyond the timeout, or -1. */
+    public long blockedPosition() {
+        return blockedPosition;
+    }
+
     /** Discards the scan. The log must not be trimmed without a new one. */
     public void cancel() {
         scan = null;
@@ -246,6 +255,11 @@ public final class Compaction implements Relocator {
         // a cluster repairs a corrupt message from a replica within seconds
         boolean mayRecover = readStatus == ReadStatus.UNREADABLE || (movesAll && readStatus == ReadStatus.DAMAGED);
         if (mayRecover && shouldRetry(decision.nowMs())) {
+            return -1;
+        }
+        if (movesAll && readStatus == ReadStatus.UNREADABLE && log.hasSpace(copyBytes, false)) {
+            blockedPosition = entry.position(0);
+            nextRetryMs = decision.nowMs() + RETRY_TIMEOUT_MS;
             return -1;
         }
         if (readStatus == ReadStatus.READ) {
