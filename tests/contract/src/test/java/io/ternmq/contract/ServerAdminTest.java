@@ -521,6 +521,27 @@ class ServerAdminTest {
                 .containsExactly(HOUR.toMillis(), true);
     }
 
+    @OnEachEngine
+    void anImportKeepsATopicsRetentionUnlessItNamesOne(Setup setup) {
+        open(setup, 1);
+        Map<String, String> forever = Map.of("retention.time", "forever");
+        Map<String, String> week = Map.of("retention.time", "7d");
+
+        assertThat(attributesAfterImport(forever)).isEqualTo(forever);
+        assertThat(attributesAfterImport(null)).isEqualTo(forever);
+        assertThat(attributesAfterImport(Map.of("deduplication.window", "1m")))
+                .hasSize(2)
+                .containsAllEntriesOf(forever);
+        assertThat(attributesAfterImport(week)).isEqualTo(week);
+    }
+
+    private Map<String, String> attributesAfterImport(Map<String, String> attributes) {
+        var definition = new DefinitionAdmin.TopicDefinition(topic, 1, null, attributes);
+        admin.definitions()
+                .load(new DefinitionAdmin.Document(1, List.of(definition), List.of(), List.of(), List.of(), List.of()));
+        return admin.topics().settings(topic).attributes();
+    }
+
     private List<String> send(String... bodies) {
         return Stream.of(bodies)
                 .map(body ->

@@ -3,12 +3,14 @@ package io.ternmq.broker.admin;
 import io.ternmq.admin.DefinitionAdmin.GroupDefinition;
 import io.ternmq.admin.DefinitionAdmin.TopicDefinition;
 import io.ternmq.admin.TopicAdmin;
+import io.ternmq.protocol.attribute.TopicRetention;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.RetryPolicy;
 import io.ternmq.shard.catalog.TopicConfig;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -54,8 +56,10 @@ public final class Definitions {
 
     /** Creates or updates topics and groups. Validates all of them before changing anything. */
     public void put(List<TopicDefinition> topics, List<GroupDefinition> groups) {
+        Map<String, Map<String, String>> existing =
+                allTopics.configs().stream().collect(Collectors.toMap(TopicConfig::name, TopicConfig::attributes));
         List<TopicConfig> topicConfigs =
-                topics.stream().map(Definitions::config).toList();
+                topics.stream().map(topic -> config(topic, existing)).toList();
         List<GroupConfig> groupConfigs =
                 groups.stream().map(Definitions::config).toList();
         topicConfigs.forEach(allTopics::put);
@@ -69,7 +73,7 @@ public final class Definitions {
         }
     }
 
-    private static TopicConfig config(TopicDefinition topic) {
+    private static TopicConfig config(TopicDefinition topic, Map<String, Map<String, String>> existing) {
         requireName("topics", topic.name());
         if (Topics.purpose(topic.name()) != TopicAdmin.Purpose.NORMAL) {
             throw AdminErrors.illegal("topic: " + topic.name() + " (expected: an application topic)");
@@ -82,7 +86,9 @@ public final class Definitions {
                 partitions,
                 Objects.requireNonNullElse(topic.permission(), defaults.permission()),
                 false,
-                Objects.requireNonNullElse(topic.attributes(), Map.<String, String>of()));
+                TopicRetention.keptOnImport(
+                        existing.getOrDefault(topic.name(), Map.of()),
+                        Objects.requireNonNullElse(topic.attributes(), Map.<String, String>of())));
     }
 
     private static GroupConfig config(GroupDefinition group) {

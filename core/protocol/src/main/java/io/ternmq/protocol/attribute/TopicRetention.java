@@ -1,5 +1,6 @@
 package io.ternmq.protocol.attribute;
 
+import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -60,6 +61,20 @@ public record TopicRetention(long timeMs, boolean untilConsumed, long bytes) {
     /** Returns whether the name is that of a retention attribute. */
     public static boolean isAttribute(String name) {
         return name.equals(TIME) || name.equals(SIZE);
+    }
+
+    /**
+     * Returns the attributes that an import gives an existing topic. If the imported ones name no retention, as in
+     * exports of earlier versions, the topic keeps its own, because the server's might delete its messages.
+     */
+    public static Map<String, String> keptOnImport(Map<String, String> existing, Map<String, String> imported) {
+        if (imported.containsKey(TIME) || imported.containsKey(SIZE)) {
+            return imported;
+        }
+        Map<String, String> attributes = new HashMap<>(existing);
+        attributes.keySet().removeIf(name -> !isAttribute(name));
+        attributes.putAll(imported);
+        return attributes;
     }
 
     /** Returns an error message for the value of {@link #TIME} or {@link #SIZE}, or null if it is valid. */

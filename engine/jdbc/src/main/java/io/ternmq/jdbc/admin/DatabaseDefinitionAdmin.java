@@ -10,9 +10,11 @@ import io.ternmq.admin.TopicAdmin;
 import io.ternmq.jdbc.topic.JdbcNames;
 import io.ternmq.jdbc.topic.JdbcTopics;
 import io.ternmq.jdbc.topic.StoredAttributes;
+import io.ternmq.protocol.attribute.TopicRetention;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -61,8 +63,11 @@ final class DatabaseDefinitionAdmin implements DefinitionAdmin {
         if (document.version() != VERSION) {
             throw AdminException.invalid("version: " + document.version() + " (expected: " + VERSION + ")");
         }
-        List<TopicAdmin.Settings> topics =
-                document.topics().stream().map(this::checked).toList();
+        Map<String, Map<String, String>> existing = admin.topics().allSettings().stream()
+                .collect(Collectors.toMap(TopicAdmin.Settings::name, TopicAdmin.Settings::attributes));
+        List<TopicAdmin.Settings> topics = document.topics().stream()
+                .map(topic -> checked(topic, existing))
+                .toList();
         List<GroupAdmin.Settings> groups =
                 document.groups().stream().map(this::checked).toList();
         document.schedules().forEach(context.parts().schedules()::check);
@@ -85,14 +90,16 @@ final class DatabaseDefinitionAdmin implements DefinitionAdmin {
         return name;
     }
 
-    private TopicAdmin.Settings checked(TopicDefinition topic) {
+    private TopicAdmin.Settings checked(TopicDefinition topic, Map<String, Map<String, String>> existing) {
         if (TopicState.purpose(named("topics", topic.name())) != TopicAdmin.Purpose.NORMAL) {
             throw AdminException.invalid("topic: " + topic.name() + " (expected: an application topic)");
         }
         int partitions = Objects.requireNonNullElse(topic.partitions(), PARTITIONS);
         JdbcTopics.check(topic.name(), partitions);
         Rejections.requireDefault("permission", topic.permission(), DatabaseTopicAdmin.READ_WRITE);
-        Map<String, String> attributes = Objects.requireNonNullElse(topic.attributes(), Map.of());
+        Map<String, String> attributes = TopicRetention.keptOnImport(
+                existing.getOrDefault(topic.name(), Map.of()),
+                Objects.requireNonNullElse(topic.attributes(), Map.of()));
         new StoredAttributes(context.parts().dialect(), StoredAttributes.TOPICS).check(attributes);
         return new TopicAdmin.Settings(
                 topic.name(), partitions, partitions, DatabaseTopicAdmin.READ_WRITE, false, attributes);
