@@ -82,6 +82,15 @@ final class EmbeddedEvents implements ShardListener {
     }
 
     @Override
+    public void retentionBlocked(long position) {
+        LOG.error(
+                "The retained message at position {} of '{}' cannot be read, so no segment is deleted. Repair the "
+                        + "disk or purge the topic; unreadable messages are dropped when the disk is full",
+                position,
+                address);
+    }
+
+    @Override
     public void commandFailed(Throwable cause) {
         LOG.error(
                 "A request to '{}' failed unexpectedly and was rejected; nothing was changed. Please "
