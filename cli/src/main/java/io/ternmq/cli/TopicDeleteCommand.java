@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code tern topic delete}. */
@@ -31,6 +32,10 @@ final class TopicDeleteCommand implements Callable<Integer> {
 
     @Parameters(paramLabel = "TOPIC", description = "topic name")
     private String topic = "";
+
+    @Option(names = "--yes", description = "accepted as for purge; has no effect")
+    @SuppressWarnings("UnusedVariable")
+    private boolean yes;
 
     TopicDeleteCommand(CommandContext context) {
         this.context = context;

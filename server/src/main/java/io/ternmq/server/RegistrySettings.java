@@ -6,10 +6,14 @@ import io.ternmq.registry.RegistryAccess;
 import io.ternmq.registry.RegistryKey;
 import io.ternmq.registry.ServiceAddress;
 import java.io.IOException;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Properties;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -17,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Settings that are stored in a registry, as the text of a properties file. The last text that a running server
- * accepted is kept in the data directory, for a start while the registry has no usable one. Thread-safe.
+ * Settings that are stored in a registry, as the text of a properties file. The text of the last successful
+ * start, with the live changes since, is kept in the data directory, for a start while the registry has no usable one. Thread-safe.
  */
 final class RegistrySettings {
     private static final Logger LOG = LoggerFactory.getLogger(RegistrySettings.class);
@@ -32,6 +36,10 @@ final class RegistrySettings {
     private final BiFunction<String, String, ServerConfig> merge;
 
     private String accepted = "";
+    private boolean isFromCopy;
+    /** The text that the server has started with; null until then. */
+    private @Nullable String proven;
+
     private @Nullable RegistryKey key;
 
     private RegistrySettings(String url, ServerConfig local, BiFunction<String, String, ServerConfig> merge) {
@@ -62,6 +70,7 @@ final class RegistrySettings {
             return accept(RegistryKey.read(address, access), address.toString());
         } catch (IOException | SettingException unusable) {
             ServerConfig config = accept(readCopy(unusable), address + " (last good copy)");
+            isFromCopy = true;
             LOG.warn(
                     "The settings at {} cannot be used, starting with the last good copy in {}: {}",
                     address,
@@ -113,7 +122,8 @@ final class RegistrySettings {
      * @param listener receives the settings of all sources after each accepted change
      */
     synchronized void follow(ServerConfig started, Consumer<ServerConfig> listener) {
-        save();
+        proven = accepted;
+        save(false);
         key = RegistryKey.follow(address, access, text -> onChange(text, started, listener));
     }
 
@@ -129,26 +139,54 @@ final class RegistrySettings {
             LOG.error("Rejected the change of the settings at {} as a whole: {}", address, invalid.getMessage());
             return;
         }
-        if (isNew) {
-            save();
-        }
-        listener.accept(changed);
         List<String> pending = ServerSetting.all().stream()
                 .filter(setting -> !ServerSetting.live().contains(setting))
                 .filter(setting -> !changed.get(setting).equals(started.get(setting)))
                 .<String>map(Setting::key)
                 .toList();
+        if (isNew) {
+            save(!pending.isEmpty());
+        }
+        listener.accept(changed);
         if (!pending.isEmpty()) {
             LOG.warn("These settings at {} have changed, and take effect at the next start: {}", address, pending);
         }
     }
 
-    /** The file is for its owner only, because {@code store.url} may hold a password. */
-    private void save() {
+    /** Returns how to recover from a failed start; empty if the server has started. */
+    synchronized Optional<String> recovery() {
+        if (proven != null) {
+            return Optional.empty();
+        }
+        return Optional.of("The settings came from " + address + (isFromCopy ? " (last good copy)" : "")
+                + ". If one of them is the cause, correct it there or override it with --set"
+                + (isFromCopy || !Files.exists(copy)
+                        ? ""
+                        : ", or start with the last good copy instead: --config " + copy));
+    }
+
+    /** Live values must not fall back with the others: an older, shorter retention time would delete messages. */
+    private String provenWithLiveChanges() throws IOException {
+        Properties merged = SettingsReader.properties(Objects.requireNonNull(proven));
+        Properties changed = SettingsReader.properties(accepted);
+        for (Setting<?> setting : ServerSetting.live()) {
+            merged.compute(setting.key(), (name, old) -> changed.get(name));
+        }
+        var text = new StringWriter();
+        merged.store(text, null);
+        return text.toString();
+    }
+
+    /**
+     * The file is for its owner only, because {@code store.url} may hold a password.
+     *
+     * @param hasPending whether the accepted text has changes that no start has tried yet
+     */
+    private void save(boolean hasPending) {
         Path next = copy.resolveSibling(copy.getFileName() + ".new");
         try {
             Files.deleteIfExists(next);
-            OwnerOnlyFile.create(next, header() + accepted);
+            OwnerOnlyFile.create(next, header() + (hasPending ? provenWithLiveChanges() : accepted));
             Files.move(next, copy, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
             LOG.warn("Cannot save the last good copy of the settings in {}: {}", copy, e.toString());

@@ -3,6 +3,7 @@ package io.ternmq.server;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The effective server configuration: explicit values plus defaults. Immutable. */
@@ -62,6 +63,11 @@ public final class ServerConfig {
     @Nullable
     RegistrySettings registry() {
         return registry;
+    }
+
+    /** Returns how to recover from a failed start with a registry's settings; empty without one, or once started. */
+    public Optional<String> recovery() {
+        return registry == null ? Optional.empty() : registry.recovery();
     }
 
     /** Returns whether a source has given the setting a value. */

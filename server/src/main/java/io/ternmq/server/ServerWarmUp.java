@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -16,6 +17,17 @@ import java.util.stream.Stream;
 final class ServerWarmUp {
     private static final long SEGMENT_BYTES = 64 * 1024;
 
+    /**
+     * The protocols decide which classes are needed, the log level is the whole process's, and the reserve must fit the
+     * disk. All else has its default, so that no setting has an effect outside the throwaway server.
+     */
+    private static final List<Setting<?>> INHERITED = List.of(
+            ServerSetting.GRPC_ENABLED,
+            ServerSetting.HTTP_ENABLED,
+            ServerSetting.MQTT_ENABLED,
+            ServerSetting.LOGGING_LEVEL,
+            ServerSetting.RESERVE_SIZE);
+
     private ServerWarmUp() {}
 
     static void run(ServerConfig serverConfig) throws IOException {
@@ -23,23 +35,21 @@ final class ServerWarmUp {
                 .resolve("rehearsal");
         delete(directory);
         OwnerOnly.createDirectories(directory);
-        ServerConfig standalone = serverConfig
+        TernServer.start(settings(serverConfig, directory)).close();
+        delete(directory);
+    }
+
+    static ServerConfig settings(ServerConfig real, Path directory) {
+        return new ServerConfig(Map.of(), Map.of())
+                .withValuesOf(real, INHERITED)
                 .with(ServerSetting.DATA_DIR, directory.toString())
-                .with(ServerSetting.HOST, "127.0.0.1")
-                .with(ServerSetting.ADVERTISE, "127.0.0.1")
                 .with(ServerSetting.ACCESS, AccessMode.OFF)
-                // Keeps the throwaway server away from the real key file; otherwise each node could create a different
-                // key in that file.
-                .with(ServerSetting.ACCESS_KEY_FILE, "")
                 .with(ServerSetting.NAME_SERVER_PORT, 0)
                 .with(ServerSetting.BROKER_PORT, 0)
                 .with(ServerSetting.GRPC_PORT, 0)
                 .with(ServerSetting.HTTP_PORTS, new PortList(List.of(0), true))
                 .with(ServerSetting.MQTT_PORTS, new PortList(List.of(0), true))
-                .with(ServerSetting.REGISTRY_ADDRESS, "")
                 .with(ServerSetting.SEGMENT_SIZE, SEGMENT_BYTES);
-        TernServer.start(standalone).close();
-        delete(directory);
     }
 
     private static void delete(Path directory) throws IOException {

@@ -66,13 +66,13 @@ public final class SettingsReader {
         return add(properties, file.toString());
     }
 
-    private static Properties properties(String text) throws IOException {
+    static Properties properties(String text) throws IOException {
         Properties properties = new Properties();
         try {
             if (File.separatorChar == '\\') {
                 rejectSingleBackslash(text);
             }
-            properties.load(new StringReader(text));
+            properties.load(new StringReader(text.startsWith("\uFEFF") ? text.substring(1) : text));
         } catch (IllegalArgumentException malformed) {
             throw new IOException(malformed.getMessage(), malformed);
         }
@@ -107,7 +107,7 @@ public final class SettingsReader {
     private ServerConfig merge(String text, String source) {
         Properties properties;
         try {
-            properties = properties(text.startsWith("\uFEFF") ? text.substring(1) : text);
+            properties = properties(text);
         } catch (IOException malformed) {
             throw new SettingException(malformed.getMessage() + " (expected: the text of a properties file)");
         }

@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
         name = "verify",
         description = {
             "Reads every file of the backups and compares it with its checksum. Exits with 1 if one is missing or"
-                    + " corrupt; delete such a file, and the next backup copies it again. Needs no server.",
+                    + " corrupt, and marks it, so that the next backup copies it again. Needs no server.",
             "With --json it prints an array of objects: " + BackupText.FIELDS + ", problems."
         },
         footer = {"", "Examples:", "  tern backup verify /mnt/backups/tern"})
@@ -43,12 +43,25 @@ final class BackupVerifyCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         var line = new ProgressLine(context.console(), context.nanoClock());
-        List<Checked> backups = new BackupCatalog(BackupText.store(source, context))
-                .verify(id, bytes -> line.show(() -> BackupText.size(bytes) + " verified"));
+        var catalog = new BackupCatalog(BackupText.store(source, context));
+        List<Checked> backups = catalog.verify(id, bytes -> line.show(() -> BackupText.size(bytes) + " verified"));
         line.clear();
         int status = BackupText.print(backups, common.json(), context);
         if (status == ExitStatus.OK && !common.json()) {
             context.console().out().println("Every file matches its checksum");
+        }
+        try {
+            if (catalog.markCorrupt()) {
+                context.console()
+                        .err()
+                        .println("Take a backup now: it copies these parts again if the server still has their data");
+            }
+        } catch (IOException e) {
+            context.console()
+                    .err()
+                    .println(
+                            "Cannot mark these parts: " + e.getMessage()
+                                    + ". Move them elsewhere, and the next backup copies them again if the server still has their data");
         }
         return status;
     }

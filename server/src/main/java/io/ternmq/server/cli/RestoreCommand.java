@@ -155,6 +155,7 @@ final class RestoreCommand implements Callable<Integer> {
         if (backup.needsKey() && keyFile == null) {
             out.println("Without the old access.key, users' secrets and alert channels cannot be decrypted");
         }
+        out.println("If the old server still runs, give the new one another backup.destination, or none");
         out.println("Start one server, or the first node of a new cluster whose other nodes are empty:");
         out.println("  tern server --data " + data + (isSharded ? " --set server.shards=" + backup.shards() : ""));
         out.println("  tern server --data " + data + " --cluster HOST:PORT,..."

@@ -7,25 +7,37 @@ import io.ternmq.cli.terminal.StopSignal;
 import io.ternmq.cli.terminal.UsageException;
 import io.ternmq.log.LogOpenException;
 import io.ternmq.server.AdvertisedHostResolver;
+import io.ternmq.server.ServerConfig;
 import io.ternmq.server.ServerSetting;
 import io.ternmq.server.SettingException;
 import io.ternmq.server.TernServer;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** {@code tern server}: runs until the process receives a stop signal. */
 final class ServerCommand {
 
     private final Console console;
+    private @Nullable ServerConfig settings;
 
     ServerCommand(Console console) {
         this.console = console;
     }
 
     int run(List<String> arguments) {
+        int status = parseAndServe(arguments);
+        if (status != ExitStatus.OK && settings != null) {
+            settings.recovery().ifPresent(console.err()::println);
+        }
+        return status;
+    }
+
+    private int parseAndServe(List<String> arguments) {
         try {
             ServerArguments parsed = ServerArguments.parse(arguments);
+            settings = parsed.settings();
             if (parsed.help()) {
                 console.out().println(ServerHelp.text());
                 console.out().flush();

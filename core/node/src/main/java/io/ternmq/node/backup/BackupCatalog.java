@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** Lists, verifies and prunes the backups of a store. Not thread-safe. */
 public final class BackupCatalog {
     private final BackupStore store;
+    private final List<BackupPiece> failed = new ArrayList<>();
 
     /**
      * A backup in the store.
@@ -57,6 +58,29 @@ public final class BackupCatalog {
                         .toList());
     }
 
+    /**
+     * Marks the files that {@link #verify} has rejected, so that the next backup reads them and copies the corrupt ones
+     * again. Writes nothing if there are none.
+     *
+     * @return whether there are any
+     * @throws IOException if the store is read-only or locked
+     */
+    @SuppressWarnings("try") // the lock is only held
+    public boolean markCorrupt() throws IOException {
+        if (failed.isEmpty()) {
+            return false;
+        }
+        try (Closeable lock = store.lock()) {
+            Map<String, Long> stored = store.list(BackupPiece.PREFIX);
+            for (BackupPiece piece : failed) {
+                if (piece.isIn(stored)) {
+                    CorruptPieces.mark(store, piece);
+                }
+            }
+        }
+        return true;
+    }
+
     /** Returns the given id, or all ids, newest first; at least one. */
     static List<String> select(BackupStore store, @Nullable String id) throws IOException {
         List<String> ids = BackupManifest.ids(store);
@@ -75,6 +99,7 @@ public final class BackupCatalog {
             byte[] unused = piece.read(store);
             return Optional.empty();
         } catch (IOException e) {
+            failed.add(piece);
             return Optional.of(String.valueOf(e.getMessage()));
         }
     }
@@ -112,6 +137,8 @@ public final class BackupCatalog {
         Map<String, Long> stored = store.list(BackupPiece.PREFIX);
         Set<String> unneeded = new HashSet<>(stored.keySet());
         unneeded.removeIf(name -> !BackupPiece.isName(name));
+        List<String> marked = CorruptPieces.marked(stored.keySet());
+        marked.forEach(stored::remove);
         List<String> expired = new ArrayList<>();
         int count = 0;
         for (String id : BackupManifest.ids(store)) {
@@ -122,6 +149,11 @@ public final class BackupCatalog {
             } else {
                 count += isOfSeries && manifest.isIntact(stored) ? 1 : 0;
                 manifest.pieces().forEach(piece -> unneeded.remove(piece.name()));
+            }
+        }
+        for (String name : marked) {
+            if (unneeded.contains(name)) {
+                unneeded.add(name + CorruptPieces.MARKER_SUFFIX);
             }
         }
         store.delete(expired.stream().map(BackupManifest::name).toList());

@@ -74,6 +74,10 @@ record BackupPiece(String owner, long position, int bytes, int checksum, boolean
         return sizes.getOrDefault(name(), -1L) == bytes;
     }
 
+    boolean matches(byte[] content) {
+        return content.length == bytes && checksum(content, bytes) == checksum;
+    }
+
     /** Reads and verifies the file. */
     byte[] read(BackupStore store) throws IOException {
         byte[] content;
@@ -82,7 +86,7 @@ record BackupPiece(String owner, long position, int bytes, int checksum, boolean
         } catch (NoSuchFileException e) {
             throw new IOException(name() + " is missing", e);
         }
-        if (content.length != bytes || checksum(content, bytes) != checksum) {
+        if (!matches(content)) {
             throw new IOException(name() + " is corrupt");
         }
         return content;

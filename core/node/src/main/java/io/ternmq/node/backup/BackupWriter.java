@@ -54,7 +54,8 @@ public final class BackupWriter {
     public Result run(int keep) throws IOException {
         BackupStatus unused = source.backups().status(); // an engine without backups fails before any file is created
         try (Closeable lock = store.lock()) {
-            BackupManifest manifest = copy();
+            List<String> warnings = new ArrayList<>();
+            BackupManifest manifest = copy(warnings);
             Map<String, Long> stored = store.list(BackupPiece.PREFIX);
             Optional<BackupPiece> lost =
                     manifest.pieces().filter(piece -> !piece.isIn(stored)).findFirst();
@@ -62,15 +63,17 @@ public final class BackupWriter {
                 throw new IOException(lost.get().name() + " was deleted during the backup");
             }
             manifest.write(store);
-            return finish(manifest, keep);
+            return finish(manifest, keep, warnings);
         }
     }
 
-    private BackupManifest copy() throws IOException {
+    private BackupManifest copy(List<String> warnings) throws IOException {
         List<String> brokers = source.shards();
         List<String> ids = BackupManifest.ids(store);
         BackupManifest previous = previous(ids, brokers.size());
         Map<String, Long> stored = store.list(BackupPiece.PREFIX);
+        var corrupt = new CorruptPieces(store, previous);
+        corrupt.exclude(stored, pacer);
         ShardImage[] images = new ShardImage[brokers.size()];
         boolean continues = true;
         long copiedBytes = 0;
@@ -86,6 +89,7 @@ public final class BackupWriter {
             copiedBytes += shard.copiedBytes();
             keyFingerprint = shard.keyFingerprint();
         }
+        warnings.addAll(corrupt.settle(stored));
         long timeMs = Stream.of(images).mapToLong(ShardImage::timeMs).min().orElseThrow();
         String id = BackupManifest.newId(timeMs, ids.isEmpty() ? null : ids.get(0));
         return new BackupManifest(
@@ -109,9 +113,8 @@ public final class BackupWriter {
         return null;
     }
 
-    private Result finish(BackupManifest manifest, int keep) {
+    private Result finish(BackupManifest manifest, int keep, List<String> warnings) {
         BackupSummary summary = manifest.summary(store);
-        List<String> warnings = new ArrayList<>();
         List<String> pruned = List.of();
         try {
             // A corrupt backup must not push out the ones that still have the data.

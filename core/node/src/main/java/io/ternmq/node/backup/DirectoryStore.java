@@ -8,6 +8,7 @@ import io.ternmq.log.storage.StorageFile;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -75,6 +76,8 @@ final class DirectoryStore implements BackupStore {
                     sizes.put(name, file.size());
                 } catch (NoSuchFileException pruned) {
                     // deleted since the listing
+                } catch (AccessDeniedException foreign) { // such as a marker from a verification as root
+                    sizes.put(name, -1L);
                 }
             }
         }

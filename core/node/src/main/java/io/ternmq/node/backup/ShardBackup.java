@@ -17,8 +17,10 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -151,9 +153,14 @@ final class ShardBackup {
                 missing.stream().mapToLong(range -> range.end() - range.begin()).sum();
         long bytesBefore = copiedBytes;
         listener.onProgress(0, totalBytes);
+        // A lost piece is copied with its old bounds, and so its old name, which repairs the older backups too.
+        NavigableSet<Long> ends = new TreeSet<>(List.of(Long.MAX_VALUE));
+        if (shared != null) {
+            shared.log().stream().filter(piece -> !piece.isCorrupt()).forEach(piece -> ends.add(piece.end()));
+        }
         for (Extent range : missing) {
             for (long at = range.begin(); at < range.end(); ) {
-                BackupPiece piece = copyPiece(log, at, range.end());
+                BackupPiece piece = copyPiece(log, at, Math.min(range.end(), Objects.requireNonNull(ends.higher(at))));
                 pieces.put(at, piece);
                 at = piece.end();
                 listener.onProgress(copiedBytes - bytesBefore, totalBytes);

@@ -70,15 +70,24 @@ public final class ShardBackups implements BackupAdmin, AutoCloseable {
     /** Starts the schedule, if there is one. Call once, for the metadata shard. */
     public void schedule() {
         if (settings.intervalMs() > 0) {
-            shard.service(AdminExecutor.class)
-                    .schedulePeriodic(Math.min(settings.intervalMs(), CHECK_MS_MAX), unused -> startIfDue());
+            shard.service(AdminExecutor.class).schedulePeriodic(checkMs(settings.intervalMs()), unused -> startIfDue());
         }
+    }
+
+    /** Returns the time between checks, which divides the interval. */
+    static long checkMs(long intervalMs) {
+        return intervalMs / ((intervalMs - 1) / CHECK_MS_MAX + 1);
+    }
+
+    /** The nearest check counts. Otherwise one that is a millisecond early would delay each backup by a whole period. */
+    static boolean isDue(long nowMs, long dueMs, long intervalMs) {
+        return dueMs - nowMs <= checkMs(intervalMs) / 2;
     }
 
     private synchronized void startIfDue() {
         String lastMs = shard.broker().catalog().setting(LAST_OWN);
-        long nowMs = shard.broker().timeMs();
-        if (nowMs >= notBeforeMs && (lastMs == null || nowMs - Long.parseLong(lastMs) >= settings.intervalMs())) {
+        long dueMs = Math.max(notBeforeMs, lastMs == null ? 0 : Long.parseLong(lastMs) + settings.intervalMs());
+        if (isDue(shard.broker().timeMs(), dueMs, settings.intervalMs())) {
             BackupStatus unused = start();
         }
     }
@@ -163,6 +172,7 @@ public final class ShardBackups implements BackupAdmin, AutoCloseable {
     }
 
     private void write(BackupPacer pacer) {
+        long startMs = shard.broker().timeMs();
         String problem = "see the server log";
         long pauseMs = Math.min(settings.intervalMs(), RETRY_MS_MAX);
         try {
@@ -177,10 +187,8 @@ public final class ShardBackups implements BackupAdmin, AutoCloseable {
                     backup.bytes());
             problem = result.warning() == null ? null : "backup " + backup.id() + " exists, but " + result.warning();
             // Also if the log cannot record it: quick repeats would push out the older backups.
-            pauseMs = backup.time().toEpochMilli()
-                    + settings.intervalMs()
-                    - shard.broker().timeMs();
-            put(LAST_OWN, Long.toString(backup.time().toEpochMilli()));
+            pauseMs = startMs + settings.intervalMs() - shard.broker().timeMs();
+            put(LAST_OWN, Long.toString(startMs));
         } catch (InterruptedIOException stopped) {
             problem = "it was stopped";
             pauseMs = settings.intervalMs();

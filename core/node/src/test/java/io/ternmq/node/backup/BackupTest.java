@@ -138,6 +138,64 @@ class BackupTest {
         assertThat(problems(store)).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aCorruptPartIsCopiedAgainWhichRepairsOlderBackupsToo(boolean isVerified) throws IOException {
+        BackedUpNode node = open("data", KEEP_ALL);
+        node.put("a", 30);
+        node.backUp(store, 0);
+        for (String name : store.list("shard").keySet()) {
+            if (name.contains("-log-")) {
+                flip(folder.resolve("backups").resolve(name), 1);
+            }
+        }
+        if (isVerified) {
+            markCorrupt();
+        }
+        node.put("b");
+
+        assertThat(node.backUp(store, 2).warning()).isNull();
+        assertThat(problems(store)).isEmpty();
+        assertThat(store.list("shard").keySet()).allMatch(BackupPiece::isName);
+        try (BackedUpNode restored = restore(store, Restore.EVERYTHING, KEEP_ALL)) {
+            assertThat(restored.keys()).isEqualTo(node.keys());
+        }
+    }
+
+    @Test
+    void aCorruptPartThatTheServerNoLongerHasIsReportedOnce() throws IOException {
+        BackedUpNode node = open("data", SMALL);
+        node.put("a");
+        String old = node.backUp(store, 0).backup().id();
+        Path piece = piece("-log-0-");
+        flip(piece, 1);
+        node.putUntilTrimmed(SMALL);
+
+        assertThat(node.backUp(store, 0).warning()).contains(piece.getFileName() + " is corrupt and cannot be copied");
+        assertThat(CorruptPieces.marked(store.list("shard").keySet())).hasSize(1);
+        assertThat(node.backUp(store, 0).warning()).isNull();
+        assertThat(new BackupCatalog(store).prune(1)).contains(old);
+        assertThat(problems(store)).isEmpty();
+        assertThat(store.list("shard").keySet()).allMatch(BackupPiece::isName);
+    }
+
+    private void markCorrupt() throws IOException {
+        var catalog = new BackupCatalog(store);
+        catalog.verify(null, bytes -> {});
+        assertThat(catalog.markCorrupt()).isTrue();
+        assertThat(CorruptPieces.marked(store.list("shard").keySet())).isNotEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1_000, 10_000, 45_000, 100_000, 21_600_000})
+    void theScheduleKeepsItsIntervalThoughABackupStartsAfterItsCheck(long intervalMs) {
+        long nowMs = 0;
+        while (!ShardBackups.isDue(nowMs, 20 + intervalMs, intervalMs)) {
+            nowMs += ShardBackups.checkMs(intervalMs);
+        }
+        assertThat(nowMs).isEqualTo(intervalMs);
+    }
+
     @Test
     void anotherHistoryOfTheSameLogIsCopiedAgainAndPrunesNoOtherBackup() throws IOException {
         BackedUpNode node = open("data", KEEP_ALL);

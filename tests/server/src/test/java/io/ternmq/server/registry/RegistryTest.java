@@ -19,6 +19,7 @@ import io.ternmq.server.ClusteredServer;
 import io.ternmq.server.NodePorts;
 import io.ternmq.server.ServerConfig;
 import io.ternmq.server.ServerFixture;
+import io.ternmq.server.ServerSetting;
 import io.ternmq.server.SettingException;
 import io.ternmq.server.SettingsReader;
 import io.ternmq.server.TernServer;
@@ -201,9 +202,16 @@ class RegistryTest {
                                         .anyMatch(
                                                 line -> line.contains(address) && line.contains("backup.destination")));
             }
+            registry.put("shop.properties", "server.shards=3");
+            await().atMost(PATIENCE).until(() -> settings(registry).get(ServerSetting.SHARDS) == 3);
+            ServerConfig unusable = settings(registry);
+            assertThatThrownBy(() -> TernServer.start(unusable)).hasMessageContaining("expected");
+            assertThat(unusable.recovery().orElseThrow()).contains(address, "--config", "last-good-settings");
+
             registry.kill();
             try (TernServer server = TernServer.start(settings(registry))) {
-                assertThat(setting(server, "broker.name")).isEqualTo("second " + address + " (last good copy)");
+                assertThat(server.settings().recovery()).isEmpty();
+                assertThat(setting(server, "broker.name")).isEqualTo("first " + address + " (last good copy)");
                 assertThat(setting(server, "log.retention-time")).startsWith("2d");
             }
             assertThat(log.list)
